@@ -11,6 +11,9 @@ import { evaluated } from "./terms.ts";
 /** Right-hand sides by symbol, in the order of evaluation. */
 export type Equations = Readonly<Record<string, string>>;
 
+/** Capacities above this many requests per second mean that nothing limits the system. */
+export const UNLIMITED_RATE = 1e11;
+
 /** A resource that limits the throughput for some costs. */
 export interface Limit {
   readonly role: string;

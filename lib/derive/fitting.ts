@@ -9,7 +9,7 @@ import type { Structure } from "./structure.ts";
 import type { Point } from "./subject.ts";
 import { evaluated } from "./terms.ts";
 import { capacityOf, type Expected, meanLatency } from "./under-load.ts";
-import { fittedWait, type WaitSample, waitEquations, waitTerms } from "./waits.ts";
+import { fittedWait, type Price, type WaitSample, waitEquations, waitTerms } from "./waits.ts";
 
 /** A measured capacity below this fraction of the resources' capacity shows a limit in the protocol. */
 const SHORTFALL = 0.85;
@@ -62,30 +62,48 @@ const EVENT_BUDGET = 6e6;
 const ROUGH_PRECISION = 0.03;
 const OWN_WEIGHT = 2;
 /** Above this utilization, runs would have to be very long. */
-const HIGHEST_UTILIZATION = 0.9;
+export const HIGHEST_UTILIZATION = 0.9;
 
-async function waitOf(structure: Structure, known: Equations, ownRate: number): Promise<string> {
-  const { screened, sampled } = structure;
+/** How to fit the wait: the points to simulate, given the exact equations, and the price of a term. */
+export interface WaitPlan {
+  probes(known: Equations): readonly WaitProbe[];
+  priceOf?(known: Equations): Price;
+}
+
+export type WaitProbe = readonly [point: Point, utilization: number, weight: number];
+
+/** Plans a fit for all cluster sizes, and for costs far around the operating point. */
+export const anywhere = (structure: Structure, ownRate: number): WaitPlan => ({
+  probes(known) {
+    const { screened, sampled } = structure;
+    const { subject } = screened;
+    const random = randomStreams(subject.seed).stream("waits");
+    const own = expectedAt(structure, known, subject.at);
+    return [
+      ...[...OWN_UTILIZATIONS, ownRate / own.fullRate].map(
+        (load): WaitProbe => [subject.at, load, OWN_WEIGHT],
+      ),
+      ...Array.from(
+        { length: SAMPLES },
+        (_, i): WaitProbe => [
+          pointNear(screened, sampled[i % sampled.length], random, COST_SPREAD * 1.25),
+          UTILIZATIONS[(i + Math.floor(i / sampled.length)) % UTILIZATIONS.length],
+          1,
+        ],
+      ),
+    ];
+  },
+});
+
+async function waitOf(structure: Structure, known: Equations, plan: WaitPlan): Promise<string> {
+  const { screened } = structure;
   const { subject } = screened;
-  const random = randomStreams(subject.seed).stream("waits");
-  const own = expectedAt(structure, known, subject.at);
-  const plans: [point: Point, utilization: number, weight: number][] = [
-    ...[...OWN_UTILIZATIONS, ownRate / own.fullRate].map((load): [Point, number, number] => [
-      subject.at,
-      load,
-      OWN_WEIGHT,
-    ]),
-    ...Array.from({ length: SAMPLES }, (_, i): [Point, number, number] => [
-      pointNear(screened, sampled[i % sampled.length], random, COST_SPREAD * 1.25),
-      UTILIZATIONS[(i + Math.floor(i / sampled.length)) % UTILIZATIONS.length],
-      1,
-    ]),
-  ];
+  const plans = plan.probes(known);
   const terms = waitTerms(structure, known);
   const samples: WaitSample[] = [];
   const lastEvent = subject.spent.events + EVENT_BUDGET;
   for (const [run, [point, utilization, weight]] of plans.entries()) {
-    if (subject.spent.events > lastEvent && samples.length >= SAMPLES / 2) break;
+    if (subject.spent.events > lastEvent && samples.length >= Math.min(SAMPLES, plans.length) / 2) break;
     if (!(utilization > 0 && utilization <= HIGHEST_UTILIZATION)) continue;
     const expected = expectedAt(structure, known, point);
     const rate = affordableRate(expected, utilization);
@@ -109,19 +127,15 @@ async function waitOf(structure: Structure, known: Equations, ownRate: number): 
       weight: weight * trust,
     });
   }
-  return fittedWait(terms, samples);
+  return fittedWait(terms, samples, plan.priceOf?.(known));
 }
 
-/**
- * Returns all equations of the model.
- *
- * @param ownRate the request rate at the operating point
- */
-export async function allEquations(structure: Structure, ownRate: number): Promise<Equations> {
+/** Returns all equations of the model. */
+export async function allEquations(structure: Structure, plan: WaitPlan): Promise<Equations> {
   const { screened, finder, write } = structure;
   const exact = exactEquations(structure, await inFlightLimit(structure));
   const known = { ...exact, ...waitEquations(structure, exact) };
-  const wait = await waitOf(structure, known, ownRate);
+  const wait = await waitOf(structure, known, plan);
   const writer = new FormWriter(screened.subject, finder);
   const toClient = mixed(structure, (kind) => writer.time(kind.toClient ?? {}));
   const extra = screened.subject.system.cpu.requestDelay === undefined ? "0" : "requestDelay";

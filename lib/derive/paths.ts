@@ -228,12 +228,15 @@ export async function criticalPaths(shapes: Shapes, reads: number, budget: numbe
 /** Returns the time that a request spends between its client and the cluster. */
 export async function clientPath({ screened, finder }: Shapes, reads: number): Promise<Form> {
   const { subject, behavior } = screened;
-  const observe: Observer = (point, gap, run) => {
-    const gaps = evenGaps(WARM_UP + (behavior === "same" ? 3 : 40), gap);
+  const isTimed = behavior === "timed";
+  const observe: Observer = (point, quiet, run) => {
+    const gap = isTimed ? screened.spacing * screened.latency : quiet;
+    const gaps = evenGaps(WARM_UP + { same: 3, timed: 8, mixed: 40 }[behavior], gap);
     const { latencies, clientLatencies } = probe(subject, point, { gaps, latency: gap, run });
     return clientLatencies.map((latency, i) => latency - latencies[i]).slice(WARM_UP);
   };
-  const regime = delayFirst(screened, reads);
+  // With tiny costs, timed rounds would follow each other without a pause.
+  const regime = isTimed ? { ...screened.typical, reads } : delayFirst(screened, reads);
   const ends = [finder.shapes[0], finder.shapes[finder.shapes.length - 1]].map((shape) => ({
     ...regime,
     shape,

@@ -49,7 +49,7 @@ async function kindOf(shapes: Shapes, reads: number): Promise<RequestKind> {
 }
 
 /** Derives a protocol that is driven by timers. Its reads and writes share their rounds, so it has one kind. */
-async function timedStructure(shapes: Shapes): Promise<Structure> {
+async function timedStructure(shapes: Shapes, hasClientPath: boolean): Promise<Structure> {
   const { screened, finder } = shapes;
   const { subject, typical } = screened;
   const { form, fixedDelay } = await timedPath(screened, finder, subject.at.reads);
@@ -60,7 +60,12 @@ async function timedStructure(shapes: Shapes): Promise<Structure> {
   return {
     ...shapes,
     screened: { ...screened, subject: { ...subject, at: add(subject.at) }, typical: add(typical) },
-    write: { paths, toClient: null, alone: null, saturated },
+    write: {
+      paths,
+      toClient: hasClientPath ? await clientPath(shapes, subject.at.reads) : null,
+      alone: null,
+      saturated,
+    },
     read: null,
     slow: null,
   };
@@ -78,9 +83,14 @@ function servesReads({ subject, typical, latency }: Screened): boolean {
   return replies?.every(Number.isFinite) ?? false;
 }
 
-/** Derives the exact parts. Integer settings become variables if the result stays as exact as without them. */
-export async function structureOf(given: Screened): Promise<Structure> {
-  if (given.behavior === "timed") return timedStructure(shapesFor(given, []));
+/**
+ * Derives the exact parts. Integer settings become variables if the result stays as exact as without them.
+ *
+ * @param isWhole true for a model of any workload, which has reads and conflicts. False for this workload alone,
+ *   as its clients see it.
+ */
+export async function structureOf(given: Screened, isWhole = true): Promise<Structure> {
+  if (given.behavior === "timed") return timedStructure(shapesFor(given, []), !isWhole);
   const isPlain = given.subject.workload.semantics === undefined;
   const derive = async (variables: readonly string[]): Promise<Shapes & { readonly write: RequestKind }> => {
     const shapes = shapesFor(given, variables);
@@ -92,10 +102,11 @@ export async function structureOf(given: Screened): Promise<Structure> {
     if (isExactKind(fixed.write)) chosen = fixed;
   }
   const { screened } = chosen;
+  const { reads, clients } = screened.subject.workload;
   return {
     ...chosen,
-    read: servesReads(screened) ? await kindOf(chosen, 1) : null,
-    slow: isPlain ? await slowPath(chosen) : null,
+    read: (isWhole || reads > 0) && servesReads(screened) ? await kindOf(chosen, 1) : null,
+    slow: (isWhole || clients.length > 1) && isPlain ? await slowPath(chosen) : null,
   };
 }
 

@@ -159,11 +159,18 @@ const MAX_TERMS = 8;
 const GAIN = 1.04;
 const MIN_GAIN = 0.0004;
 
+/** Returns the reduction of the relative error that justifies a term with a factor. */
+export type Price = (term: string, factor: number) => number;
+
 const scaled = (factor: number, term: string): string =>
   term.startsWith("-") ? `-${product(String(factor), term.slice(1))}` : product(String(factor), term);
 
 /** Returns a short sum of terms with positive factors that fits the samples about as well as any. */
-export function fittedWait(terms: readonly string[], samples: readonly WaitSample[]): string {
+export function fittedWait(
+  terms: readonly string[],
+  samples: readonly WaitSample[],
+  priceOf: Price = () => MIN_GAIN,
+): string {
   const weights = samples.map(({ latency, weight }) => weight / latency);
   const extra = samples.map(({ latency, idleLatency }) => latency - idleLatency);
   const fits = new SubsetFits(
@@ -175,7 +182,8 @@ export function fittedWait(terms: readonly string[], samples: readonly WaitSampl
   const scoreOf = (chosen: readonly number[]): number => {
     const fit = fits.fit(chosen);
     if (fit === null || fit.factors.some((factor) => !(factor > 0))) return Number.POSITIVE_INFINITY;
-    return Math.sqrt(fit.error / total) * GAIN ** chosen.length + MIN_GAIN * chosen.length;
+    const price = chosen.reduce((all, term, i) => all + priceOf(terms[term], fit.factors[i]), 0);
+    return Math.sqrt(fit.error / total) * GAIN ** chosen.length + price;
   };
   const withBestTerm = (others: readonly number[]): number[] => {
     const scores = terms.map((_, term) => scoreOf([...others, term]));

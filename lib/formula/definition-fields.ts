@@ -20,6 +20,7 @@ const FIELDS = [
   "fromSystem",
   "reads",
   "predicts",
+  "loads",
 ];
 /** A model's own members. They are ignored, so that `{ ...model, equations }` defines a variant of a model. */
 const MODEL_MEMBERS = ["evaluate", "table", "latex", "symbols", "derivative", "sensitivity", "source"];
@@ -41,6 +42,7 @@ export function rejectUnknownFields(definition: AnyDefinition): void {
   const { id, inputs, outputs, between = {}, functions = {} } = definition;
   const fields = Object.keys(definition).filter((name) => !MODEL_MEMBERS.includes(name));
   checkNames(id, "field", fields, FIELDS);
+  checkNames(id, "output in loads", definition.loads ?? [], Object.keys(outputs));
   for (const [name, input] of Object.entries(inputs)) {
     const { kind = "number" } = input ?? {};
     checkNames(id, `kind of inputs.${name}`, [String(kind)], Object.keys(INPUT_FIELDS));

@@ -162,6 +162,18 @@ export function withFlatFractions(tree: MathNode): MathNode {
   return node;
 }
 
+/** Matches the LaTeX of a short fraction in a floor or a ceiling, which papers write on one line. */
+const ROUNDED_FRACTION = /\\left\\l(floor|ceil)\\frac\{ ?(\w+)\}\{ ?(\w+)\}\\right\\r\1/g;
+
+/** Typesets an expression the way that papers do. They write products of letters without a dot, but words and numbers with units need it. */
+export function paperLatex(text: string, notation: Notation, hasUnits = false): string {
+  const tree = withFlatFractions(readEquation("model", `x = ${text}`).tree());
+  const latex = latexOf(tree, notation).replace(ROUNDED_FRACTION, "\\l$1 $2/$3 \\r$1");
+  return hasUnits || /\\mathit|\\text/.test(latex)
+    ? latex
+    : latex.replace(/\\cdot\s*(?!\s|\{*\d|\\frac\{\d+\}\{\d+\})/g, "\\, ");
+}
+
 /** Returns a tree in which each symbol that has a definition is replaced by that definition. */
 export function expanded(tree: MathNode, definitionOf: (name: string) => string | undefined): MathNode {
   const { OperatorNode, ParenthesisNode } = loadMathjs();

@@ -49,6 +49,7 @@ export const FIELD = {
   serviceTime: ["S", "S", "time", "mean service time"],
   throughput: ["X", "X", "rate", "requests served per second"],
   capacity: ["C", "C", "rate", "highest sustainable request rate"],
+  utilization: ["ρ", "\\rho", "one", "utilization of the busiest resource"],
   commitLatency: ["T", "T", "time", "mean commit latency"],
   clientLatency: [...sub("T", "client"), "time", "mean latency at the client"],
 } as const satisfies Record<string, SymbolCells>;

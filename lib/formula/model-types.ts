@@ -191,6 +191,8 @@ export interface ModelDefinition<I extends InputTable, O extends Readonly<Record
    * predicts the metric of the same name, and `commitLatencyP99` predicts `commitLatency.p99`.
    */
   readonly predicts?: Readonly<Record<string, string>>;
+  /** The outputs that are the utilizations of the system's resources. The highest predicts the metric `utilization`. */
+  readonly loads?: readonly string[];
 }
 
 /** An analytical model: a function from inputs to outputs, with methods for grids, LaTeX, and derivatives. */

@@ -5,7 +5,7 @@ import { HOW_TO_LIFT, LIMITS } from "../core/limits.ts";
 import type { Dimension } from "../core/units.ts";
 import { DIMENSIONLESS, readDimension, unitText } from "./dimension.ts";
 import { type Kind, kindOf, type Scope } from "./dimension-check.ts";
-import { expanded, latexOf, readCondition, readEquation, withFlatFractions } from "./equation.ts";
+import { expanded, paperLatex, readCondition, readEquation } from "./equation.ts";
 import { BUILT_IN, CONSTANTS, type Expression, partsOf, symbolsOf } from "./expression.ts";
 import { FIELD, settingSymbol, texOfName } from "./field-symbols.ts";
 import { amountIn, replaceLiterals } from "./literals.ts";
@@ -59,8 +59,6 @@ export interface EquationModel extends AnyModel {
 }
 
 const ASSIGNMENT = /^([A-Za-z][\w.]*)\s*=(?!=)\s*(.*)$/s;
-/** Matches the LaTeX of a short fraction in a floor or a ceiling, which papers write on one line. */
-const ROUNDED_FRACTION = /\\left\\l(floor|ceil)\\frac\{ ?(\w+)\}\{ ?(\w+)\}\\right\\r\1/g;
 /** Matches the name of a statistic, such as `commitLatency.p99`. */
 const DOTTED = /(?<![\w.])[A-Za-z]\w*(?:\.\w+)+/g;
 
@@ -227,15 +225,16 @@ class Statements {
   }
 
   private latexOf(text: string): string {
-    const latex = latexOf(withFlatFractions(readEquation("model", `x = ${text}`).tree()), {
-      symbol: (name) => this.symbolOf(name)?.tex ?? (name === "pi" ? "\\pi" : "8"),
-      call: (name) => this.functions[name]?.tex ?? "",
-      isCompound: (name) => this.literals.includes(name),
-    }).replace(ROUNDED_FRACTION, "\\l$1 $2/$3 \\r$1");
-    // Papers write products of letters without a dot. Words and numbers need it.
-    return /\\mathit|\\text/.test(latex) || this.literals.some((name) => text.includes(name))
-      ? latex
-      : latex.replace(/\\cdot\s*(?!\s|\{*\d|\\frac\{\d+\}\{\d+\})/g, "\\, ");
+    const notation = {
+      symbol: (name: string) => this.symbolOf(name)?.tex ?? (name === "pi" ? "\\pi" : "8"),
+      call: (name: string) => this.functions[name]?.tex ?? "",
+      isCompound: (name: string) => this.literals.includes(name),
+    };
+    return paperLatex(
+      text,
+      notation,
+      this.literals.some((name) => text.includes(name)),
+    );
   }
 
   /** Replaces each number that has a unit with a constant input, and each statistic with its symbol's name. */

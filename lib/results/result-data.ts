@@ -10,6 +10,7 @@ import type { MeasureReference } from "../measure/metrics/metrics.ts";
 import type { RunSettings } from "../measure/planning/options.ts";
 import type { PointShape } from "../measure/planning/points.ts";
 import type { OwnProtocol } from "../protocols/registry.ts";
+import type { ClosedForm } from "./closed-forms.ts";
 import type { Measurement } from "./measurements.ts";
 import type { StudyRow } from "./row.ts";
 import type { FixedSetting } from "./setup.ts";
@@ -36,6 +37,8 @@ export interface RunFacts {
   readonly measuredPoints?: MeasuredPoints;
   /** The columns that `withColumn` added. */
   readonly columns?: ComputedMetrics;
+  /** The formulas that `compareWith("derived")` gave the sweep. */
+  readonly closedForms?: readonly ClosedForm[];
   readonly workers: number;
   readonly started: Date;
   readonly ended: Date;

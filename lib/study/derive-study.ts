@@ -13,14 +13,14 @@ import { formatQuantity } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
 import { type WarningCode, warningOf } from "../core/warning-codes.ts";
 import { type Graphs, graphsOf } from "../derive/causal/graph.ts";
-import { kindsOf, lastingTargets } from "../derive/causal/machines.ts";
+import { breaksCapacity, kindsOf, lastingTargets } from "../derive/causal/machines.ts";
 import { causalDefinition, geographyFormula, isUneven, withoutSyncWait } from "../derive/causal/model.ts";
 import { NoStructure } from "../derive/causal/replay.ts";
 import { type Prediction, predict } from "../derive/causal/sampling.ts";
 import { definitionOf, modelOf } from "../derive/definition.ts";
-import type { Equations } from "../derive/equations.ts";
+import { type Equations, UNLIMITED_RATE } from "../derive/equations.ts";
 import { valuesAt } from "../derive/evaluation.ts";
-import { allEquations } from "../derive/fitting.ts";
+import { allEquations, anywhere } from "../derive/fitting.ts";
 import { screen } from "../derive/screening.ts";
 import { type Structure, structureOf } from "../derive/structure.ts";
 import { type Subject, subjectOf } from "../derive/subject.ts";
@@ -58,9 +58,6 @@ const OPTIONS: readonly (keyof DeriveOptions)[] = [
 ];
 /** Typical number of steps in a derivation. The exact number is not known in advance, so progress is an estimate. */
 const USUAL_STEPS = 400;
-
-/** Capacities above this many requests per second mean that nothing limits the system. */
-const UNLIMITED_RATE = 1e11;
 
 /** A setting without effect is no error here. It simply does not appear in the formulas. */
 const ANY_PART: readonly IdlePart[] = ["egress", "ingress", "disk", "payload"];
@@ -134,12 +131,6 @@ export function ignoredFeatures(model: AnyModel, system: SystemSpec, workload: W
         : []),
   ];
 }
-
-/** Whether the nodes differ for good from those that the capacity formula assumes. */
-const breaksCapacity = (system: SystemSpec): boolean =>
-  system.machines !== undefined ||
-  (system.cpu.serialExecution === true && system.cpu.cores > 1) ||
-  (system.faults ?? []).some((one) => lastingTargets(system, one).length > 0);
 
 export function warningsOf(
   at: OperatingPoint,
@@ -315,7 +306,7 @@ export async function deriveFrom(
     ahead.idle(screened.behavior);
     const structure = await structureOf(screened);
     ahead.loaded();
-    const equations = await allEquations(structure, rate ?? 0);
+    const equations = await allEquations(structure, anywhere(structure, rate ?? 0));
     const validation = validationOf(await validate(structure, equations));
     const parts = checkedModel(structure, equations, validation.text, causal, own);
     const warnings = [

@@ -34,6 +34,7 @@ function variantOf<P extends PointShape>(
     filters: [],
     compared: [],
     modelFiles: [],
+    toDerive: undefined,
     measured: [],
     skipsSimulation: false,
   };
@@ -126,10 +127,10 @@ async function withDefaults<P extends PointShape>(
 }
 
 /** Names the first part of a study that no command can express. */
-function unprintablePart({ skipsSimulation, filters, compared }: Parts): string | undefined {
+function unprintablePart({ skipsSimulation, filters, compared, toDerive }: Parts): string | undefined {
   if (skipsSimulation) return "simulate: false";
   if (filters.length > 0) return "filter";
-  return compared.length > 0 ? "compareWith" : undefined;
+  return compared.length > 0 || toDerive ? "compareWith" : undefined;
 }
 
 /** Returns the study whose models are compared on the metrics that it measures. */
@@ -165,7 +166,10 @@ export async function runStudy<P extends PointShape>(
   const chosen = withChoice(loaded, options);
   const fitted = open.parts.toFit?.length ? await calibrated(chosen.open, chosen.options) : chosen.open;
   const preset = await withDefaults(fitted, chosen.options);
-  const sweep = new SweepRun(withMetrics(preset.open, preset.options));
-  const result = await sweep.run(withLengths(preset.open, preset.options), given, onPlanned);
+  const ready = open.parts.toDerive
+    ? await (await import("./closed-study.ts")).withClosedForms(preset.open, preset.options)
+    : preset;
+  const sweep = new SweepRun(withMetrics(ready.open, ready.options));
+  const result = await sweep.run(withLengths(ready.open, ready.options), given, onPlanned);
   return withSource(result, preset.source?.());
 }

@@ -23,6 +23,7 @@ import type { RunSettings } from "../measure/planning/options.ts";
 import { pointKey } from "../measure/planning/points.ts";
 import { readWarmUpText } from "../measure/planning/run-lengths.ts";
 import { asRun } from "../results/as-run.ts";
+import type { ClosedForm } from "../results/closed-forms.ts";
 import { checkedMeasurement, type Measurement } from "../results/measurements.ts";
 import type { RunFacts } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
@@ -51,6 +52,7 @@ interface Stored {
   readonly hasDefaultMeasures?: true;
   readonly setup?: readonly FixedSetting[];
   readonly calibrations?: readonly Calibration[];
+  readonly closedForms?: readonly ClosedForm[];
   readonly modelNotes?: readonly string[];
   /** Absent in files whose warnings and notes have no fields. */
   readonly notes?: readonly Note[];
@@ -87,6 +89,10 @@ const FORMAT_1 = readShape(
 
 const STANDALONE = readShape(
   "{ standalone: { protocols: [{ name, measures: {…} }], columns: {…}, measuredPoints: [] } }",
+);
+
+const CLOSED_FORMS = readShape(
+  "{ closedForms: [{ title, model, text, latex, symbols: [{ name, tex, meaning, range }], metrics: [], missing: [] }] }",
 );
 
 /**
@@ -149,7 +155,9 @@ export function readStoredResult(path: string, { allowCode }: LoadOptions = {}):
   const missing =
     stored === null
       ? "study"
-      : (missingField(stored, FORMAT_1) ?? (stored.standalone && missingField(stored, STANDALONE)));
+      : (missingField(stored, FORMAT_1) ??
+        (stored.standalone && missingField(stored, STANDALONE)) ??
+        (stored.closedForms && missingField(stored, CLOSED_FORMS)));
   if (missing !== undefined)
     throw new DataError(
       `${path}:1: must be a study result with the field ${missing || "study"}, got ${show(stored)}`,
@@ -224,6 +232,7 @@ function resultOf(path: string, stored: Stored, known: Partial<RunFacts>): Study
     ...known,
     ...(Array.isArray(stored.setup) && { setup: stored.setup }),
     ...(Array.isArray(stored.calibrations) && { calibrations: stored.calibrations }),
+    ...(stored.closedForms && { closedForms: stored.closedForms }),
     ...(modelNotes.length > 0 && { notes, modelNotes }),
     workers,
     started: new Date(started),

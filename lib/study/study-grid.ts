@@ -20,6 +20,7 @@ import {
   withQuantities,
 } from "../measure/planning/points.ts";
 import { unitByName } from "../measure/planning/units-by-name.ts";
+import type { ClosedForm } from "../results/closed-forms.ts";
 import type { MeasurementOptions, MeasurementSource } from "../results/measurements.ts";
 import { setupNotes } from "../results/setup.ts";
 import { atOnce } from "../runs/yielding.ts";
@@ -54,6 +55,9 @@ export interface Parts {
   readonly compared: readonly CompareSpec[];
   /** The paths of models, which are loaded when the study runs, with their options. */
   readonly modelFiles?: readonly (readonly [string, CompareOptions<never>])[];
+  /** The options of `compareWith("derived")`, and the formulas once they are derived. */
+  readonly toDerive?: CompareOptions<never> | undefined;
+  readonly closedForms?: readonly ClosedForm[];
   readonly measured?: readonly (readonly [MeasurementSource, MeasurementOptions])[];
   /** The calibrations that are still to be done. */
   readonly toFit?: readonly CalibrationRequest[];

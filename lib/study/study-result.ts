@@ -22,6 +22,7 @@ import { fileNotes } from "../core/spec/file-notes.ts";
 import type { Warning } from "../core/warning.ts";
 import type { PointFunctions } from "../measure/comparison/compare-spec.ts";
 import type { ComparableModel, CompareOptions, CompareSpec } from "../measure/comparison/comparison.ts";
+import { DERIVED, ONLY_RUN_DERIVES } from "../measure/comparison/stated-model.ts";
 import {
   type MeasureReference,
   type MetricName,
@@ -34,6 +35,7 @@ import { warmUpText } from "../measure/planning/run-lengths.ts";
 import { viewsAsRun } from "../results/as-run.ts";
 import { timesIn } from "../results/breakdowns.ts";
 import { withFitted } from "../results/calibration.ts";
+import type { ClosedForm } from "../results/closed-forms.ts";
 import { measuredScope } from "../results/measurement-columns.ts";
 import {
   addMeasurements,
@@ -47,6 +49,7 @@ import type { RowAttribution, StudyRow } from "../results/row.ts";
 import { warningsOf } from "../results/row-warnings.ts";
 import { setupNotes } from "../results/setup.ts";
 import { measuredPoints } from "../results/unsimulated.ts";
+import { shownClosedForms } from "../views/closed-forms.ts";
 import { BaseResult, type Result } from "../views/common.ts";
 import { type Calibrations, savable } from "../views/export/calibration-file.ts";
 import { type ExportedFiles, type ExportOptions, exportResult } from "../views/export/result-export.ts";
@@ -153,6 +156,11 @@ export class StudyResult<P extends PointShape = PointShape>
   /** The fitted costs, with one entry for each call of `Study.calibrate`. Pass them on as the setting `calibration`. */
   get calibrations(): Calibrations {
     return savable(this.facts.calibrations ?? []);
+  }
+
+  /** The formulas of `compareWith("derived")`. A cell that ends with them shows them typeset, with their verdicts. */
+  get closedForms(): readonly ClosedForm[] {
+    return shownClosedForms(this);
   }
 
   /** The warnings of all rows, each with its point. Tables and charts show them too. */
@@ -277,6 +285,7 @@ export class StudyResult<P extends PointShape = PointShape>
     const isBare = typeof given === "function" && !("evaluate" in given);
     const model = isBare ? { [referenceText(this.mainMeasure)]: given } : given;
     const study = studyAsRun(this).compareWith(model as string, options);
+    if (given === DERIVED) throw new UsageError(ONLY_RUN_DERIVES);
     if (study.compared.length === this.study.compared.length)
       throw new UsageError(
         `study: only run loads a model's file; import the model from ${given}, and pass it to compareWith`,
@@ -338,7 +347,15 @@ export class StudyResult<P extends PointShape = PointShape>
         workload: (point: PointShape) => study.workloadAt(unlabeled(point)),
       },
     ]);
-    const facts = { ...this.facts, measures, points: rows.length, notes: [], modelNotes: [], columns: {} };
+    const facts = {
+      ...this.facts,
+      measures,
+      points: rows.length,
+      notes: [],
+      modelNotes: [],
+      columns: {},
+      closedForms: [],
+    };
     // A computed column is split like its inputs.
     return Object.values(this.facts.columns ?? {})
       .filter(({ inputs }) => inputs.every(({ measure }) => rows.some((row) => measure in row.measures)))
@@ -456,7 +473,7 @@ export class StudyResult<P extends PointShape = PointShape>
     return latencyThroughputPlot(studySource(this), options);
   }
 
-  /** Charts the latency and the load as two panels, each with its model. The study must measure a load, such as `utilization`. */
+  /** Charts the latency and the load as two panels, each with its model. */
   loadPlot(options?: LoadPlotOptions): Chart {
     return loadPlot(this, options);
   }

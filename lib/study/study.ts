@@ -28,7 +28,8 @@ import { checkNames, orElse, show, UsageError } from "../core/errors.ts";
 import { calibrationOf } from "../core/spec/calibration.ts";
 import { type Comparable, compareSpec, type PointFunctions } from "../measure/comparison/compare-spec.ts";
 import type { ComparableModel, CompareOptions } from "../measure/comparison/comparison.ts";
-import { isModelFile } from "../measure/comparison/stated-model.ts";
+import { checkedForDerived } from "../measure/comparison/read-compare.ts";
+import { DERIVED, isModelFile, ONLY_RUN_DERIVES } from "../measure/comparison/stated-model.ts";
 import type { StudyTask, TaskResult } from "../measure/estimation/task.ts";
 import { checkDefinition } from "../measure/planning/check-definition.ts";
 import type { RunOptions, Seedless } from "../measure/planning/options.ts";
@@ -139,6 +140,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    *
    * @param given a `formula` or its text, such as `"commitLatency = rtt + fsync + k; k = ? us"`, where `?` is fitted.
    *   It may also be a model, a file that exports one, or a shipped one by name, such as `"quorumLatency(quorum=2)"`.
+   *   With `"derived"`, the run first derives short formulas for the latency, the load, and the capacity.
    */
   compareWith(given: ComparableModel | string, options?: CompareOptions<P>): Study<P>;
   /**
@@ -148,6 +150,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
   compareWith(given: PointFunctions<P>, options?: CompareOptions<P>): Study<P>;
   compareWith(given: Comparable<P>, options: CompareOptions<P> = {}): Study<P> {
     const { modelFiles = [], compared } = this.parts;
+    if (given === DERIVED) return this.with({ toDerive: checkedForDerived(options) });
     if (typeof given === "string" && isModelFile(given))
       return this.with({ modelFiles: [...modelFiles, [given, options as CompareOptions<never>]] });
     const spec = compareSpec(this, given, options, this.namedProtocols(), this.definition.units);
@@ -399,6 +402,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
       throw new UsageError(
         `study: only run loads a model's file; import the model from ${file[0]}, and pass it to compareWith`,
       );
+    if (this.parts.toDerive) throw new UsageError(ONLY_RUN_DERIVES);
     if (this.parts.toFit?.length)
       throw new UsageError(
         "study: only run calibrates; pass the result of await study.fitCosts() to scenario as the setting calibration",

@@ -209,6 +209,7 @@ export class SweepRun<P extends PointShape> {
       rows as never,
       {
         ...facts,
+        ...(parts.closedForms && { closedForms: parts.closedForms }),
         ...(notes.length > 0 && { notes, modelNotes: notes.map(({ text }) => text) }),
       },
       measurements,

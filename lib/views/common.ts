@@ -49,6 +49,12 @@ export interface Result<Row extends object = object> {
   toScript(): string;
 }
 
+/** Returns a list with a result's closed forms as its one item, or an empty list if it has none. */
+function closedFormsIn(result: object): object[] {
+  const forms: readonly object[] = Reflect.get(result, "closedForms") ?? [];
+  return forms.length > 0 ? [forms] : [];
+}
+
 /** Implements the members of `Result` that depend only on the result's origin. */
 export abstract class BaseResult {
   abstract table(): TextTable;
@@ -84,12 +90,17 @@ export abstract class BaseResult {
   }
 
   [inspect.custom](): string {
-    return String(this.table());
+    return [this.table(), ...closedFormsIn(this)].join("\n\n");
   }
 
   [RICH_DISPLAY](): Readonly<Record<string, unknown>> {
-    const table = this.table();
-    return { "text/html": table.html(), "text/plain": String(table) };
+    const [table, [forms]] = [this.table(), closedFormsIn(this)];
+    if (forms === undefined) return { "text/html": table.html(), "text/plain": String(table) };
+    // Of all formats, only Markdown has its math typeset by every viewer.
+    return {
+      "text/markdown": `${table.html()}\n\n${Reflect.get(forms, RICH_DISPLAY)()["text/markdown"]}`,
+      "text/plain": `${table}\n\n${forms}`,
+    };
   }
 }
 

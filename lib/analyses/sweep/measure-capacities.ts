@@ -5,14 +5,12 @@ import { type CapacityTask, runCapacityTask } from "../../measure/capacity/satur
 import { studyRuns } from "../../measure/estimation/single-run.ts";
 import { readJournal } from "../../measure/planning/job-options.ts";
 import { type RunOptions, readRunOptions } from "../../measure/planning/options.ts";
-import { announceBeforeRuns } from "../../measure/progress/progress.ts";
+import { noticesBeforeRuns } from "../../measure/progress/progress.ts";
 import { stopSignal } from "../../measure/progress/stop-signal.ts";
 import { protocolIndex } from "../../protocols/index.ts";
 import { openBackend } from "../../runs/backends.ts";
 import { runAll } from "../../runs/executor.ts";
 import { yieldToEventLoop } from "../../runs/yielding.ts";
-
-const NOTICE_EVERY_MS = 5000;
 
 /** Builds the workload of each point, which measures its capacity. Returns false if the study's own signal aborts. */
 export async function measureCapacities<Point>(
@@ -21,12 +19,9 @@ export async function measureCapacities<Point>(
   options: RunOptions,
 ): Promise<boolean> {
   const signal = stopSignal(options?.signal);
-  let last = performance.now();
-  const announce = (done: number, total: number): void => {
-    if (performance.now() - last < NOTICE_EVERY_MS) return;
-    last = performance.now();
-    announceBeforeRuns(`${study.title}: measured ${done} of ${total} capacities`, points.length, 1, options);
-  };
+  const notice = noticesBeforeRuns(points.length, options);
+  const announce = (done: number, total: number): void =>
+    notice(`${study.title}: measured ${done} of ${total} capacities`);
   const tasks = new Map<string, CapacityTask>();
   for (const point of points) {
     await yieldToEventLoop();

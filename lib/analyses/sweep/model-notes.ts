@@ -1,5 +1,6 @@
 /** Completes the comparison of a finished sweep: fits constants, prints equations, and explains missing models. */
 
+import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Note } from "../../core/warning.ts";
 import {
   type CompareSpec,
@@ -10,6 +11,7 @@ import {
 } from "../../measure/comparison/comparison.ts";
 import { nearestModel } from "../../measure/comparison/model-choice.ts";
 import { modelLabel } from "../../measure/comparison/model-names.ts";
+import { DERIVED } from "../../measure/comparison/stated-model.ts";
 import { compare, withDoubts } from "../../measure/comparison/verdicts.ts";
 import { unservedShare } from "../../measure/estimation/requests.ts";
 import { type MeasureReference, referenceText, shownReference } from "../../measure/metrics/metrics.ts";
@@ -93,6 +95,28 @@ function unusedNotes(compared: readonly CompareSpec[], measures: readonly Measur
   });
 }
 
+/** Names the default models of requests that call numeric routines, and so cannot be printed. */
+function solverNotes(rows: readonly StudyRow[], compared: readonly CompareSpec[]): Note[] {
+  const isUsed = (id: string): boolean =>
+    rows.some(
+      ({ workload, comparisons }) =>
+        "rate" in workload.arrivals &&
+        hasClients(workload) &&
+        comparisons.some(({ model, verdict }) => model === id && verdict),
+    );
+  const ids = compared.flatMap(({ model, protocols }) =>
+    protocols && Object.keys(model.functions ?? {}).length > 0 && isUsed(model.id) ? model.id : [],
+  );
+  if (ids.length === 0 || compared.some(({ protocols }) => !protocols)) return [];
+  const subject = ids.length === 1 ? "The model is a numeric solver" : "The models are numeric solvers";
+  return [
+    {
+      code: "solver",
+      text: `${subject}; --model ${DERIVED} or compareWith("${DERIVED}") gives closed forms`,
+    },
+  ];
+}
+
 /** @param why explains a missing default model. It is absent if the user chose the models. */
 export function finishComparison(
   rows: readonly StudyRow[],
@@ -102,7 +126,9 @@ export function finishComparison(
 ): Compared {
   const notes = [
     ...compared.flatMap((spec) => [...equationNotes(spec), ...bitNotes(spec, rows)]),
-    ...(why ? missingNotes(rows, measures, why) : unusedNotes(compared, measures)),
+    ...(why
+      ? [...missingNotes(rows, measures, why), ...solverNotes(rows, compared)]
+      : unusedNotes(compared, measures)),
   ];
   return compared.reduce<Compared>(
     (soFar, { model }, index) => (model.unknowns?.length ? withFit(soFar, index) : soFar),

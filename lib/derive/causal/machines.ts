@@ -92,3 +92,9 @@ export const kindsOf = ({ reads }: WorkloadSpec): (readonly [kind: Trial["kind"]
       ["read", reads],
     ] as const
   ).filter(([, share]) => share > 0);
+
+/** Whether the nodes differ for good from those that the capacity formula assumes. */
+export const breaksCapacity = (system: SystemSpec): boolean =>
+  system.machines !== undefined ||
+  (system.cpu.serialExecution === true && system.cpu.cores > 1) ||
+  (system.faults ?? []).some((one) => lastingTargets(system, one).length > 0);

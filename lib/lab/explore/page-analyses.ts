@@ -17,6 +17,7 @@ export {
   unavailable as overTime,
   unavailable as timePlot,
   unavailable as deriveFrom,
+  unavailable as withClosedForms,
   unavailable as explainGap,
   unavailable as findCrossover,
   unavailable as findPlacements,

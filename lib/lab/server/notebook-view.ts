@@ -5,6 +5,7 @@
  * The HTML comes from the report renderer, with static images instead of Plotly charts.
  */
 import { createHash } from "node:crypto";
+import { formulaStyle } from "../../charts/export/typeset.ts";
 import { FILE_FORMATS } from "../../core/file-format.ts";
 import { parseJson, sortedJson } from "../../notebook/json-numbers.ts";
 import {
@@ -19,7 +20,6 @@ import {
   type TextCell,
 } from "../../notebook/notebook-file.ts";
 import { filesOf, hasWritten, isOutOfDate, withFiles, withMark } from "../../notebook/out-of-date.ts";
-import { formulaStyle } from "../../notebook/report/formulas.ts";
 import { MarkdownRenderer } from "../../notebook/report/markdown.ts";
 import { OutputRenderer } from "../../notebook/report/outputs.ts";
 import { newNotebook } from "../explore/explored-notebook.ts";

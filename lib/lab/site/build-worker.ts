@@ -27,6 +27,7 @@ export interface OwnSystem {
 /** The analyses and charts that Explore never uses. */
 const UNUSED = [
   "analyses/crossover/crossover",
+  "study/closed-study",
   "study/derive-study",
   "study/place-study",
   "views/plots/breakdown-plot",

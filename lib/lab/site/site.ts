@@ -8,11 +8,11 @@
 
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
+import { formulaStyle } from "../../charts/export/typeset.ts";
 import { DataError, messageOf, UsageError } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { FileSaver } from "../../files/output-folder.ts";
 import { readNotebook } from "../../notebook/notebook-file.ts";
-import { formulaStyle } from "../../notebook/report/formulas.ts";
 import { provenance } from "../../notebook/report/provenance.ts";
 import { notebookReport, provenanceSection } from "../../notebook/report/report.ts";
 import { atOnce } from "../../runs/yielding.ts";

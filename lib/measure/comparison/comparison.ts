@@ -33,7 +33,7 @@ import {
   stabilityLimit,
   withClosedLoops,
 } from "./operational-laws.ts";
-import { BUSIEST, predictedMetrics, quantileOutput, withImpliedMetrics } from "./predicted-metrics.ts";
+import { predictedMetrics, quantileOutput, withImpliedMetrics } from "./predicted-metrics.ts";
 import { withRandomTrips } from "./random-trips.ts";
 import { sharesBatches, withSharedBatches } from "./shared-batches.ts";
 import { cycleWithSharedWrites, sharesWrites } from "./shared-writes.ts";
@@ -69,6 +69,8 @@ export interface ComparableModel {
   readonly covers?: readonly Feature[];
   readonly ignores?: readonly Feature[];
   readonly predicts?: Readonly<Record<string, string>>;
+  readonly loads?: readonly string[];
+  readonly functions?: object;
   readonly inputs?: InputTable;
   /** The equations and the constants to fit, if the user wrote the model as a line of text. */
   readonly text?: string;
@@ -446,8 +448,10 @@ function answerOf(spec: CompareSpec, one: Case): Answer {
   const implied = {
     ...(lacks("throughput") && "rate" in arrivals && { throughput: arrivals.rate * served }),
     ...(lacks("capacity") && { capacity: impliedCapacity(spec, one) * served }),
-    ...(lacks(UTILIZATION) &&
-      !mayFillOthers(system) && { [UTILIZATION]: Math.max(...BUSIEST.map((name) => answer.outputs[name])) }),
+    ...(model.loads &&
+      !mayFillOthers(system) && {
+        [UTILIZATION]: Math.max(...model.loads.map((name) => answer.outputs[name])),
+      }),
   };
   const quantiles = map.flatMap(({ reference: { measure, statistic }, output }) => {
     const [probability, general] = [quantileOfLabel(statistic), quantileOutput(measure)];

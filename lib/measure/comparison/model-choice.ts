@@ -138,7 +138,10 @@ function candidatesFor(metric: string, cases: readonly Case[]): ComparableModel[
   const scored = formulasReading(cases[0].system.protocol)
     .filter((model) => metric in withImpliedMetrics(model))
     // By an output `utilization`, some models mean one lock or one server.
-    .filter((model) => !isLoad(metric) || model.predicts !== undefined || !(metric in model.outputs))
+    .filter(
+      (model) =>
+        !isLoad(metric) || (model.predicts ?? model.loads) !== undefined || !(metric in model.outputs),
+    )
     .map((model) => {
       const ignored = cases.flatMap(({ system, workload }) => unrepresented(model, system, workload));
       const approximated = cases.filter((one) => lacksClosedLoop(model, one)).length;

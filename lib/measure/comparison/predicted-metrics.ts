@@ -8,6 +8,7 @@ import { GENERAL_NAMES, isLoad, LATENCY_NAMES, metricIn, metricNames } from "../
 interface Predicting {
   readonly outputs: Readonly<Record<string, Quantity>>;
   readonly inputs?: object;
+  readonly loads?: readonly string[];
   readonly predicts?: Readonly<Record<string, string>>;
 }
 
@@ -31,8 +32,8 @@ export function predictedMetrics({ outputs, predicts }: Predicting): Readonly<Re
   return Object.fromEntries(pairs);
 }
 
-/** The outputs whose maximum is the utilization of the busiest CPU or link. */
-export const BUSIEST = ["busiestCpu", "busiestEgress", "busiestIngress"];
+/** The output that a prediction gains if its model declares `loads`. It is the highest of them. */
+export const IMPLIED_LOAD = "impliedUtilization";
 
 const PERCENTILES = ["p50", "p75", "p90", "p95", "p99", "p99.9"];
 
@@ -41,7 +42,7 @@ export const quantileOutput = (latency: string): string => `${latency}Quantile`;
 
 /**
  * Adds the metrics that follow from a model at other inputs. Any model of the latency under load gives the throughput and
- * the capacity. A model of the busiest CPU and links gives the utilization. A model of one quantile gives the others.
+ * the capacity. A model with `loads` gives the utilization. A model of one quantile gives the others.
  */
 export function withImpliedMetrics(model: Predicting): Readonly<Record<string, string>> {
   const own = predictedMetrics(model);
@@ -53,10 +54,9 @@ export function withImpliedMetrics(model: Predicting): Readonly<Record<string, s
   const isOfLatency = LATENCY_NAMES.some((name) => name in own);
   return {
     ...(isOfLatency && { throughput: "impliedThroughput", capacity: "impliedCapacity" }),
-    ...("egressUtilisationMax" in own &&
-      BUSIEST.every((name) => name in model.outputs) && { [UTILIZATION]: "impliedUtilization" }),
     ...Object.fromEntries(quantiles),
     ...own,
+    ...(model.loads && { [UTILIZATION]: IMPLIED_LOAD }),
   };
 }
 

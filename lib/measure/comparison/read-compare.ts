@@ -58,6 +58,14 @@ export function readCompare<P>(
   };
 }
 
+/** Validates the options of `compareWith("derived")`. */
+export function checkedForDerived<P>(options: CompareOptions<P>): CompareOptions<never> {
+  const names = Object.keys(options ?? {});
+  checkNames("study: compareWith derived", "option", names, ["name", "tolerance", "where"]);
+  checkTolerance(options?.tolerance ?? DEFAULT_TOLERANCE);
+  return { ...options } as CompareOptions<never>;
+}
+
 /** Validates a tolerance by passing it to `verdict`, which throws if it is invalid. */
 function checkTolerance(tolerance: Tolerance): void {
   verdict({ low: 1, high: 1 }, 1, tolerance);

@@ -15,6 +15,10 @@ import { functionNamed } from "./formula-functions.ts";
 import { calledModel } from "./model-call.ts";
 import { shippedModel } from "./protocol-formulas.ts";
 
+/** The name of the model that a sweep derives for its own points. */
+export const DERIVED = "derived";
+export const ONLY_RUN_DERIVES = `study: only a sweep's run derives closed forms; call compareWith("${DERIVED}") before run, and pass result.closedForms[0].text to other analyses`;
+
 /** Whether a text is the path of a file that exports a model. */
 export const isModelFile = (text: string): boolean =>
   /\.[cm]?[jt]s$/.test(text) || (!isEquation(text) && /[\\/]/.test(text));
@@ -86,6 +90,7 @@ export function statedModel(
   taken: readonly string[] = [],
   name?: string,
 ): ComparableModel {
+  if (text === DERIVED) throw new UsageError(ONLY_RUN_DERIVES);
   const vocabulary = vocabularyWith(units);
   const called = calledModel(text, vocabulary);
   if (called !== undefined) return called;

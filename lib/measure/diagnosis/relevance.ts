@@ -37,13 +37,14 @@ const RATES: readonly string[] = [
   ...SCALAR_NAMES.filter((name) => name.includes("Utilisation")),
 ];
 
-const IS_IN: Readonly<Record<Scope, (shown: ShownStatistic) => boolean>> = {
+const IS_IN: Readonly<Record<Scope | "utilization", (shown: ShownStatistic) => boolean>> = {
   tail: (shown) => isTime(shown) && shown.statistic !== "mean",
   mean: (shown) => isTime(shown) && shown.statistic === "mean",
   time: isTime,
   recovery: ({ measure }) => readRecoveryMetric(measure) !== undefined,
   throughput: ({ measure }) => measure === "throughput",
   rates: ({ measure }) => RATES.includes(measure),
+  utilization: ({ measure }) => measure === UTILIZATION,
   closed: ({ measure, isClosed }) => isClosed && ["throughput", ...RATES].includes(measure),
   outcomes: ({ measure }) => isLatency(measure) || measure === "failedShare",
   capacity: ({ measure }) => measure === "capacity",
@@ -51,13 +52,13 @@ const IS_IN: Readonly<Record<Scope, (shown: ShownStatistic) => boolean>> = {
 };
 
 /** The other notes concern every metric. */
-const NOTES: Readonly<Record<string, Scope>> = {
+const NOTES: Readonly<Record<string, keyof typeof IS_IN>> = {
   "control-variates": "mean",
   "uneven-users": "mean",
   "lost-requests": "time",
   "offered-rate": "throughput",
   capacity: "capacity",
-  busiest: "rates",
+  busiest: "utilization",
   censored: "recovery",
   load: "load",
 };

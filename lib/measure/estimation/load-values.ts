@@ -1,10 +1,11 @@
 /** Computes the metrics of load for a run, or for one of its batches. */
 import { sum } from "../../core/math/sum.ts";
+import type { AnyProtocol } from "../../simulation/protocol.ts";
 import type { Batch } from "../../simulation/timed/batches.ts";
 import { crossFitted } from "../../simulation/timed/load-watch.ts";
 import type { TrafficCounts } from "../../simulation/timed/network/traffic.ts";
 import { isLag, lagValues } from "../../simulation/timed/replica-lag.ts";
-import { type TrafficMetric, trafficMetric } from "../metrics/load-metrics.ts";
+import { type TrafficMetric, trafficMetric, UTILIZATION } from "../metrics/load-metrics.ts";
 
 type Run = Pick<Batch, "load" | "utilisation" | "traffic" | "lag">;
 
@@ -35,6 +36,10 @@ function trafficOf({ traffic = [], utilisation }: Run, metric: TrafficMetric): n
   const value = amountOf(traffic, metric, utilisation.cpu.length) / divisor;
   return metric.dimension === "bandwidth" ? 8 * value : value;
 }
+
+/** Lists the metrics that a run has without a request: the utilization, which its samples already hold. Processes report their own. */
+export const usualLoad = ({ measures = {}, profile }: AnyProtocol, { load }: Run): string[] =>
+  load && profile === undefined && !(UTILIZATION in measures) ? [UTILIZATION] : [];
 
 /** Returns the value of each metric. It is NaN for one per request if no request ended, and for the lag without a log. */
 export const loadValues = (names: readonly string[], run: Run): Record<string, number> =>

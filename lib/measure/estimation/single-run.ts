@@ -31,7 +31,7 @@ import { trafficMetric } from "../metrics/load-metrics.ts";
 import type { ScalarName } from "../metrics/metrics.ts";
 import { hungRequest } from "./hung-request.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
-import { largest, loadValues } from "./load-values.ts";
+import { largest, loadValues, usualLoad } from "./load-values.ts";
 import { outcomeOfTask, protocolOf } from "./protocol-run.ts";
 import { Recorder } from "./recorder.ts";
 import { runDigest } from "./run-digest.ts";
@@ -331,7 +331,7 @@ function summaryOf(
     ...recorder.observations,
     ...withOwn(measuresOf(protocol, run, counts), {
       ...costsOf(task.system, run),
-      ...loadValues(task.load ?? [], run),
+      ...loadValues([...usualLoad(protocol, run), ...(task.load ?? [])], run),
       ...(saturated && { capacity: saturated.capacity }),
     }),
     halves: recorder.inOrder.means,

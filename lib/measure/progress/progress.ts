@@ -173,6 +173,21 @@ export function announceBeforeRuns(
   progressListener("", options).update({ ...counts, rate: 0, secondsLeft: null, current: null, notice });
 }
 
+const NOTICE_EVERY_MS = 5000;
+
+/** Returns a function that shows the progress of a study's preparation, at most every few seconds. */
+export function noticesBeforeRuns(
+  points: number,
+  options: Parameters<typeof progressListener>[1],
+): (notice: string) => void {
+  let last = performance.now();
+  return (notice) => {
+    if (performance.now() - last < NOTICE_EVERY_MS) return;
+    last = performance.now();
+    announceBeforeRuns(notice, points, 1, options);
+  };
+}
+
 /**
  * Reports finished runs to the caller's callback, or to a progress line such as `elections: 400 of 1000, 3 s
  * left`.

@@ -226,7 +226,6 @@ export const balancedLatency = defineModel({
       dimension: "one",
       meaning: "factor by which service-time variability and imperfect choices scale the wait",
     },
-    messageLoad: MESSAGE_LOAD,
     transit: duration("t_o", "overhead plus the wait for that CPU or link"),
   },
   outputs: {
@@ -241,6 +240,7 @@ export const balancedLatency = defineModel({
       dimension: "time",
       meaning: "p-quantile of the client's latency",
     },
+    messageLoad: MESSAGE_LOAD,
     roughTail: {
       tex: "r",
       dimension: "one",
@@ -377,6 +377,7 @@ export const balancedLatency = defineModel({
   ],
   requires: ["fanOut <= servers"],
   stable: ["utilisation < 1", "messageLoad < 1"],
+  loads: ["utilisation", "messageLoad"],
   reads: ["balancer"],
   covers: [
     "reads",

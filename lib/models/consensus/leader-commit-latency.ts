@@ -145,6 +145,7 @@ export const leaderCommitLatency = defineModel({
     "followerUtilisation < 1",
     "windowUtilization < 1",
   ],
+  loads: ["leaderUtilisation", "followerUtilisation"],
   reads: LEADER_PROTOCOLS,
   fromSystem: readCommitInputs,
 });

@@ -30,6 +30,7 @@ interface CycleDefinition<Own extends Inputs, Term extends string>
     "id" | "title" | "cites" | "assumes" | "covers" | "ignores" | "own" | "requires"
   > {
   readonly reads: readonly string[];
+  readonly loads?: readonly string[];
   readonly fromSystem: NonNullable<FlowDefinition<Own>["fromSystem"]>;
   /** The outputs that `solve` returns. */
   readonly terms: Readonly<Record<Term, Quantity>>;

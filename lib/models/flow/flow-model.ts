@@ -418,6 +418,7 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
     ],
     requires: definition.requires,
     stable: STABLE,
+    loads: ["busiestCpu", "busiestEgress", "busiestIngress"],
     ...(reads === undefined ? {} : { reads: [reads].flat() }),
     ...(fromSystem === undefined ? {} : { fromSystem }),
   });

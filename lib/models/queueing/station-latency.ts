@@ -54,6 +54,7 @@ export const stationLatency = defineModel({
     "clientLatency = commitLatency + clientDelay",
   ],
   stable: ["utilisation < 1"],
+  loads: ["utilisation"],
   reads: ["station", "clock-sync"],
   fromSystem(system, workload) {
     const where = "stationLatency";

@@ -345,6 +345,7 @@ export const layeredServices = defineModel({
     "clientLatency = commitLatency + clientDelay",
   ],
   stable: ["busiest < 1"],
+  loads: ["busiest"],
   reads: ["services"],
   covers: ["client distance", "in-order links", "jitter", "requests timed by replies"],
   fromSystem,

@@ -92,11 +92,11 @@ export const shardedLatency = defineModel({
     },
     overhead: { ...duration("o", "network round trip and CPU time added to each request"), default: 0 },
   },
-  between: { messageLoad: MESSAGE_LOAD },
   outputs: {
     utilization: { tex: "\\rho", dimension: "one", meaning: "utilization of the busiest server" },
     commitLatency: duration("T", "mean response time at the router"),
     clientLatency: CLIENT_LATENCY,
+    messageLoad: MESSAGE_LOAD,
   },
   functions: {
     largest: {
@@ -122,6 +122,7 @@ export const shardedLatency = defineModel({
     "clientLatency = commitLatency + clientDelay",
   ],
   stable: ["utilization < 1", "messageLoad < 1"],
+  loads: ["utilization", "messageLoad"],
   reads: ["sharded-store"],
   fromSystem,
 });

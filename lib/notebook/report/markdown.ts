@@ -5,8 +5,8 @@
 import { readFileSync, statSync } from "node:fs";
 import { extname, resolve, sep } from "node:path";
 import { Marked, type Token, type TokenizerAndRendererExtension } from "marked";
+import { typeset } from "../../charts/export/typeset.ts";
 import { joined, type TextCell } from "../notebook-file.ts";
-import { typeset } from "./formulas.ts";
 import { escapeStrayTags, sanitizeHtml } from "./sanitize-html.ts";
 
 export interface Heading {

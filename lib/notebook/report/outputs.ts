@@ -3,12 +3,12 @@
 import { stripVTControlCharacters } from "node:util";
 import { captionOf, methodHtml, withoutFootnote } from "../../charts/caption.ts";
 import { jsonInScript } from "../../charts/export/html.ts";
+import { typeset, withTypesetFormulas } from "../../charts/export/typeset.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME, type PlotlyFigure } from "../mime.ts";
 import { joined, type MultilineText, type Output } from "../notebook-file.ts";
 import { FALSE_CLAIM } from "../summary-outputs.ts";
 import { pageFigure } from "./figures.ts";
-import { typeset, withTypesetFormulas } from "./formulas.ts";
 import type { MarkdownRenderer } from "./markdown.ts";
 import { ignoredAttributes } from "./older-figures.ts";
 import { sanitizeHtml } from "./sanitize-html.ts";

@@ -6,6 +6,7 @@
  */
 
 import { createHash } from "node:crypto";
+import { formulaStyle } from "../../charts/export/typeset.ts";
 import { checkKeys } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { withoutProgress } from "../cell-outputs.ts";
@@ -23,7 +24,6 @@ import { projectRoot } from "../project-root.ts";
 import { liftedSummary, summaryPartOf } from "../summary-outputs.ts";
 import { highlight } from "./code.ts";
 import { mapOutlines, plotlySource } from "./figures.ts";
-import { formulaStyle } from "./formulas.ts";
 import { type Heading, MarkdownRenderer } from "./markdown.ts";
 import { OutputRenderer } from "./outputs.ts";
 import type { Provenance } from "./provenance.ts";

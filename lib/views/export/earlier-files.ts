@@ -11,7 +11,7 @@ export const PROVENANCE = "provenance.json";
 export const UNFINISHED = "unfinished";
 
 const DATA_FILE =
-  /^(?:rows(?:-measured)?\.(?:csv|parquet|json)|(?:columns|result)\.json|(?:table|numbers)\.tex|report\.html)$/;
+  /^(?:rows(?:-measured)?\.(?:csv|parquet|json)|(?:columns|result)\.json|(?:table|numbers|equations)\.tex|report\.html)$/;
 const CHART_FILE = /\.(?:svg|png|pdf|caption\.t(?:ex|xt)|method\.txt)$/;
 /** Matches the paths that an export may write, so that an edited list cannot point outside the folder. */
 const EXPORTED_PATH = /^(?:unfinished\/)?(?:figures\/)?\w[\w.-]*$/;

@@ -5,6 +5,7 @@
 
 import { figureHtml, htmlPage, inScript } from "../../charts/export/html.ts";
 import { plotlyLibrary } from "../../charts/export/plotly-file.ts";
+import type * as Typesetter from "../../charts/export/typeset.ts";
 import type { Figure } from "../../charts/figure.ts";
 import { FONT_FAMILY } from "../../charts/text.ts";
 import { escapeHtml } from "../../core/html-text.ts";
@@ -12,6 +13,7 @@ import { listed } from "../../core/words.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
 import { isTraced } from "../../results/breakdowns.ts";
 import type { ResultData } from "../../results/result-data.ts";
+import { closedFormsHtml } from "../closed-forms.ts";
 import { parameterTitle, studyTitle } from "../plots/figure-text.ts";
 import { leadingMetric } from "../plots/main-figure.ts";
 import { varyingIn } from "../plots/source.ts";
@@ -55,9 +57,18 @@ function titleOf(result: ResultData): string {
   return studyTitle(result, swept.length === 0 ? title : `${title} by ${listed(swept)}`);
 }
 
-/** Returns the HTML of the report. */
-export function reportPage(result: ResultData, figures: Readonly<Record<string, Figure>>): string {
+/**
+ * Returns the HTML of the report.
+ *
+ * @param math typesets the closed forms. It is slow to load, so a result without them has none.
+ */
+export function reportPage(
+  result: ResultData,
+  figures: Readonly<Record<string, Figure>>,
+  math?: typeof Typesetter,
+): string {
   const { rows, facts } = result;
+  const forms = math === undefined ? "" : `<section>\n${closedFormsHtml(result, math.typeset)}\n</section>`;
   const title = titleOf(result);
   const drawn = Object.values(figures).map((figure, i) => figureHtml(figure, { id: `figure-${i + 1}` }));
   const table =
@@ -72,7 +83,7 @@ export function reportPage(result: ResultData, figures: Readonly<Record<string, 
   const body = [
     `<h1>${escapeHtml(title)}</h1>`,
     stopped,
-    drawn[0] ?? "",
+    (drawn[0] ?? "") + forms,
     section("Results", table),
     drawn.length < 2 ? "" : section("More figures", drawn.slice(1).join("\n")),
     traced
@@ -93,5 +104,5 @@ export function reportPage(result: ResultData, figures: Readonly<Record<string, 
       ].join("\n"),
     ),
   ];
-  return htmlPage(title, [`<style>${STYLE}</style>`, script], body);
+  return htmlPage(title, [`<style>${STYLE}${math?.formulaStyle(forms) ?? ""}</style>`, script], body);
 }

@@ -14,6 +14,7 @@ import { DEFAULT_WIDTH, type FigureWidth, pixelsOf } from "../../charts/page-wid
 import { checkNames, DomainError, show } from "../../core/errors.ts";
 import { checksum } from "../../files/written-files.ts";
 import type { ResultData } from "../../results/result-data.ts";
+import { closedFormsLatex } from "../closed-forms.ts";
 import { defaultFigures, releasedFigures } from "../plots/result-figure-set.ts";
 import { MEASURED_FILE, measuredCsv } from "../tables/measured-columns.ts";
 import { studyTable } from "../tables/study-table.ts";
@@ -68,7 +69,8 @@ export interface ExportedFiles extends FolderChanges {
 
 /**
  * Writes `rows.csv`, `rows.parquet`, `columns.json`, `result.json`, `provenance.json`, `report.html`,
- * `table.tex`, `numbers.tex`, `references.bib`, and `figures/` with the charts and their captions.
+ * `table.tex`, `numbers.tex`, `references.bib`, `figures/` with the charts and their captions, and any closed forms as
+ * `equations.tex`.
  *
  * If one file fails, the others are still written. A complete result in the folder stays until the new one is
  * complete. An edited or unknown file is copied to `protolab-backups` before it is overwritten. Only a full
@@ -113,6 +115,7 @@ async function writeAll(
 ): Promise<Drawn> {
   const wants = (format: ResultFormat): boolean => formats.includes(format);
   const released = withReleasedModels(result);
+  const hasForms = Boolean(result.facts.closedForms?.length);
   await writeTables(into, () => columnsOf(released), formats);
   if (wants("csv") && result.measurements.length > 0)
     await into.write(MEASURED_FILE, () => measuredCsv(result));
@@ -122,6 +125,7 @@ async function writeAll(
     // Any print option skips the table for the screen, which takes much memory in a large sweep.
     await into.write("table.tex", () => texParts(studyTable(result, { intervals: true })));
     await into.write("numbers.tex", () => latexNumbers(released));
+    if (hasForms) await into.write("equations.tex", () => closedFormsLatex(result));
     // Import lazily, because this module loads every model and would slow down the start of every study.
     const { bibtex, hasSources } = await import("./references.ts");
     await into.write("references.bib", () => `${bibtex(namesIn(released).filter(hasSources))}\n`);
@@ -134,7 +138,8 @@ async function writeAll(
     (options.warn ?? console.error)(`export: no chart ${name}: ${firstLineOf(error)}`);
   const isDefault = options.figures === undefined && result.rows.length > 0;
   const figures = isDefault ? defaultFigures(result, onDrawFailure, onOmitted) : (options.figures ?? {});
-  if (wants("html")) await into.write("report.html", () => reportPage(result, figures));
+  const math = hasForms && wants("html") ? await import("../../charts/export/typeset.ts") : undefined;
+  if (wants("html")) await into.write("report.html", () => reportPage(result, figures, math));
   const earlier = isDefault && wanted.length > 0 ? releasedFigures(result, released, onDrawFailure) : {};
   return draw(into, { ...figures, ...earlier }, wanted, options, onDrawFailure);
 }

@@ -48,6 +48,7 @@ export function resultJson(result: ResultData) {
     ...(setup && settings.measures === null && { hasDefaultMeasures: true }),
     ...(setup && { setup }),
     ...(calibrations && { calibrations }),
+    ...(result.facts.closedForms && { closedForms: result.facts.closedForms }),
     ...(modelNotes && { modelNotes }),
     notes,
     units: unitsOf(result),

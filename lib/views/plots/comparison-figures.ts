@@ -21,7 +21,8 @@ import {
 import type { ResultData } from "../../results/result-data.ts";
 import type { StudyRow } from "../../results/row.ts";
 import { withAllModels } from "../../results/shown-models.ts";
-import { notesOf, parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
+import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
+import { notesOf } from "../tables/table-notes.ts";
 import { noneSeenNotes } from "./figure-notes.ts";
 import {
   atExample,

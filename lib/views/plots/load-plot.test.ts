@@ -29,8 +29,10 @@ test("latency and load are two panels, in which a line means the same", async ()
   assert.throws(() => result.loadPlot({ yScale: "log" } as object), /loadPlot: unknown option/);
 });
 
-test("without a measured load, loadPlot names the option, and an export has no such figure", async () => {
+test("loadPlot needs no option of the run, but an export has the figure only if the load was measured", async () => {
   const result = await raft.run(RUN);
-  assert.throws(() => result.loadPlot(), /needs a measured load; run with measure/);
+  const loads = viewOf(result.loadPlot()).traces.filter(({ yaxis }) => yaxis === "y2");
+  const measured = result.rows.map(({ measures }) => measures.utilization?.mean);
+  assert.ok(loads.some(({ y }) => String(y) === String(measured)));
   assert.ok(!("latency-load" in defaultFigures(result)));
 });

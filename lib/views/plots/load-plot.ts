@@ -3,6 +3,7 @@
 import type { Chart } from "../../charts/chart.ts";
 import { type PanelsOptions, panels } from "../../charts/figures/panels.ts";
 import { checkNames, UsageError } from "../../core/errors.ts";
+import { UTILIZATION } from "../../measure/metrics/load-metrics.ts";
 import { isLoad, type MetricName, referenceText } from "../../measure/metrics/metrics.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import { isLag } from "../../simulation/timed/replica-lag.ts";
@@ -19,7 +20,7 @@ export interface LoadPlotOptions
     Pick<SweepPlotOptions, (typeof SHARED)[number]> {
   /** The metric of the first panel. Defaults to the first measured one that is no load. */
   readonly y?: MetricName;
-  /** The metric of the second panel. Defaults to the first measured load, such as `utilization`. */
+  /** The metric of the second panel. Defaults to the first load in `measure`, or else `utilization`. */
   readonly load?: MetricName;
 }
 
@@ -34,11 +35,10 @@ export function loadPlot(result: ResultData, options: LoadPlotOptions = {}): Cha
   checkNames("study: loadPlot", "option", Object.keys(options), [
     ...new Set([...SHARED, "y", "load", ...whole]),
   ]);
-  const { y = firstMeasured(result, false) ?? "clientLatency", load = firstMeasured(result, true) } = options;
-  if (load === undefined)
-    throw new UsageError(
-      'study: loadPlot needs a measured load; run with measure: "clientLatency,utilization"',
-    );
+  const { y = firstMeasured(result, false) ?? "clientLatency" } = options;
+  const { load = firstMeasured(result, true) ?? UTILIZATION } = options;
+  if (options.load === undefined && !result.rows.some(({ measures }) => load in measures))
+    throw new UsageError('study: loadPlot needs a load; add "utilization" to the option measure');
   const only = (keys: readonly string[]): object =>
     Object.fromEntries(Object.entries(options).filter(([key]) => keys.includes(key)));
   return panels(

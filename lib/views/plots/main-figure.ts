@@ -8,8 +8,10 @@ import { warningOf } from "../../core/warning-codes.ts";
 import { listed } from "../../core/words.ts";
 import { predictedMetrics } from "../../measure/comparison/predicted-metrics.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
+import { UTILIZATION } from "../../measure/metrics/load-metrics.ts";
 import { hasQuantiles, metricIn, referenceText } from "../../measure/metrics/metrics.ts";
 import type { PointValue } from "../../measure/planning/points.ts";
+import { withLoadModels } from "../../results/load-models.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import type { StudyRow } from "../../results/row.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
@@ -67,6 +69,8 @@ export function studyPlot(result: ResultData, options: SweepPlotOptions = {}): C
   const sets = (keys: readonly (keyof SweepPlotOptions)[]): boolean =>
     keys.some((key) => options[key] !== undefined);
   if (typeof options !== "object" || options === null) return plot(result, options);
+  const compared = [options.y].flat().includes(UTILIZATION) ? withLoadModels(result) : result;
+  if (compared !== result) return studyPlot(compared, options);
   const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
   const describesMetric = sets(METRIC_KEYS) || Boolean(options.title);
   const outage =

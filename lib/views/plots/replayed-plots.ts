@@ -24,7 +24,7 @@ import { metricBehind } from "../../results/row-parts.ts";
 import { stepsOf } from "../../statistics/compact-distribution.ts";
 import { doubtsOf, Replayer } from "../replay/replayer.ts";
 import { samplesIn } from "../replay/samples.ts";
-import { seedText } from "../tables/estimate-tables.ts";
+import { seedText } from "../tables/table-notes.ts";
 import { countRange, modelNotes, starNotes } from "./figure-notes.ts";
 import { type FigureWords, type FixedValues, pointLabel, protocolTitle } from "./figure-text.ts";
 import { refuseCrowded, runsToReplay } from "./replays.ts";

@@ -20,12 +20,11 @@ import {
   EMPTY,
   parameterColumns,
   shareColumns,
-  shownNotes,
   simulatedAt,
-  tableNotes,
   transposed,
 } from "./estimate-tables.ts";
 import { screenNotes } from "./screen-notes.ts";
+import { shownNotes, tableNotes } from "./table-notes.ts";
 import { columnUnit, headed, plusMinus, signedPercent, TextTable } from "./text-table.ts";
 
 /** Builds a table with one row for each point, model, and compared metric. */

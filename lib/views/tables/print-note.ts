@@ -17,10 +17,10 @@ import type { Tolerance } from "../../statistics/verdict.ts";
 import { captionWarnings, minorNotes, pointLabel, stallNotes, statedNotes } from "../plots/figure-text.ts";
 import { varyingIn } from "../plots/source.ts";
 import { ignoredSettingNotes } from "../plots/study-source.ts";
-import { levelText } from "./estimate-tables.ts";
 import { applying, capitalized, type MetricBlock, type Part, type PrintContext } from "./print-columns.ts";
 import { type Parameter, valueTitle } from "./print-parameters.ts";
 import type { Line } from "./table-lines.ts";
+import { levelText } from "./table-notes.ts";
 import { digits, roundedUp } from "./text-table.ts";
 
 /** The contents of a table. */

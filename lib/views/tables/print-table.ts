@@ -16,7 +16,7 @@ import {
 import { type PointValue, pointKey } from "../../measure/planning/points.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import { rateColumn } from "./default-columns.ts";
-import { parameterNames, tableNotes } from "./estimate-tables.ts";
+import { parameterNames } from "./estimate-tables.ts";
 import { missingPercentile } from "./measured-columns.ts";
 import {
   applying,
@@ -31,6 +31,7 @@ import {
 import { printNote } from "./print-note.ts";
 import { type Parameter, parameterOf } from "./print-parameters.ts";
 import { type Line, recordsOf } from "./table-lines.ts";
+import { tableNotes } from "./table-notes.ts";
 import { MISSING } from "./table-text.ts";
 import { digits, type TableColumn, TextTable } from "./text-table.ts";
 

@@ -1,10 +1,12 @@
 /** Reads the options of `StudyResult.table` and chooses between the full table and the layout for print. */
 
 import { checkNames, UsageError } from "../../core/errors.ts";
+import { UTILIZATION } from "../../measure/metrics/load-metrics.ts";
 import { type MeasureReference, type MetricName, referenceText } from "../../measure/metrics/metrics.ts";
 import { type PointSelector, readSelector } from "../../measure/planning/point-selector.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import { asRun } from "../../results/as-run.ts";
+import { withLoadModels } from "../../results/load-models.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import { withShownModels } from "../../results/shown-models.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
@@ -34,7 +36,7 @@ const printedTable: typeof printTable = (result, ...others) =>
 
 /** Builds the main table of a study's result. */
 export function studyTable(given: ResultData, options: TableOptions): TextTable {
-  const result = withShownModels(given);
+  const result = withShownModels(options.measures?.includes(UTILIZATION) ? withLoadModels(given) : given);
   checkNames("study: table", "option", Object.getOwnPropertyNames(options), [
     "measures",
     "first",
@@ -71,7 +73,7 @@ export function studyTable(given: ResultData, options: TableOptions): TextTable 
     text && latex ? { text, latex: latex() } : [],
   );
   const sources = (result.facts.notes ?? []).flatMap(({ code, text }) => (code === "latex" ? text : []));
-  const table = resultTable(result, lines, references, forPrint, options.verbose);
+  const table = resultTable(result, lines, references, forPrint, options);
   return fitted(TextTable.withFormulas(table, formulas, sources));
 }
 

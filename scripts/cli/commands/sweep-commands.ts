@@ -39,7 +39,7 @@ function addModelOptions(command: ReturnType<Add>): void {
   command
     .option(
       "--model <model>",
-      'a shipped model such as mm1 or "quorumLatency(quorum=2)", a file, or an equation such as "commitLatency = rtt + k; k = ? us", where ? is fitted; SYSTEM=MODEL limits it to one system; repeatable',
+      'derived for closed forms of latency, load, and capacity; or a shipped model such as mm1 or "quorumLatency(quorum=2)", a file, or an equation such as "commitLatency = rtt + k; k = ? us", where ? is fitted; SYSTEM=MODEL limits it to one system; repeatable',
       collect,
       [],
     )

@@ -243,6 +243,7 @@ export const naturalBatchLatency = defineCycleModel({
   saturation,
   solve,
   requires: ["leader < size(oneWay)", "quorum <= size(oneWay)", "batchMax > 1"],
+  loads: ["cpuUtilisation", "egressUtilisation"],
   reads: LEADER_PROTOCOLS,
   fromSystem(system, workload) {
     const { settings } = system;

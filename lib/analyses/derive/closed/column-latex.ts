@@ -1,0 +1,78 @@
+/** Typesets equations so that they fit one column of a paper. */
+import { partsOf, sum, type Term, termsIn, textOf } from "../../../derive/closed/algebra.ts";
+import type { System } from "../../../derive/closed/shorten.ts";
+import { paperLatex } from "../../../formula/equation.ts";
+
+/** The LaTeX of each name. */
+type Notation = Readonly<Record<string, string>>;
+
+/** The width that a column of 240 pt leaves for a right-hand side at 10 pt, in ems. */
+const COLUMN = 19.5;
+/** Typical widths in ems. */
+const EMS = { letter: 0.62, index: 0.38, operator: 1.25, brackets: 1.1, gap: 0.2 };
+
+const total = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0);
+
+/** Estimates the printed width of a term, in ems. */
+export function widthOf(term: Term, notation: Notation): number {
+  const of = (part: Term): number => widthOf(part, notation);
+  const factors = (parts: readonly Term[]): number =>
+    total(parts.map((part) => of(part) + EMS.gap + (part.kind === "sum" ? EMS.brackets : 0)));
+  switch (term.kind) {
+    case "symbol": {
+      const [stem, index = ""] = notation[term.name]
+        .replace(/\\math\w\w|[{}]/g, "")
+        .replace(/\\[a-z]+/g, "x")
+        .split("_");
+      return EMS.letter * stem.length + EMS.index * index.length;
+    }
+    case "sum":
+      return total(term.terms.map(of)) + EMS.operator * (term.terms.length - 1);
+    case "product": {
+      const digits = Math.abs(term.factor) === 1 ? "" : String(Number(Math.abs(term.factor).toPrecision(4)));
+      return Math.max(factors(term.over) + 0.5 * digits.length, factors(term.under) + EMS.letter, EMS.letter);
+    }
+    case "power":
+      return (
+        factors([term.base]) + (term.base.kind === "symbol" ? 0 : EMS.brackets) + 0.7 * of(term.exponent)
+      );
+    case "call":
+      return (
+        total(term.args.map((arg) => of(arg) + 0.5)) +
+        EMS.brackets +
+        (["floor", "ceil"].includes(term.name) ? 0 : 2)
+      );
+  }
+}
+
+/** Whether every summand fits a line, so that the equation can be broken between them. */
+export const fitsColumn = (term: Term, notation: Notation): boolean =>
+  termsIn(term).every((one) => widthOf(one, notation) <= COLUMN - EMS.operator);
+
+/** Returns the widest part of a term that fits a column and is worth a name of its own. */
+export function partToName(term: Term, notation: Notation): Term | undefined {
+  const [widest] = [...partsOf(term)].sort((a, b) => widthOf(b, notation) - widthOf(a, notation));
+  if (widest === undefined || widest.kind === "symbol") return undefined;
+  return fitsColumn(widest, notation) ? widest : partToName(widest, notation);
+}
+
+/** Returns the lines of an `aligned` environment for each equation. A long sum continues on further lines. */
+export function linesOf(system: System, notation: Notation): Record<string, string> {
+  const latex = (terms: readonly Term[]): string =>
+    paperLatex(textOf(sum(terms)), { symbol: (name) => notation[name], call: () => "" });
+  const entries = Object.entries(system).map(([name, term]) => {
+    const lines: Term[][] = [[]];
+    for (const one of termsIn(term)) {
+      const last = lines[lines.length - 1];
+      const indent = lines.length > 1 ? EMS.operator : 0;
+      if (last.length > 0 && indent + widthOf(sum([...last, one]), notation) > COLUMN) lines.push([one]);
+      else last.push(one);
+    }
+    const rest = lines.slice(1).map((terms) => {
+      const isNegative = terms[0].kind === "product" && terms[0].factor < 0;
+      return `&\\quad {} ${isNegative ? "" : "+ "}${latex(terms)}`;
+    });
+    return [name, [`${notation[name]} &= ${latex(lines[0])}`, ...rest].join(" \\\\\n")];
+  });
+  return Object.fromEntries(entries);
+}

@@ -1,0 +1,100 @@
+/** Finds the points of a sweep that one derivation covers. */
+import { meanOf } from "../../core/distributions.ts";
+import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
+import { machineCosts } from "../costs.ts";
+import { mixesReads } from "../equations.ts";
+import { ifAllowed, numberSettings } from "../screening.ts";
+import type { Structure } from "../structure.ts";
+import { type Point, type Subject, systemAt, workloadAt } from "../subject.ts";
+import { inputName } from "../symbols.ts";
+
+/** One point of a sweep. */
+export interface Case {
+  readonly system: SystemSpec;
+  readonly workload: WorkloadSpec;
+}
+
+/** Number of larger clusters that must all be rejected for a setting to count as fixing the cluster size. */
+const LARGER_SIZES = 4;
+
+/**
+ * Frees the stated settings that only restate the cluster size, such as a balancer's `servers`. Probes could not vary
+ * the size otherwise.
+ */
+export function withFreeSize(subject: Subject): Subject {
+  const settingsAt = (one: Subject, more: number): SystemSpec["settings"] | null =>
+    ifAllowed(() => systemAt(one, { ...one.at, shape: { nodes: one.at.shape.nodes + more } }).settings);
+  const larger = Array.from({ length: LARGER_SIZES }, (_, i) => i + 1);
+  if (larger.some((more) => settingsAt(subject, more) !== null)) return subject;
+  for (const [name, value, { integer, default: usual }] of numberSettings(subject)) {
+    const freed = { ...subject, given: { ...subject.given, [name]: usual } };
+    if (integer && subject.given[name] !== usual && settingsAt(freed, 0)?.[name] === value) return freed;
+  }
+  return subject;
+}
+
+/** Returns the inputs of a derivation at a point of the sweep. */
+function pointOf({ costs, at }: Subject, { system, workload }: Case): Point {
+  const settings = Object.entries(system.settings).map(
+    ([name, value]) => [inputName(name), Number(value)] as const,
+  );
+  const own = costs.filter(({ setting }) => setting !== undefined).map(({ name }) => name);
+  const only = (names: readonly string[]): Record<string, number> =>
+    Object.fromEntries(settings.filter(([name]) => names.includes(name)));
+  return {
+    shape: { ...only(Object.keys(at.shape)), nodes: system.network.placement.length },
+    costs: { ...at.costs, ...machineCosts(system), ...only(own) },
+    payload: meanOf(workload.payload),
+    reads: workload.reads,
+  };
+}
+
+/** Describes what a probe at a point simulates. Times that changed nothing in the screening count only as on or off. */
+function probedAt({ screened }: Structure, subject: Subject, point: Point): string | null {
+  return ifAllowed(() => {
+    const system = systemAt(subject, point);
+    const { load: _, keys, ...workload } = workloadAt(subject, point);
+    const times = numberSettings(subject).flatMap(([name, , { dimension }]) =>
+      dimension === "time" ? [[name, system.settings[name] !== 0]] : [],
+    );
+    const settings = { ...system.settings, ...Object.fromEntries(times) };
+    return canonicalJson([{ ...system, settings }, workload, screened.dependsOnKeys ? keys : 0]);
+  });
+}
+
+/**
+ * Returns a derivation's inputs at another point of the sweep, or null if its formulas do not cover that point. They do
+ * if a derivation there would probe the same system.
+ */
+export function coveredPoint(structure: Structure, other: Subject): Point | null {
+  const { subject } = structure.screened;
+  if (other.protocol !== subject.protocol) return null;
+  const point = pointOf(subject, other);
+  const isSwitched = subject.costs.some(
+    ({ name, setting }) => setting !== undefined && point.costs[name] === 0,
+  );
+  const isCounted = ({ name }: { readonly name: string }): boolean =>
+    ["fsync", "diskBandwidth"].includes(name)
+      ? subject.at.costs[name] > 0 || point.costs[name] === 0
+      : subject.costs.some((one) => one.name === name);
+  const hasReads = point.reads === subject.at.reads || mixesReads(structure);
+  if (isSwitched || !hasReads || !other.costs.every(isCounted)) return null;
+  const { system, workload, given } = other;
+  const own = probedAt(structure, subject, point);
+  return own !== null && own === probedAt(structure, { ...subject, system, workload, given }, point)
+    ? point
+    : null;
+}
+
+/** Chooses where to derive: among the points that have the most costs, the one of median size. */
+export function mostTelling(subjects: readonly Subject[]): Subject {
+  const costsOf = (one: Subject): number =>
+    [...Object.values(one.at.costs), one.at.reads, ...numberSettings(one).map(([, value]) => value)].filter(
+      Boolean,
+    ).length;
+  const most = subjects.reduce((all, one) => Math.max(all, costsOf(one)), 0);
+  const best = subjects
+    .filter((one) => costsOf(one) === most)
+    .sort((a, b) => a.at.shape.nodes - b.at.shape.nodes);
+  return best[Math.floor(best.length / 2)];
+}

@@ -1,0 +1,110 @@
+/** Implements `compareWith("derived")`: derives a sweep's closed forms, and adds them to its models. */
+import { closedForms, type Group } from "../analyses/derive/closed/closed-forms.ts";
+import { defaultMetricsWithWorkload, withClientLatencies } from "../analyses/sweep/default-metrics.ts";
+import { keysIn } from "../core/collections/records.ts";
+import { LATENCIES } from "../derive/closed/short-forms.ts";
+import type { Case } from "../measure/comparison/bound-inputs.ts";
+import type { CompareOptions, CompareSpec } from "../measure/comparison/comparison.ts";
+import { readCompare } from "../measure/comparison/read-compare.ts";
+import { UTILIZATION } from "../measure/metrics/load-metrics.ts";
+import { referenceText } from "../measure/metrics/metrics.ts";
+import { type RunOptions, readRunOptions } from "../measure/planning/options.ts";
+import { readSelector } from "../measure/planning/point-selector.ts";
+import { type PointShape, pointKey } from "../measure/planning/points.ts";
+import { noticesBeforeRuns } from "../measure/progress/progress.ts";
+import { stopSignal } from "../measure/progress/stop-signal.ts";
+import type { ClosedForm } from "../results/closed-forms.ts";
+import { yieldToEventLoop } from "../runs/yielding.ts";
+import { pointLabel } from "../views/plots/figure-text.ts";
+import type { OpenStudy } from "./sweep-run.ts";
+
+/** Selects the points of a group, and the unswept points between them, through which charts draw the formulas. */
+function within(own: readonly Case[], all: readonly Case[]): (point: PointShape) => boolean {
+  const [members, swept] = [own, all].map((cases) => new Set(cases.map(({ point }) => pointKey(point))));
+  const tests = keysIn(own, "point").map((name) => {
+    const values = new Set(own.map(({ point }) => point[name]));
+    const numbers = [...values].filter((value) => typeof value === "number").sort((a, b) => a - b);
+    return ({ [name]: value }: PointShape): boolean =>
+      values.has(value) || (Number(value) > numbers[0] && Number(value) < numbers[numbers.length - 1]);
+  });
+  return (point) =>
+    swept.has(pointKey(point)) ? members.has(pointKey(point)) : tests.every((test) => test(point));
+}
+
+/** Returns the swept values that all points of a group share, and that tell it from the rest of the sweep. */
+function sharedBy(own: readonly Case[], all: readonly Case[]): PointShape {
+  const isConstant = (cases: readonly Case[], name: string): boolean =>
+    cases.every(({ point }) => point[name] === cases[0].point[name]);
+  return Object.fromEntries(
+    Object.entries(own[0].point).filter(([name]) => isConstant(own, name) && !isConstant(all, name)),
+  );
+}
+
+/** Returns the study with its closed forms, and the options with the metrics on which they are judged. */
+export async function withClosedForms<P extends PointShape>(
+  { study, parts, copy }: OpenStudy<P>,
+  options: RunOptions,
+): Promise<{ readonly open: OpenStudy<P>; readonly options: RunOptions }> {
+  const { where = () => true, ...stated } = parts.toDerive as CompareOptions<PointShape>;
+  const unitOf = (name: string) => study.unitOf(name);
+  const all = study
+    .points()
+    .map((point) => ({ point, system: study.systemAt(point), workload: study.workloadAt(point) }));
+  const isWanted = readSelector("study: compareWith derived: where", where, unitOf);
+  const [latency] = withClientLatencies(defaultMetricsWithWorkload([]), all, true);
+  const asked = readRunOptions(options).measures?.map(referenceText);
+  const measures = asked ?? [referenceText(latency), UTILIZATION];
+  const named = LATENCIES.filter((name) => measures.includes(name));
+  const [notice, signal] = [noticesBeforeRuns(all.length, options), stopSignal(options.signal)];
+  let steps = 0;
+  const pause = async (): Promise<void> => {
+    notice(`${study.title}: deriving closed forms, ${++steps} probes done`);
+    await yieldToEventLoop();
+    signal?.throwIfAborted();
+  };
+  let groups: Group[] = [];
+  try {
+    groups = await closedForms(
+      all.filter(({ point }) => isWanted(point)),
+      {
+        latencies: named.length > 0 ? named : [referenceText(latency)],
+        taken: parts.compared.map(({ model }) => model.id),
+        pause,
+      },
+    );
+  } catch (error) {
+    if (!options.signal?.aborted) throw error;
+  }
+  const specs: CompareSpec[] = [];
+  const forms = groups.map(({ cases, model, ...form }): ClosedForm => {
+    const shared = sharedBy(cases, all);
+    const own = pointLabel(study, shared, Object.keys(shared));
+    if (model !== null) {
+      const name = `${stated.name ?? model.title}${groups.length > 1 && own ? ` (${own})` : ""}`;
+      const judged = form.metrics.filter((metric) => measures.includes(metric) || LATENCIES.includes(metric));
+      const map = Object.fromEntries(
+        (judged.length > 0 ? judged : [UTILIZATION]).map((metric) => [metric, metric]),
+      );
+      specs.push(
+        readCompare(Object.assign(model, { title: name, label: name }), {
+          ...stated,
+          map,
+          where: within(cases, all),
+        }),
+      );
+    }
+    return { title: own || study.title, model: model?.id ?? null, ...form };
+  });
+  // The default models stay if some latency would have no model without them.
+  const covered = groups.filter(({ metrics }) => metrics.some((name) => LATENCIES.includes(name)));
+  const replaces =
+    parts.hasDefaultModels === true && covered.flatMap(({ cases }) => cases).length === all.length;
+  return {
+    open: copy({
+      compared: [...(replaces ? [] : parts.compared), ...specs],
+      closedForms: forms,
+      ...(replaces && { hasDefaultModels: false }),
+    }),
+    options: { ...options, measure: measures },
+  };
+}
