@@ -4,6 +4,7 @@
 
 import { columns, paragraph } from "../core/terminal-text.ts";
 import type { AnyModel, SymbolRow } from "../formula/model.ts";
+import { isSolver, SOLVER_TEXT } from "../formula/solvers.ts";
 import { modelIndex, modelNamed } from "../models/index.ts";
 import { equationLines, limitLines } from "../scenario/model-text.ts";
 import type { Listing } from "./listing.ts";
@@ -61,6 +62,7 @@ function modelText(model: AnyModel, width: number): string[] {
   const functions = Object.entries(model.functions ?? {});
   return [
     `${model.id}: ${model.title}`,
+    ...(isSolver(model) ? paragraph("", SOLVER_TEXT, 2, width) : []),
     ...model.cites.flatMap((cite, i) => paragraph(i === 0 ? "  source" : "", cite, 16, width)),
     ...limitLines(model, width),
     ...paragraph(

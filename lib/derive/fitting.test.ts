@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { near } from "../models/queueing/checks.fixture.ts";
 import { slow } from "../slow.fixture.ts";
 import { LOCAL, rounds } from "./behaviors.fixture.ts";
+import { exactEquations } from "./equations.ts";
 import { valuesAt } from "./evaluation.ts";
 import { affordableRate, allEquations, anywhere, inFlightLimit } from "./fitting.ts";
 import {
@@ -54,7 +55,11 @@ slow(
       { write: { ...kind(load(role("leader", { cpu: CPU })), CPU), toClient: form({ delay: 2 }) } },
       subject,
     );
-    const equations = await allEquations(structure, anywhere(structure, 40_000));
+    const equations = await allEquations(
+      structure,
+      exactEquations(structure, await inFlightLimit(structure)),
+      anywhere(structure, 40_000),
+    );
     near(valuesAt(structure, equations, subject.at, 20_000).commitLatency, 30e-6 * 1.75);
     assert.equal(equations.clientLatency, "commitLatency + 2 * delay + requestDelay");
   },

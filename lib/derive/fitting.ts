@@ -130,10 +130,13 @@ async function waitOf(structure: Structure, known: Equations, plan: WaitPlan): P
   return fittedWait(terms, samples, plan.priceOf?.(known));
 }
 
-/** Returns all equations of the model. */
-export async function allEquations(structure: Structure, plan: WaitPlan): Promise<Equations> {
+/** Returns all equations of the model, given those up to the utilization. */
+export async function allEquations(
+  structure: Structure,
+  exact: Equations,
+  plan: WaitPlan,
+): Promise<Equations> {
   const { screened, finder, write } = structure;
-  const exact = exactEquations(structure, await inFlightLimit(structure));
   const known = { ...exact, ...waitEquations(structure, exact) };
   const wait = await waitOf(structure, known, plan);
   const writer = new FormWriter(screened.subject, finder);

@@ -220,3 +220,17 @@ export function capacityOf(
   });
   return capacity !== null && capacity > 0 && Number.isFinite(capacity) ? capacity : null;
 }
+
+/** Requests in the run that measures a utilization. */
+const LOAD_REQUESTS = 1000;
+
+/** Measures the utilization of the busiest resource at a rate. It is undefined if the run failed. */
+export const utilizationAt = (subject: Subject, point: Point, rate: number): number | undefined =>
+  ifAllowed(() =>
+    simulateRun(
+      protocolAt(subject, point),
+      systemAt(subject, point),
+      { ...workloadAt(subject, point), arrivals: { process: "poisson", rate } },
+      { seed: subject.seed, warmUp: LOAD_REQUESTS / 5, operations: LOAD_REQUESTS, history: "off" },
+    ),
+  )?.load?.busiest;

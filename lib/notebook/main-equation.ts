@@ -2,6 +2,7 @@
 import { DomainError, show } from "../core/errors.ts";
 import { markdownText } from "../core/markdown-text.ts";
 import type { AnyModel } from "../formula/model-types.ts";
+import { isSolver, SOLVER_TEXT } from "../formula/solvers.ts";
 import type { MimeBundle } from "./mime.ts";
 import { FORMULA_MIME } from "./summary-outputs.ts";
 
@@ -62,9 +63,10 @@ export const isModel = (value: unknown): value is AnyModel =>
 const listed = (heading: string, items: readonly string[]): string[] =>
   items.length === 0 ? [] : [`${heading}: ${items.join("; ")}`];
 
-const backgroundOf = ({ assumes, cites }: AnyModel): string[] => [
-  ...listed("Assumes", assumes),
-  ...listed("Source", cites),
+const backgroundOf = (model: AnyModel): string[] => [
+  ...(isSolver(model) ? [SOLVER_TEXT] : []),
+  ...listed("Assumes", model.assumes),
+  ...listed("Source", model.cites),
 ];
 
 /** Describes a model in plain text: its equations, its inputs, its assumptions, and its source. */

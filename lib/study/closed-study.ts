@@ -16,7 +16,7 @@ import { stopSignal } from "../measure/progress/stop-signal.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
 import { yieldToEventLoop } from "../runs/yielding.ts";
 import { pointLabel } from "../views/plots/figure-text.ts";
-import type { OpenStudy } from "./sweep-run.ts";
+import { type OpenStudy, SweepRun } from "./sweep-run.ts";
 
 /** Selects the points of a group, and the unswept points between them, through which charts draw the formulas. */
 function within(own: readonly Case[], all: readonly Case[]): (point: PointShape) => boolean {
@@ -42,9 +42,10 @@ function sharedBy(own: readonly Case[], all: readonly Case[]): PointShape {
 
 /** Returns the study with its closed forms, and the options with the metrics on which they are judged. */
 export async function withClosedForms<P extends PointShape>(
-  { study, parts, copy }: OpenStudy<P>,
+  { study, definition, parts, copy }: OpenStudy<P>,
   options: RunOptions,
 ): Promise<{ readonly open: OpenStudy<P>; readonly options: RunOptions }> {
+  await new SweepRun(copy({ compared: [] })).check(options);
   const { where = () => true, ...stated } = parts.toDerive as CompareOptions<PointShape>;
   const unitOf = (name: string) => study.unitOf(name);
   const all = study
@@ -99,9 +100,11 @@ export async function withClosedForms<P extends PointShape>(
   const covered = groups.filter(({ metrics }) => metrics.some((name) => LATENCIES.includes(name)));
   const replaces =
     parts.hasDefaultModels === true && covered.flatMap(({ cases }) => cases).length === all.length;
+  const defaults = () => definition.presets?.at(study.points(), options.seed, measures).compared;
+  const others = replaces ? [] : ((parts.hasDefaultModels ? defaults() : undefined) ?? parts.compared);
   return {
     open: copy({
-      compared: [...(replaces ? [] : parts.compared), ...specs],
+      compared: [...others, ...specs],
       closedForms: forms,
       ...(replaces && { hasDefaultModels: false }),
     }),

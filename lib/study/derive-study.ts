@@ -18,9 +18,9 @@ import { causalDefinition, geographyFormula, isUneven, withoutSyncWait } from ".
 import { NoStructure } from "../derive/causal/replay.ts";
 import { type Prediction, predict } from "../derive/causal/sampling.ts";
 import { definitionOf, modelOf } from "../derive/definition.ts";
-import { type Equations, UNLIMITED_RATE } from "../derive/equations.ts";
+import { type Equations, exactEquations, UNLIMITED_RATE } from "../derive/equations.ts";
 import { valuesAt } from "../derive/evaluation.ts";
-import { allEquations, anywhere } from "../derive/fitting.ts";
+import { allEquations, anywhere, inFlightLimit } from "../derive/fitting.ts";
 import { screen } from "../derive/screening.ts";
 import { type Structure, structureOf } from "../derive/structure.ts";
 import { type Subject, subjectOf } from "../derive/subject.ts";
@@ -306,7 +306,11 @@ export async function deriveFrom(
     ahead.idle(screened.behavior);
     const structure = await structureOf(screened);
     ahead.loaded();
-    const equations = await allEquations(structure, anywhere(structure, rate ?? 0));
+    const equations = await allEquations(
+      structure,
+      exactEquations(structure, await inFlightLimit(structure)),
+      anywhere(structure, rate ?? 0),
+    );
     const validation = validationOf(await validate(structure, equations));
     const parts = checkedModel(structure, equations, validation.text, causal, own);
     const warnings = [

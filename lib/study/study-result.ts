@@ -20,9 +20,10 @@ import { withUnitTexts } from "../core/cell-units.ts";
 import { UsageError } from "../core/errors.ts";
 import { fileNotes } from "../core/spec/file-notes.ts";
 import type { Warning } from "../core/warning.ts";
+import { DERIVED } from "../formula/solvers.ts";
 import type { PointFunctions } from "../measure/comparison/compare-spec.ts";
 import type { ComparableModel, CompareOptions, CompareSpec } from "../measure/comparison/comparison.ts";
-import { DERIVED, ONLY_RUN_DERIVES } from "../measure/comparison/stated-model.ts";
+import { ONLY_RUN_DERIVES } from "../measure/comparison/stated-model.ts";
 import {
   type MeasureReference,
   type MetricName,

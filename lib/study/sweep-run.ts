@@ -112,6 +112,13 @@ export class SweepRun<P extends PointShape> {
     this.copy = copy;
   }
 
+  /** Rejects invalid points and options, for a study that has long work to do before `run`. */
+  async check(options: RunOptions): Promise<void> {
+    const settings = readRunOptions(options);
+    checkGridSize(this.parts.factors, settings);
+    await this.plan(settings, momentsAmong(settings.measures ?? []), { ...options, progress: false });
+  }
+
   async run(
     options: RunOptions,
     given: GivenExecutor,
@@ -202,7 +209,8 @@ export class SweepRun<P extends PointShape> {
     const { parts, definition } = this;
     const why = parts.hasDefaultModels ? definition.presets?.whyNoModel : undefined;
     const { rows, compared, ...ofModels } = finishComparison(simulated, parts.compared, facts.measures, why);
-    const notes = [...(facts.notes ?? []), ...ofModels.notes];
+    const own = ofModels.notes.filter(({ code }) => code !== "solver" || !parts.closedForms);
+    const notes = [...(facts.notes ?? []), ...own];
     const study = compared === parts.compared ? this.study : this.copy({ compared }).study;
     return new StudyResult<P>(
       study,

@@ -19,9 +19,10 @@ function verdictOf({ rows }: ResultData, { model }: ClosedForm, metric: string):
   const worst = judged.reduce((most, { error }) => Math.max(most, Math.abs(error ?? 0)), 0);
   const by = worst > 0 ? `, and the largest error is ${percent(Number(worst.toPrecision(2)))}` : "";
   const of = `of ${counted(judged.length, "point")}`;
+  const open = count("undecided") > 0 ? ` and is undecided at ${count("undecided")}` : "";
   return count("differs") > 0
     ? `No short formula holds for ${metric} in this range: this one differs at ${count("differs")} ${of}${by}.`
-    : `${metric} agrees at ${count("agrees")} ${of}${by}.`;
+    : `${metric} agrees at ${count("agrees")} ${of}${open}${by}.`;
 }
 
 /** Returns the sentences that follow the equations: their verdicts, what is missing, their range, and their origin. */

@@ -2,6 +2,7 @@
 
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Note } from "../../core/warning.ts";
+import { HOW_TO_DERIVE, isSolver } from "../../formula/solvers.ts";
 import {
   type CompareSpec,
   type Comparison,
@@ -11,7 +12,6 @@ import {
 } from "../../measure/comparison/comparison.ts";
 import { nearestModel } from "../../measure/comparison/model-choice.ts";
 import { modelLabel } from "../../measure/comparison/model-names.ts";
-import { DERIVED } from "../../measure/comparison/stated-model.ts";
 import { compare, withDoubts } from "../../measure/comparison/verdicts.ts";
 import { unservedShare } from "../../measure/estimation/requests.ts";
 import { type MeasureReference, referenceText, shownReference } from "../../measure/metrics/metrics.ts";
@@ -105,16 +105,11 @@ function solverNotes(rows: readonly StudyRow[], compared: readonly CompareSpec[]
         comparisons.some(({ model, verdict }) => model === id && verdict),
     );
   const ids = compared.flatMap(({ model, protocols }) =>
-    protocols && Object.keys(model.functions ?? {}).length > 0 && isUsed(model.id) ? model.id : [],
+    protocols && isSolver(model) && isUsed(model.id) ? model.id : [],
   );
   if (ids.length === 0 || compared.some(({ protocols }) => !protocols)) return [];
   const subject = ids.length === 1 ? "The model is a numeric solver" : "The models are numeric solvers";
-  return [
-    {
-      code: "solver",
-      text: `${subject}; --model ${DERIVED} or compareWith("${DERIVED}") gives closed forms`,
-    },
-  ];
+  return [{ code: "solver", text: `${subject}; ${HOW_TO_DERIVE}` }];
 }
 
 /** @param why explains a missing default model. It is absent if the user chose the models. */

@@ -4,15 +4,31 @@ import { randomStreams } from "../../core/random/random.ts";
 import type { Symbols } from "../../formula/field-symbols.ts";
 import { machineCosts } from "../costs.ts";
 import { neededFor as neededNames, symbolsFor } from "../definition.ts";
-import { type Equations, QUEUES, staysUnbatched, UNLIMITED_RATE } from "../equations.ts";
-import { expectedAt } from "../evaluation.ts";
-import { allEquations, HIGHEST_UTILIZATION, type WaitPlan, type WaitProbe } from "../fitting.ts";
+import { type Equations, exactEquations, QUEUES, staysUnbatched, UNLIMITED_RATE } from "../equations.ts";
+import { expectedAt, valuesAt } from "../evaluation.ts";
+import {
+  allEquations,
+  HIGHEST_UTILIZATION,
+  inFlightLimit,
+  type WaitPlan,
+  type WaitProbe,
+} from "../fitting.ts";
 import { formAt } from "../forms.ts";
 import { inputsAt, type Values } from "../inputs.ts";
 import type { RequestKind, Structure } from "../structure.ts";
 import type { Point, Subject } from "../subject.ts";
-import { capacityOf } from "../under-load.ts";
-import { call, namesIn, number, product, substituted, symbol, termOf } from "./algebra.ts";
+import { capacityOf, utilizationAt } from "../under-load.ts";
+import {
+  call,
+  namesIn,
+  number,
+  product,
+  substituted,
+  symbol,
+  type Term,
+  termOf,
+  valueAt,
+} from "./algebra.ts";
 import { pruned, type System, solved, type Target } from "./shorten.ts";
 
 /** A point of the sweep, and the inputs of the derivation there. */
@@ -135,6 +151,19 @@ function withCriticalPaths(structure: Structure, covered: readonly Covered[]): S
   return { ...structure, write: trimmed(write), read: read && trimmed(read) };
 }
 
+/**
+ * Whether the limit on the requests in flight is a resource with a utilization, as a pool of servers is and a window
+ * is not. A probe at half the capacity decides.
+ */
+function isLimitBusy(structure: Structure, equations: Equations, demand: Term): boolean {
+  const { subject } = structure.screened;
+  const point = { ...subject.at, payload: Math.round(subject.at.payload) };
+  const rate = expectedAt(structure, equations, point).capacity / 2;
+  const ofMachines = rate * valueAt(demand, valuesAt(structure, equations, point, rate));
+  const found = utilizationAt(subject, point, rate) ?? ofMachines;
+  return Math.abs(found - 0.5) < Math.abs(found - ofMachines);
+}
+
 /** Reads the equations, with the load and the capacity in terms of the demands wherever those set them. */
 function systemOf(structure: Structure, equations: Equations): System {
   const terms = mapValues(equations, (text) => substituted(termOf(text), { bitsPerByte: number(1) }));
@@ -144,8 +173,8 @@ function systemOf(structure: Structure, equations: Equations): System {
   const busiest = demands.length === 0 ? number(0) : call("max", demands.map(symbol));
   const limits = terms["capacity"].kind === "call" ? terms["capacity"].args : [terms["capacity"]];
   const windows = limits.filter((limit) => namesIn(limit).some((name) => name in terms));
-  if (staysUnbatched(structure)) return terms;
-  // A limit on the requests in flight lowers the capacity, but keeps no resource busy.
+  if (staysUnbatched(structure) || (windows.length > 0 && isLimitBusy(structure, equations, busiest)))
+    return terms;
   const by = windows.length === 0 ? {} : { utilization: terms["utilization"] };
   return {
     ...mapValues(terms, (term) => substituted(term, by)),
@@ -164,7 +193,10 @@ export async function shortForms(
   const moved = covered.map((one) => movedTo(trimmed, one));
   const structure = moved.find((one) => !staysUnbatched(one)) ?? moved[0];
   const { subject } = structure.screened;
-  const equations = await allEquations(structure, around(structure, hasLatency ? covered : []));
+  const limited = exactEquations(structure, await inFlightLimit(structure));
+  const isCapacityConfirmed = confirmsCapacity(structure, limited, covered);
+  const exact = isCapacityConfirmed ? limited : exactEquations(structure, null);
+  const equations = await allEquations(structure, exact, around(structure, hasLatency ? covered : []));
   const whole = systemOf(structure, equations);
   const symbols = symbolsFor(subject);
   const inputs = covered.map((one) => ({
@@ -176,15 +208,17 @@ export async function shortForms(
     const inBytes = mapValues(one, (value, name) =>
       symbols[name]?.dimension === "bandwidth" ? value / 8 : value,
     );
-    const values = solved(whole, inBytes);
-    const isStable = values["utilization"] < 1 && values["rate"] < values["capacity"];
-    const defined = results.filter((name) => isStable || !LATENCIES.includes(name));
-    return { inputs: inBytes, results: Object.fromEntries(defined.map((name) => [name, values[name]])) };
+    const { utilization, rate, capacity } = solved(whole, inBytes);
+    // An overloaded point has no latency, so the terms that matter there are those of a lower rate.
+    const load = Math.max(utilization, rate / capacity);
+    const stable = load < 1 ? inBytes : { ...inBytes, rate: rate / load / 2 };
+    const values = solved(whole, stable);
+    return { inputs: stable, results: Object.fromEntries(results.map((name) => [name, values[name]])) };
   });
   return {
     system: pruned(whole, results, targets, (name) => symbols[name].dimension === "one"),
     symbols,
     inputs,
-    isCapacityConfirmed: confirmsCapacity(structure, equations, covered),
+    isCapacityConfirmed,
   };
 }

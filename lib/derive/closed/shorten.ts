@@ -64,7 +64,7 @@ function shorter(term: Term, isWhole: (sum: Term) => boolean): Term[] {
   return [...own, ...inner];
 }
 
-/** The values of the results at one point. A result is absent where it has no meaning, such as an overloaded latency. */
+/** The values of the results at one point. */
 export interface Target {
   readonly inputs: Values;
   readonly results: Values;

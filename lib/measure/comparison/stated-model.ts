@@ -1,4 +1,5 @@
 /** Reads a model that a user states as the name of a shipped model or as equations. */
+
 import { Ambient } from "../../core/ambient.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
@@ -9,14 +10,13 @@ import {
   isEquation,
   type Vocabulary,
 } from "../../formula/short-equations.ts";
+import { DERIVED } from "../../formula/solvers.ts";
 import { isBare, isLoad, metricInfo, ownersOf, readMetric, referenceText } from "../metrics/metrics.ts";
 import type { ComparableModel } from "./comparison.ts";
 import { functionNamed } from "./formula-functions.ts";
 import { calledModel } from "./model-call.ts";
 import { shippedModel } from "./protocol-formulas.ts";
 
-/** The name of the model that a sweep derives for its own points. */
-export const DERIVED = "derived";
 export const ONLY_RUN_DERIVES = `study: only a sweep's run derives closed forms; call compareWith("${DERIVED}") before run, and pass result.closedForms[0].text to other analyses`;
 
 /** Whether a text is the path of a file that exports a model. */

@@ -41,6 +41,7 @@ const OUTPUTS = {
   busiestCpu: one("\\rho_c^+", "highest CPU utilization of any node"),
   busiestEgress: one("\\rho_x^+", "highest egress link utilization of any node"),
   busiestIngress: one("\\rho_y^+", "highest ingress link utilization of any node"),
+  windowUtilization: one("\\rho_w", "utilization of the busiest TCP window"),
   clientPropagation: span("T_1", "mean round-trip time between client and node, including software delay"),
   propagation: span("T_2", "mean propagation delay of the messages on the critical path"),
   disk: span("T_3", "mean time in disk writes on the critical path"),
@@ -298,7 +299,6 @@ const BETWEEN = {
     meaning: "latency components along an operation's critical path",
   },
   law: { tex: "\\mathcal{L}", type: "law", meaning: "commit latency distribution" },
-  windowUtilization: one("\\rho_w", "utilization of the busiest TCP window"),
   diskBytes: one("\\rho_b", "utilization of the busiest disk, without the fsyncs that records share"),
 } as const;
 
@@ -418,7 +418,7 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
     ],
     requires: definition.requires,
     stable: STABLE,
-    loads: ["busiestCpu", "busiestEgress", "busiestIngress"],
+    loads: ["busiestCpu", "busiestEgress", "busiestIngress", "windowUtilization"],
     ...(reads === undefined ? {} : { reads: [reads].flat() }),
     ...(fromSystem === undefined ? {} : { fromSystem }),
   });

@@ -92,7 +92,6 @@ export const saga = defineModel({
       type: "run",
       meaning: "success probability and mean times of one run of the saga",
     },
-    messageLoad: MESSAGE_LOAD,
   },
   outputs: {
     commitShare: { tex: "p_c", dimension: "one", meaning: "fraction of sagas in which all steps succeed" },
@@ -103,6 +102,7 @@ export const saga = defineModel({
     commitLatency: time("L", "mean latency of a saga that succeeds"),
     clientLatency: CLIENT_LATENCY,
     throughput: { tex: "X", dimension: "rate", meaning: "successful sagas per second" },
+    messageLoad: MESSAGE_LOAD,
   },
   functions: {
     runOf: {
@@ -131,6 +131,7 @@ export const saga = defineModel({
     "clientLatency = commitLatency + clientDelay",
   ],
   stable: ["messageLoad < 1"],
+  loads: ["messageLoad"],
   covers: [...TRAFFIC_FEATURES, "disk", "reads"],
   reads: ["saga"],
   fromSystem(system, workload) {

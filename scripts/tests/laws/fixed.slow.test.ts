@@ -66,7 +66,7 @@ const STANDALONE: Readonly<Record<string, View>> = {
 };
 /** The other standalone views, which take no arguments. */
 const PLAIN =
-  "assumptions complete calibrations warnings mainMeasure warmUpRule lowest highest agrees differs largestError comparison comparisonPlot attributionTable attributionPlot toJSON";
+  "assumptions complete calibrations closedForms warnings mainMeasure warmUpRule lowest highest agrees differs largestError comparison comparisonPlot attributionTable attributionPlot toJSON";
 
 /** The views that simulate again. */
 const REPLAYED: Readonly<Record<string, View>> = {

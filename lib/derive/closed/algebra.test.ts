@@ -1,0 +1,50 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { randomStreams } from "../../core/random/random.ts";
+import { evaluated } from "../terms.ts";
+import { substituted, termOf, textOf, valueAt } from "./algebra.ts";
+
+test("like terms are collected, and common factors cancel", () => {
+  for (const [given, short] of [
+    ["a + 2 * b + a", "2 * a + 2 * b"],
+    ["a - (b + a)", "-b"],
+    ["a * b / (2 * b)", "a / 2"],
+    ["0.75 * a / b", "3 * a / (4 * b)"],
+    ["(n - 1) * a / (n - 1)", "a"],
+    ["max(a, max(b, a))", "max(a, b)"],
+    ["min(a, a)", "a"],
+    ["floor(5 / 2) * a + 0 * b", "2 * a"],
+    ["2^3 * (a + b)^2", "8 * (a + b)^2"],
+    ["1.37 * a - b / c", "1.37 * a - b / c"],
+  ])
+    assert.equal(textOf(termOf(given)), short);
+});
+
+test("a substitution restores the normal form", () => {
+  const by = { delay: termOf("rtt / 2"), nodes: termOf("servers + 1") };
+  assert.equal(textOf(substituted(termOf("2 * delay + (nodes - 1) * s"), by)), "rtt + servers * s");
+});
+
+test("a term has the value of the expression that it was read from, and so has its text", () => {
+  const random = randomStreams(1).stream("expressions");
+  const pick = (choices: readonly string[]): string => choices[random.integer(choices.length)];
+  const expression = (depth: number): string => {
+    if (depth === 0) return pick(["a", "b", "c", "2", "0.5"]);
+    const [x, y] = [expression(depth - 1), expression(random.integer(depth))];
+    return pick([
+      ...["+", "-", "*"].map((op) => `(${x} ${op} ${y})`),
+      `(${x} / (${y}^2 + 1))`,
+      `max(${x}, ${y})`,
+      `min(${x}, ${y})`,
+      `(-${x})`,
+    ]);
+  };
+  const values = { a: 1.3, b: 0.7, c: 2.9 };
+  for (let i = 0; i < 300; i++) {
+    const text = expression(4);
+    const [term, wanted] = [termOf(text), evaluated(text, values)];
+    // The text has six digits of each factor.
+    for (const found of [valueAt(term, values), evaluated(textOf(term), values)])
+      assert.ok(Math.abs(found - wanted) <= 1e-4 * (1 + Math.abs(wanted)), `${text} → ${textOf(term)}`);
+  }
+});
