@@ -86,7 +86,7 @@ export const RESULTS: Symbols = symbolsFrom({
     "time",
     "the same if a queue in front of the disk spaces the records out",
   ],
-  wait: ["W", "W", "time", "mean extra latency under load; its factors are fitted"],
+  wait: ["W", "W", "time", "mean extra latency under load, with fitted factors"],
   commitLatency: FIELD.commitLatency,
   clientLatency: FIELD.clientLatency,
 });

@@ -129,7 +129,8 @@ class Statements {
     const [stem, statistic] = name.split(".");
     const field =
       fallback !== undefined && Object.hasOwn(FIELD, stem) ? FIELD[stem as keyof typeof FIELD] : undefined;
-    const usual = field?.[1] ?? fallback;
+    // Whichever resource it means, a utilization has the same letter.
+    const usual = field?.[1] ?? (name === "utilization" ? FIELD[name][1] : fallback);
     const tex = usual === undefined || this.ownTex.includes(usual) ? texOfName(stem) : usual;
     return {
       tex: statistic === undefined ? tex : `${tex}^{\\mathrm{${statistic}}}`,

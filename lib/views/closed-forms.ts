@@ -14,7 +14,7 @@ function verdictOf({ rows }: ResultData, { model }: ClosedForm, metric: string):
   const judged = rows.flatMap(({ comparisons }) =>
     comparisons.filter((one) => one.model === model && one.measure === metric && one.verdict !== null),
   );
-  if (judged.length === 0) return `${metric} is not judged, because the sweep does not measure it.`;
+  if (judged.length === 0) return `The sweep does not measure ${metric}, so that formula is not judged.`;
   const count = (verdict: string): number => judged.filter((one) => one.verdict === verdict).length;
   const worst = judged.reduce((most, { error }) => Math.max(most, Math.abs(error ?? 0)), 0);
   const by = worst > 0 ? `, and the largest error is ${percent(Number(worst.toPrecision(2)))}` : "";
@@ -22,7 +22,7 @@ function verdictOf({ rows }: ResultData, { model }: ClosedForm, metric: string):
   const open = count("undecided") > 0 ? ` and is undecided at ${count("undecided")}` : "";
   return count("differs") > 0
     ? `No short formula holds for ${metric} in this range: this one differs at ${count("differs")} ${of}${by}.`
-    : `${metric} agrees at ${count("agrees")} ${of}${open}${by}.`;
+    : `The formula for ${metric} agrees at ${count("agrees")} ${of}${open}${by}.`;
 }
 
 /** Returns the sentences that follow the equations: their verdicts, what is missing, their range, and their origin. */
@@ -106,7 +106,7 @@ export function closedFormsLatex(result: ResultData): string {
       `\\paragraph{${latexText(headingOf(form))}}`,
       form.text.replace(/^(?=.)/gm, "% "),
       form.latex && `\\begin{equation}\n${form.latex}\n\\end{equation}`,
-      `{\\raggedright${form.latex && `\n${symbolsText(form, inDollars, latexText)}.\nSizes and bandwidths have the same unit.`}`,
+      `{\\raggedright${form.latex && `\n${symbolsText(form, inDollars, latexText)}.\nSizes are in bits, and bandwidths in bit/s.\n`}`,
       `${sentences.map(latexText).join("\n")}\\par}`,
     ],
     "\n",

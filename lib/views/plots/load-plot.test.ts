@@ -36,3 +36,10 @@ test("loadPlot needs no option of the run, but an export has the figure only if 
   assert.ok(loads.some(({ y }) => String(y) === String(measured)));
   assert.ok(!("latency-load" in defaultFigures(result)));
 });
+
+test("a sweep of fractions of the capacity is drawn against the rate", async () => {
+  const station = study(scenario("station", { serviceTime: "10 ms" })).sweep({ load: [0.2, 0.5] });
+  const { traces } = viewOf((await station.run(RUN)).loadPlot());
+  const highest = Math.max(...traces.flatMap(({ x }) => x as number[]));
+  assert.ok(highest > 45 && highest < 55, String(highest));
+});

@@ -41,8 +41,10 @@ export function loadPlot(result: ResultData, options: LoadPlotOptions = {}): Cha
     throw new UsageError('study: loadPlot needs a load; add "utilization" to the option measure');
   const only = (keys: readonly string[]): object =>
     Object.fromEntries(Object.entries(options).filter(([key]) => keys.includes(key)));
+  // Against a fraction of the capacity, every utilization lies on the same diagonal.
+  const x = new Set(result.rows.map(({ point }) => point["load"])).size > 1 && { x: "rate" };
   return panels(
-    [y, load].map((metric) => studyPlot(result, { ...only(SHARED), y: metric })),
+    [y, load].map((metric) => studyPlot(result, { ...x, ...only(SHARED), y: metric })),
     only(whole),
   );
 }
