@@ -104,6 +104,8 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
   readonly warmUp: number;
   /** Simulated time in seconds before which nothing was measured, if that could extend the warm-up. */
   readonly warmUpUntil?: number;
+  /** Present if the runs start at different phases of a cycle that is too long for one run. */
+  readonly isSpread?: true;
   readonly precisionReached: boolean;
   /** True if the runs missed a fault or another event, so that they cannot judge a model. */
   readonly missesEvents?: true;

@@ -43,7 +43,8 @@ export function runLengthText(
   const until = rows.reduce((most, { warmUpUntil = 0 }) => Math.max(most, warmUpUntil), 0);
   const timed = until > 0 ? ` operations or up to ${formatQuantity(until, "time")}` : "";
   const rules = new Set(settings.map(({ warmUp }) => (warmUp?.rule === "mser-5" ? "MSER-5" : "fixed")));
-  return `of ${length} after a warm-up of ${range(rows.map((row) => row.warmUp))}${timed} (${[...rules].join(" or ")})`;
+  const spread = rows.some(({ isSpread }) => isSpread) ? ", spread over the phases of the clocks' cycle" : "";
+  return `of ${length} after a warm-up of ${range(rows.map((row) => row.warmUp))}${timed} (${[...rules].join(" or ")})${spread}`;
 }
 
 /** Says what the confidence intervals of some rows come from, as in `5 to 13 runs` or `10 batches of 1 run`. */

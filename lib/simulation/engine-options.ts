@@ -39,6 +39,7 @@ export interface EngineOptions {
   readonly queuedCpu: boolean;
   /** Whether to count the bytes and messages of each node, which rules out the fast paths. */
   readonly countsTraffic?: boolean;
+  readonly phaseIndex?: number | undefined;
   readonly long: LongRun | null;
   readonly watch: RunWatch | null;
   readonly observation: Observation | null;

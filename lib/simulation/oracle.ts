@@ -25,6 +25,11 @@ export interface RunFacts {
    * as unfinished.
    */
   abandon(metric: string, id: number): void;
+  /**
+   * Returns the fraction of its cycle that the current node has behind it when the run starts. It is undefined unless
+   * the study spreads its runs over the cycle's phases.
+   */
+  startPhase?(): number | undefined;
 }
 
 export interface Oracle extends RunFacts {

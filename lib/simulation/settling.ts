@@ -12,6 +12,15 @@ export interface LoadHistory {
   readonly random: RandomStream;
 }
 
+/** Irrational steps with small continued fractions. Any number of their multiples lie evenly in [0, 1). */
+const PHASE_STEPS = [(Math.sqrt(5) - 1) / 2, Math.SQRT2 - 1, (Math.sqrt(13) - 3) / 2];
+
+/** Returns a node's phase in one of the runs that are spread over a cycle. Neighbors take different steps through it. */
+export const phaseOf = (run: number | undefined, node: number): number | undefined =>
+  run === undefined
+    ? undefined
+    : (0.5 + node * Math.SQRT1_2 + run * PHASE_STEPS[node % PHASE_STEPS.length]) % 1;
+
 export interface Settling<Settings> {
   /**
    * Returns the seconds that a request spends in the system without any queueing. Define this member if that
@@ -24,6 +33,8 @@ export interface Settling<Settings> {
    * Studies then measure whole periods.
    */
   readonly cycle?: (settings: Settings) => number;
+  /** True if a node can start anywhere in its cycle, at the oracle's `startPhase`. */
+  readonly startsInCycle?: true;
   /**
    * Describes state that starts empty, such as caches. For each such piece of state, returns the number of
    * requests needed to fill it (`warmUp`) and the number of requests in one expiry cycle (`cycle`). Studies

@@ -3,6 +3,7 @@
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Note } from "../../core/warning.ts";
 import { HOW_TO_DERIVE, isSolver } from "../../formula/solvers.ts";
+import { comparableLines } from "../../measure/comparison/comparable-sweeps.ts";
 import {
   type CompareSpec,
   type Comparison,
@@ -14,7 +15,12 @@ import { nearestModel } from "../../measure/comparison/model-choice.ts";
 import { modelLabel } from "../../measure/comparison/model-names.ts";
 import { compare, withDoubts } from "../../measure/comparison/verdicts.ts";
 import { unservedShare } from "../../measure/estimation/requests.ts";
-import { type MeasureReference, referenceText, shownReference } from "../../measure/metrics/metrics.ts";
+import {
+  type MeasureReference,
+  protocolsOf,
+  referenceText,
+  shownReference,
+} from "../../measure/metrics/metrics.ts";
 import type { StudyRow } from "../../results/row.ts";
 import { type Compared, estimatesOf, requirePointsToFit, withFit } from "./fitted-constants.ts";
 
@@ -84,6 +90,16 @@ function missingNotes(
   });
 }
 
+/** Points to a sweep with a comparison, for each protocol whose rows have nothing to compare. */
+const comparableNotes = (rows: readonly StudyRow[], measures: readonly MeasureReference[]): Note[] =>
+  protocolsOf(rows).flatMap((protocol) => {
+    const made = rows.flatMap(({ system, comparisons }) => (system.protocol === protocol ? comparisons : []));
+    return comparableLines(protocol, measures.map(referenceText), made).map((text) => ({
+      code: "comparable-sweep",
+      text,
+    }));
+  });
+
 /** Names each of the user's models that predicts none of the main metrics. */
 function unusedNotes(compared: readonly CompareSpec[], measures: readonly MeasureReference[]): Note[] {
   const wanted = measures.map(referenceText);
@@ -122,7 +138,11 @@ export function finishComparison(
   const notes = [
     ...compared.flatMap((spec) => [...equationNotes(spec), ...bitNotes(spec, rows)]),
     ...(why
-      ? [...missingNotes(rows, measures, why), ...solverNotes(rows, compared)]
+      ? [
+          ...missingNotes(rows, measures, why),
+          ...comparableNotes(rows, measures),
+          ...solverNotes(rows, compared),
+        ]
       : unusedNotes(compared, measures)),
   ];
   return compared.reduce<Compared>(

@@ -54,7 +54,9 @@ export function unrepresentedCycles(e: Evidence): Warning[] {
   const [loads, seconds] = [summaries.flatMap(({ load }) => load ?? []), secondsOf(e)];
   if (loads.length === 0 || momentsAmong(measures).length > 0) return [];
   // A changing load has no steady state, so its result describes the given schedule or trace alone.
-  const cycles = cyclesOf(system, workload).filter(({ kind }) => kind === "schedule" || !changes(workload));
+  const cycles = cyclesOf(system, workload).filter(
+    ({ kind }) => kind === "schedule" || !(changes(workload) || (kind === "protocol" && e.isSpread)),
+  );
   return cycles.flatMap((cycle) => {
     const { first, lasts, period, kind } = cycle;
     const short = `each run measures ${timeText(seconds)}, but ${cycleText(cycle)}`;
@@ -89,8 +91,9 @@ export const omittedCycleWarning = (cycle: Cycle): Warning =>
     { metrics: ["capacity"] },
   );
 
-/** Whether the runs last whole cycles of the protocol, so that a drift within a cycle does not bias their mean. */
+/** Whether the runs last whole cycles of the protocol, or are spread over one. A drift within it then biases no mean. */
 export const coversCycles = (e: Evidence): boolean =>
+  e.isSpread ??
   cyclesOf(e.system).some(({ kind, period }) => kind === "protocol" && isWhole(secondsOf(e) / period, 0.02));
 
 /** Whether every run that was measured by time ended with no backlog to speak of. */

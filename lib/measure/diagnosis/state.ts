@@ -46,6 +46,8 @@ export interface Runs {
   readonly warmUp: number;
   /** Seconds for which each run measured. Absent if the runs were measured by count. */
   readonly duration?: number;
+  /** Present if the runs start at different phases of the protocol's cycle. */
+  readonly isSpread?: true;
   /** The requested metrics. */
   readonly measures: readonly MeasureReference[];
   /** The smallest drift that matters, relative to the mean. */

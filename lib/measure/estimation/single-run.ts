@@ -48,7 +48,7 @@ export function runTask(task: StudyTask): TaskResult {
 /** Executes one measured run or pilot run with the given seed. */
 export function runSeed(task: StudyTask, seed: number, index?: number): Outcome<RunSummary | Pilot> {
   return outcomeOfTask(task, () =>
-    task.kind === "pilot" ? runPilot(task, seed) : runMeasured(task, seed, index === 0),
+    task.kind === "pilot" ? runPilot(task, seed) : runMeasured(task, seed, index),
   );
 }
 
@@ -154,8 +154,9 @@ function measuresOf(
 }
 
 /** Returns the options that decide the course of a measured run. */
-export const runOptions = (task: StudyTask, seed: number): SimulateOptions => ({
+export const runOptions = (task: StudyTask, seed: number, index?: number): SimulateOptions => ({
   seed,
+  ...(task.isSpread && { phaseIndex: index ?? 0 }),
   warmUp: task.warmUp,
   warmUpUntil: task.warmUpUntil ?? 0,
   operations: task.operations,
@@ -203,7 +204,8 @@ function restartedVariables(
   return digest === first.digest ? {} : { restarted };
 }
 
-function runMeasured(task: StudyTask, seed: number, isFirst: boolean): RunSummary {
+function runMeasured(task: StudyTask, seed: number, index: number | undefined): RunSummary {
+  const isFirst = index === 0;
   const recorder = new Recorder(task.operations);
   const protocol = protocolOf(task);
   const { counted, ...checker }: HistoryChecker = task.histories
@@ -218,7 +220,7 @@ function runMeasured(task: StudyTask, seed: number, isFirst: boolean): RunSummar
   const run = simulateOneOfMany(protocol, task.system, hasClients(task.workload) ? task.workload : null, {
     ...checker,
     guard: "sample",
-    ...runOptions(task, seed),
+    ...runOptions(task, seed, index),
     batches: count === 0 ? undefined : { count, onBorder: () => atBorders.push(counted?.()) },
     attribution: task.attribution,
     traffic: task.load?.some(trafficMetric) ?? false,

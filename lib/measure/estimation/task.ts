@@ -23,6 +23,8 @@ export interface StudyTask extends SystemTask {
   readonly operations: number;
   /** See `PointPlan.duration`. */
   readonly duration?: number;
+  /** See `PointPlan.isSpread`. */
+  readonly isSpread?: true;
   /** See `PointPlan.batches`. */
   readonly batches?: number;
   readonly attribution: boolean;

@@ -245,9 +245,14 @@ export function runsOf(
   warmUp: number,
   canLengthen: boolean,
 ): Runs {
-  const { system, workload, duration, batches = 1 } = plan;
+  const { system, workload, duration, isSpread, batches = 1 } = plan;
   const operations = operationsIn({ ...plan, operations: Math.floor(plan.operations / batches) }, summaries);
-  const lengths = { operations, warmUp, ...(duration && { duration: duration / batches }) };
+  const lengths = {
+    operations,
+    warmUp,
+    ...(duration && { duration: duration / batches }),
+    ...(isSpread && { isSpread }),
+  };
   return { summaries, system, workload, ...lengths, measures, precision, level, canLengthen };
 }
 

@@ -66,6 +66,15 @@ export function isAffordable(cycle: Cycle, { network }: SystemSpec, rate: number
   return rate * Math.max(secondsFor(cycle), startOf(cycle)) <= most;
 }
 
+/**
+ * Whether runs must start at different phases of the protocol's cycle, because none can afford a whole one. A fault
+ * could act on the part of the cycle that such a run skips, as a drifting clock does.
+ */
+export const needsSpreading = (system: SystemSpec, rate: number): boolean =>
+  protocolNamed(system.protocol).startsInCycle === true &&
+  (system.faults ?? []).length === 0 &&
+  cyclesOf(system).some((cycle) => cycle.kind === "protocol" && !isAffordable(cycle, system, rate));
+
 /** Returns the factor by which a run that covers cycles is longer than a cheap one. Such runs must be fewer. */
 export const costFactorOf = (system: SystemSpec, operations: number): number =>
   operations > CHEAP_REQUESTS && cyclesOf(system).length > 0 ? operations / CHEAP_REQUESTS : 1;

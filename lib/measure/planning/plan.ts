@@ -59,6 +59,8 @@ export interface PointPlan {
   readonly warmUp: number | null;
   /** Simulated time in seconds before which nothing is measured, even if the warm-up operations are done. */
   readonly warmUpUntil?: number;
+  /** Present if the runs are too short for the protocol's cycle, and start at different phases of it. */
+  readonly isSpread?: true;
 }
 
 /** Returns a copy of a plan that holds its system and workload, for code that reads them many times. */
@@ -74,12 +76,13 @@ export const withOperations = (
 });
 
 /** The times that decide which requests a run measures, if counts alone do not. */
-export type RunTimes = Pick<PointPlan, "duration" | "warmUpUntil">;
+export type RunTimes = Pick<PointPlan, "duration" | "warmUpUntil" | "isSpread">;
 
 /** Returns only the times of a plan or a row, to repeat or describe its runs. */
-export const timesOf = ({ duration, warmUpUntil }: RunTimes): RunTimes => ({
+export const timesOf = ({ duration, warmUpUntil, isSpread }: RunTimes): RunTimes => ({
   ...(duration !== undefined && { duration }),
   ...(warmUpUntil !== undefined && { warmUpUntil }),
+  ...(isSpread && { isSpread }),
 });
 
 /** Returns a copy of a plan whose runs measure `factor` times as long. */

@@ -8,7 +8,14 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
-import { CHEAP_REQUESTS, coveringCycles, cyclesOf, isAffordable, type RunLengths } from "./cycles.ts";
+import {
+  CHEAP_REQUESTS,
+  coveringCycles,
+  cyclesOf,
+  isAffordable,
+  needsSpreading,
+  type RunLengths,
+} from "./cycles.ts";
 import { allRecur, isPermanent, neverEnds, startOf } from "./fault-cycles.ts";
 import { BATCHES, batchesOf, MIN_STEADY_OPERATIONS, type RunSettings, type WarmUp } from "./options.ts";
 import type { PointPlan } from "./plan.ts";
@@ -37,10 +44,17 @@ export function plannedLengths(
   settings: RunSettings,
   quantiles: readonly number[],
   rate: number | null,
-): Pick<PointPlan, "operations" | "warmUp" | "duration" | "warmUpUntil"> {
+): Pick<PointPlan, "operations" | "warmUp" | "duration" | "warmUpUntil" | "isSpread"> {
   const { warmUpUntil, ...lengths } = lengthsAt(plan, settings, quantiles, rate);
   const warmUp = warmUpOf(settings.warmUp, lengths.warmUp);
-  return { ...lengths, warmUp, ...(settings.warmUp === null && warmUpUntil && { warmUpUntil }) };
+  const maySpread = settings.duration === undefined && settings.operations === null;
+  const isSpread = maySpread && rate !== null && !changes(plan.workload) && needsSpreading(plan.system, rate);
+  return {
+    ...lengths,
+    warmUp,
+    ...(settings.warmUp === null && warmUpUntil && { warmUpUntil }),
+    ...(isSpread && { isSpread }),
+  };
 }
 
 function lengthsAt(

@@ -70,6 +70,8 @@ interface ClockNode {
   readonly samples: Sample[];
   /** Number of replies accepted. */
   answers: number;
+  /** Seconds by which samples are backdated until the first periodic poll, in a run that starts within the cycle. */
+  age: number;
   sent: number;
 }
 
@@ -138,18 +140,27 @@ export const clockSync: Protocol<typeof parameters, ClockNode, ClockMessage, obj
   answers: "none",
   commits: false,
   cycle: ({ maxDrift, pollInterval }) => (maxDrift > 0 ? pollInterval : 0),
+  startsInCycle: true,
   check({ servers }, nodes) {
     if (servers >= nodes)
       throw new DomainError(`clock-sync: nodes must be > servers ${servers}, got ${nodes}`);
   },
   durable: { empty: () => ({}), store: () => {} },
   boot(ctx) {
-    const node: ClockNode = { requestedAt: [], samples: [], answers: 0, sent: 0 };
+    const { pollInterval } = ctx.settings;
+    const phase = ctx.oracle?.startPhase?.();
+    const node: ClockNode = {
+      requestedAt: [],
+      samples: [],
+      answers: 0,
+      age: (phase ?? 0) * pollInterval,
+      sent: 0,
+    };
     if (isServer(ctx.self, ctx.settings)) return node;
     pollServers(node, ctx);
     ctx.setTimer("unanswered", Math.min(BURST_INTERVAL, ctx.settings.pollInterval));
     // Start at a random offset, so that nodes do not poll in lockstep.
-    ctx.setTimer("poll", ctx.random.uniform() * ctx.settings.pollInterval);
+    ctx.setTimer("poll", (phase === undefined ? ctx.random.uniform() : 1 - phase) * pollInterval);
     return node;
   },
   ready: (nodes) => nodes.some(({ answers }) => answers > 0),
@@ -162,6 +173,7 @@ export const clockSync: Protocol<typeof parameters, ClockNode, ClockMessage, obj
       ctx.setTimer("unanswered", Math.min(BURST_INTERVAL, ctx.settings.pollInterval));
     },
     poll(node, ctx) {
+      node.age = 0;
       pollServers(node, ctx);
       ctx.setTimer("poll", ctx.settings.pollInterval);
     },
@@ -177,7 +189,11 @@ export const clockSync: Protocol<typeof parameters, ClockNode, ClockMessage, obj
       if (!ctx.rules.isExpected(sent, node.requestedAt[from])) return;
       const exchange = { sent: ctx.rules.sentAt(sent, node.requestedAt[from]), received, answered };
       const at = ctx.localTime();
-      const sample = { at, interval: ctx.rules.bounds({ back: at, ...exchange }, settings) };
+      const { earliest, latest } = ctx.rules.bounds({ back: at, ...exchange }, settings);
+      const sample = {
+        at: at - node.age,
+        interval: { earliest: earliest - node.age, latest: latest - node.age },
+      };
       const index =
         settings.method === "truetime"
           ? from

@@ -207,6 +207,7 @@ const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> =
     driftBound: (node, { groups, replicas, maxDrift }) => (node === groups * replicas ? 0 : maxDrift),
   },
   cycle: ({ wait, maxDrift, pollInterval }) => (wait && maxDrift > 0 ? pollInterval : 0),
+  startsInCycle: true,
   sometimes: { committed: (nodes) => nodes.some(({ answered }) => answered > 0) },
   describe: ({ commits, answered }) => `${commits.size} commits waiting, ${answered} acknowledged`,
   counts: ({ answered, secondsWaited }) => ({ answered, secondsWaited }),

@@ -8,6 +8,7 @@
 import type { RandomStream } from "../../core/random/random.ts";
 import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
 import type { Plain } from "../../semantics/semantics.ts";
+import type { Oracle } from "../../simulation/oracle.ts";
 import {
   type AnyProtocol,
   type Context,
@@ -330,6 +331,10 @@ export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execu
    */
   isAwaited(): boolean {
     return true;
+  }
+
+  get oracle(): Oracle {
+    return this.outer.oracle as Oracle;
   }
 
   wallTime(): number {

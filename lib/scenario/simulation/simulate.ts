@@ -115,10 +115,18 @@ async function runSteady(
 }
 
 /** Returns the length of a row's runs, or that of a batch, so that describing one long run does not double the wait. */
-function firstBatchOf(row: StudyRow): Pick<StudyRow, "operations" | "duration" | "warmUpUntil"> {
+function firstBatchOf(
+  row: StudyRow,
+): Pick<StudyRow, "operations" | "duration" | "warmUpUntil"> & { phaseIndex?: number } {
   const part = row.batches ? row.replications / row.batches : 1;
   const duration = row.duration && { duration: part * row.duration };
-  return { operations: Math.ceil(part * row.operations), ...timesOf(row), ...duration };
+  const { isSpread, ...times } = timesOf(row);
+  return {
+    operations: Math.ceil(part * row.operations),
+    ...times,
+    ...duration,
+    ...(isSpread && { phaseIndex: 0 }),
+  };
 }
 
 const countsOf = ({ requests, answers, refused, unanswered, starved }: RequestCounts): RequestCounts => ({

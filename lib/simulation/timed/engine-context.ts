@@ -14,6 +14,7 @@ import { createOracle, type NodeStatus } from "../oracle.ts";
 import type { HandlerContext, MessageShape, Operation } from "../protocol.ts";
 import { tagIndex } from "../request-groups.ts";
 import { messagesInFlight } from "../sent-messages.ts";
+import { phaseOf } from "../settling.ts";
 import type { Clients } from "./clients/clients.ts";
 import { appended, type Disk, type Held, type HeldAction, type Holder } from "./disk.ts";
 import type { Settings } from "./engine-base.ts";
@@ -37,6 +38,7 @@ export abstract class EngineContext extends EngineTimers implements HandlerConte
     reach: () => this.reach,
     inFlight: () => messagesInFlight(this.slots, this.cores),
     abandon: (metric, id) => this.observations?.abandon(metric, id),
+    startPhase: () => phaseOf(this.options.phaseIndex, this.self),
   });
 
   protected statusOf(_node: NodeId): NodeStatus {

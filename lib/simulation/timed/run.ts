@@ -64,6 +64,8 @@ export interface SimulateOptions {
   readonly duration?: number | undefined;
   /** Virtual time, in seconds, before which the clients send nothing. Defaults to 0. */
   readonly idleUntil?: number | undefined;
+  /** The run's index among those that are spread over the phases of the protocol's cycle. */
+  readonly phaseIndex?: number | undefined;
   /** Divides the measured requests into consecutive batches, which the result then describes one by one. */
   readonly batches?: { readonly count: number; onBorder(): void } | undefined;
   /** Receives each measured operation as it ends. */
@@ -143,6 +145,7 @@ const OPTIONS: readonly (keyof SimulateOptions)[] = [
     "warmUpUntil",
     "duration",
     "idleUntil",
+    "phaseIndex",
     "batches",
   ] as const),
 ];
@@ -423,6 +426,7 @@ const engineOptionsOf = (
   guard: guardFor(protocol, options.guard),
   queuedCpu: options.queuedCpu ?? false,
   countsTraffic: options.traffic ?? false,
+  phaseIndex: options.phaseIndex,
   long: options.long ?? null,
   watch: options.watch ?? null,
   observation: options.observation ?? null,

@@ -109,7 +109,7 @@ export class Replayer {
   options(index: number): SimulateOptions {
     const { seed, commonRandomNumbers } = this.result.facts.settings;
     return {
-      ...runOptions(this.task, seedOfRun(seed, commonRandomNumbers ? "" : this.row.key, index)),
+      ...runOptions(this.task, seedOfRun(seed, commonRandomNumbers ? "" : this.row.key, index), index),
       history: "off",
     };
   }
@@ -137,7 +137,9 @@ export class Replayer {
       const isSaturated = wantsCapacity(this.result.facts.measures, system.protocol);
       const task = { ...this.task, ...(isSaturated && { saturated: capacityRunOf(system, workload) }) };
       return Array.from({ length: count }, (_, index) => {
-        const summary = valueIn(runSeed(task, this.options(index).seed)) as RunSummary;
+        const summary = valueIn(
+          runSeed(task, this.options(index).seed, task.isSpread && index),
+        ) as RunSummary;
         this.check(index, summary.digest);
         return summary;
       });

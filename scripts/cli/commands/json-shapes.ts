@@ -51,14 +51,14 @@ const COMPARED =
 
 const SIMULATED =
   `{ protocol, seed, settings: { SETTING: { text, default } }, system: {…}, workload: {…}, state, reason, ${DIAGNOSIS}, assumptions: [], ${CONFIGURATIONS}, replications, ` +
-  `operations, duration?, warmUp, warmUpUntil?, precisionReached, requests, answers, refused, unanswered, starved?, measures: { MEASURE: { unit, ${INTERVAL}, ${QUANTILES} } }, endpoints?: { ENDPOINT: { unit, ${INTERVAL}, ${QUANTILES} } }, unadjusted?: { MEASURE: { ${INTERVAL} } }, ` +
+  `operations, duration?, warmUp, warmUpUntil?, isSpread?, precisionReached, requests, answers, refused, unanswered, starved?, measures: { MEASURE: { unit, ${INTERVAL}, ${QUANTILES} } }, endpoints?: { ENDPOINT: { unit, ${INTERVAL}, ${QUANTILES} } }, unadjusted?: { MEASURE: { ${INTERVAL} } }, ` +
   COMPARED +
   "utilisation: { unit, cpu: [], egress: [], ingress: [], disk: [] }, messages: { unit, perOperation, byKind: { KIND } }, " +
   "audits: { checked, hold, laws: [] }, seen: [], outcome: { NAME } }";
 
 const MEASURES = `{ MEASURE: { ${INTERVAL}, ${QUANTILES} } }`;
 const ROW =
-  `{ point: { PARAMETER }, key, state, reason, ${DIAGNOSIS}, measures: ${MEASURES}, transient: ${MEASURES}, replications, runRanges?: { MEASURE: [] }, unadjusted?: { MEASURE: { ${INTERVAL} } }, operations, duration?, warmUpUntil?, ` +
+  `{ point: { PARAMETER }, key, state, reason, ${DIAGNOSIS}, measures: ${MEASURES}, transient: ${MEASURES}, replications, runRanges?: { MEASURE: [] }, unadjusted?: { MEASURE: { ${INTERVAL} } }, operations, duration?, warmUpUntil?, isSpread?, ` +
   "warmUp, precisionReached, missesEvents?, ended: { ok, failed, unknown }, requests, answers, refused, unanswered, starved?, " +
   COMPARED +
   `attribution: { parts: { PART: { ${INTERVAL} } }, model: { MODEL: { PART } }, untraced, sumError }, judged, seen: [], ` +

@@ -1,10 +1,15 @@
 /** The grid on which every system's default model is judged, and the table of its results in the manual. */
 import { hasClients } from "../../../lib/core/spec/no-clients.ts";
+import {
+  COMPARABLE_SWEEPS,
+  type ComparableSweep,
+  sweepCommand,
+} from "../../../lib/measure/comparison/comparable-sweeps.ts";
 import { DEFAULT_TOLERANCE, predict } from "../../../lib/measure/comparison/comparison.ts";
 import { referenceText } from "../../../lib/measure/metrics/metrics.ts";
 import { defaultModels } from "../../../lib/scenario/default-models.ts";
 import { type ScenarioSettings, scenario } from "../../../lib/scenario/scenario.ts";
-import { study } from "../../../lib/study/study.ts";
+import { type Study, study } from "../../../lib/study/study.ts";
 import { type Cells, readCells } from "./cells.ts";
 import { table } from "./markdown.ts";
 
@@ -71,10 +76,23 @@ const pointsWithExecution = (): Cells[] =>
     ),
   );
 
+/** Stands in the column of the testbed for the points of the command that a result prints. */
+const PRINTED = "printed";
+
 /** Lists the points of the grid. A setting that does not apply is empty. */
 export const gridPoints = (): Cells[] => [
   ...pointsWithoutExecution().map((point) => ({ ...point, cpuExecute: "" })),
   ...pointsWithExecution(),
+  ...[...COMPARABLE_SWEEPS].flatMap(([system, { nodes }]) =>
+    nodes.map((count) => ({
+      system,
+      testbed: PRINTED,
+      size: `nodes=${count}`,
+      bandwidth: "",
+      load: "",
+      cpuExecute: "",
+    })),
+  ),
 ];
 
 function pointsWithoutExecution(): Cells[] {
@@ -96,12 +114,16 @@ function pointsWithoutExecution(): Cells[] {
   );
 }
 
+/** Clocks with the default uncertainty and a thirtieth of the default cycle, which would cost minutes per point. */
+const SHORT_CYCLE = { pollInterval: "1 s", maxDrift: 30 * 200e-6 };
+
 /** Returns the settings of a point. A recorded rate replaces the load, which saves measuring the capacity. */
-export function settingsAt(cells: Cells): ScenarioSettings {
+function settingsAt(cells: Cells): ScenarioSettings {
   const { system, testbed, size, bandwidth, load, cpuExecute, rate } = cells;
   return {
-    ...(testbed !== "none" && { testbed }),
+    ...(testbed === PRINTED ? printedAt(cells)?.settings : testbed !== "none" && { testbed }),
     ...(system === "station" && { serviceTime: "1 ms" }),
+    ...(["commit-wait", "spanner"].includes(system) && SHORT_CYCLE),
     ...Object.fromEntries([size.split("=")]),
     ...(bandwidth && { bandwidth }),
     ...(cpuExecute && { cpuExecute }),
@@ -109,12 +131,19 @@ export function settingsAt(cells: Cells): ScenarioSettings {
   };
 }
 
+const printedAt = ({ system, testbed }: Cells): ComparableSweep | undefined =>
+  testbed === PRINTED ? COMPARABLE_SWEEPS.get(system) : undefined;
+
+export const studyAt = (cells: Cells): Study =>
+  study(scenario(cells.system, settingsAt(cells), printedAt(cells)?.faults));
+
 /** Returns the default model of a recorded point's metric and its prediction, which may be "unstable" or empty. */
 export function predictionAt(cells: Cells): { readonly model: string; readonly predicted: string } {
   if (cells.metric === "") return { model: "", predicted: "" };
-  const subject = study(scenario(cells.system, settingsAt(cells)));
+  const subject = studyAt(cells);
+  const stated = printedAt(cells)?.model;
   const at = { point: {}, system: subject.systemAt({}), workload: subject.workloadAt({}) };
-  for (const spec of defaultModels([at], [cells.metric])) {
+  for (const spec of stated ? subject.compareWith(stated).compared : defaultModels([at], [cells.metric])) {
     const output = spec.map.find(({ reference }) => referenceText(reference) === cells.metric)?.output;
     if (output === undefined) continue;
     return {
@@ -133,20 +162,37 @@ function errorAt({ simulated, predicted }: Cells): number {
 
 const agrees = (cells: Cells): boolean => Math.abs(errorAt(cells)) <= DEFAULT_TOLERANCE;
 
+const percentText = (error: number): string => `${error > 0 ? "+" : "−"}${Math.abs(100 * error).toFixed(0)}%`;
+
 function missText(cells: Cells): string {
   const { size, bandwidth, load, cpuExecute, simulated, predicted, state } = cells;
   const error = errorAt(cells);
   const zero = Number(simulated) === 0 ? "both are 0" : "model gives 0";
-  const percent = `${error > 0 ? "+" : "−"}${Math.abs(100 * error).toFixed(0)}%`;
   const ofModel =
     predicted === ""
       ? "no model"
       : predicted === "unstable"
         ? "model unstable"
         : Number.isFinite(error)
-          ? percent
+          ? percentText(error)
           : zero;
   return `${[size.split("=")[1], bandwidth.replace(/ (.)bit\/s/, "$1"), cpuExecute, load].filter(Boolean).join("/")}: ${simulated === "" ? `simulation: ${state === "steady" ? "no event" : state}` : ofModel}`;
+}
+
+/** Tabulates the commands that results print, with the error at each of their points. */
+export function printedGrid(): string {
+  const points = readCells(GRID_FILE).filter(({ testbed }) => testbed === PRINTED);
+  const rows = [...COMPARABLE_SWEEPS].map(([name, sweep]) => {
+    const own = points.filter(({ system }) => system === name);
+    const errors = own.map((cells) => percentText(errorAt(cells))).join(", ");
+    return [
+      `\`${sweepCommand(name, sweep)}\``,
+      `\`${own[0].model}\``,
+      `${own.filter(agrees).length} of ${own.length}`,
+      errors,
+    ];
+  });
+  return table(["command", "model", ">agree", "errors"], rows);
 }
 
 /** Tabulates the recorded results on one testbed, with or without a cost of execution, and every miss. */

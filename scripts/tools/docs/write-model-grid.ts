@@ -6,11 +6,9 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { isRejection } from "../../../lib/core/errors.ts";
 import { referenceText } from "../../../lib/measure/metrics/metrics.ts";
-import { scenario } from "../../../lib/scenario/scenario.ts";
-import { study } from "../../../lib/study/study.ts";
 import { simulatedAt } from "../../../lib/views/tables/estimate-tables.ts";
 import { type Cells, readCells } from "./cells.ts";
-import { GRID_FILE, gridPoints, predictionAt, settingsAt } from "./model-grid.ts";
+import { GRID_FILE, gridPoints, predictionAt, studyAt } from "./model-grid.ts";
 
 const KEY = ["system", "testbed", "size", "bandwidth", "load", "cpuExecute"];
 const COLUMNS = [...KEY, "rate", "metric", "state", "simulated", "low", "high", "model", "predicted"];
@@ -29,7 +27,7 @@ async function simulate(point: Cells): Promise<Cells> {
       histories: false,
       ...(point.load ? { maxRuns: 20 } : {}),
     };
-    const { rows, mainMeasure } = await study(scenario(point.system, settingsAt(point))).run(options);
+    const { rows, mainMeasure } = await studyAt(point).run(options);
     const [{ rate = "", state }] = rows;
     const estimate = simulatedAt(rows[0], mainMeasure);
     const [simulated, low, high] = [estimate?.mean, estimate?.low, estimate?.high].map(

@@ -111,6 +111,8 @@ export const fewIndependent: Rule = {
   ...UNSETTLED,
   regimes: ["constant"],
   check(e) {
+    // Spread runs differ by design.
+    if (e.isSpread) return [];
     // A run draws the phases of a protocol's cycle only once, so longer runs would differ as much.
     const differsByPhases =
       coversCycles(e) && !e.system.cpu.stalls && !e.resources.some((one) => !one.batches && mayLimit(one));

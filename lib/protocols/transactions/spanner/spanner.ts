@@ -171,6 +171,7 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
     driftBound: (node, { maxDrift, servers }) => (node === servers ? 0 : maxDrift),
   },
   cycle: ({ wait, maxDrift, pollInterval }) => (wait && maxDrift > 0 ? pollInterval : 0),
+  startsInCycle: true,
   sometimes: {
     committed: (nodes) => nodes.some(({ commits }) => commits > 0),
     restarted: (nodes) => nodes.some(({ restarts }) => restarts > 0),

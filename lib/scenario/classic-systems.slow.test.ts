@@ -1,0 +1,57 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { scenario, study } from "protolab";
+import { COMPARABLE_SWEEPS, sweepCommand } from "../measure/comparison/comparable-sweeps.ts";
+import { phaseOf } from "../simulation/settling.ts";
+
+const RUN = { seed: 1, workers: 1, progress: false, histories: false } as const;
+/** Clocks with the default uncertainty, whose cycle has more requests than a run may. */
+const SLOW_CLOCKS = { rate: 1000, pollInterval: "1 h", maxDrift: 200e-6 / 120 };
+
+test("the phases of any 20 runs leave no large gap in a node's cycle", () => {
+  for (const node of [0, 1, 2, 7]) {
+    const phases = Array.from({ length: 20 }, (_, run) => Number(phaseOf(run, node))).sort((a, b) => a - b);
+    assert.ok(phases.every((phase, i) => phase >= 0 && (phases[i + 1] ?? phases[0] + 1) - phase < 0.1));
+  }
+});
+
+for (const name of ["commit-wait", "spanner"])
+  test(`runs of ${name} that cannot cover the clocks' cycle are spread over it`, async () => {
+    const result = await study(scenario(name, SLOW_CLOCKS)).run({ ...RUN, runs: 13 });
+    const [{ state, operations, warnings, comparisons }] = result.rows;
+    assert.deepEqual([state, operations], ["steady", 5000]);
+    assert.ok(!warnings.some(({ code }) => code === "partial-cycle"));
+    assert.ok(Math.abs(Number(comparisons[0].error)) < 0.1, String(comparisons[0].error));
+    assert.match(String(result.table()), /spread over the phases/);
+    // A replay checks that it repeats the run.
+    const [first, second] = [0, 1].map(
+      (run) => result.overTime("commitLatency", { run, until: 1, interval: 1 })[0].estimate,
+    );
+    assert.ok(Math.abs(first / second - 1) > 0.1, `${first} and ${second}`);
+  });
+
+test("runs with a stated length or a fault are not spread, and warn", async () => {
+  for (const [more, faults] of [
+    [{ operations: 500 }, []],
+    [{}, ["pause node=1 at=1s lasts=1ms"]],
+  ] as const) {
+    const settings = { ...SLOW_CLOCKS, timeout: "1 s", runs: 5, ...more };
+    const [{ isSpread, warnings }] = (await study(scenario("commit-wait", settings, faults)).run(RUN)).rows;
+    assert.equal(isSpread, undefined);
+    assert.ok(
+      warnings.some(({ code }) => code === "partial-cycle"),
+      JSON.stringify(more),
+    );
+  }
+});
+
+for (const [name, sweep] of COMPARABLE_SWEEPS)
+  test(`${name} prints a command that has an event and a model, unless it has both`, async () => {
+    const run = { ...RUN, runs: 5 };
+    const usual = String((await study(scenario(name)).run(run)).table());
+    assert.ok(usual.includes(sweepCommand(name, sweep)), usual);
+    const subject = study(scenario(name, { ...sweep.settings, nodes: sweep.nodes[0] }, sweep.faults));
+    const result = await (sweep.model ? subject.compareWith(sweep.model) : subject).run(run);
+    assert.doesNotMatch(String(result.table()), /To compare/);
+    assert.ok(Math.abs(Number(result.rows[0].comparisons[0].error)) < 0.5);
+  });
