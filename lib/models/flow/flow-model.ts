@@ -418,7 +418,10 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
     ],
     requires: definition.requires,
     stable: STABLE,
-    loads: ["busiestCpu", "busiestEgress", "busiestIngress", "windowUtilization"],
+    // A model that predicts only some metrics may leave out the busiest resource.
+    ...(!definition.predicts && {
+      loads: ["busiestCpu", "busiestEgress", "busiestIngress", "windowUtilization"],
+    }),
     ...(reads === undefined ? {} : { reads: [reads].flat() }),
     ...(fromSystem === undefined ? {} : { fromSystem }),
   });
