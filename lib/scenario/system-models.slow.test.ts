@@ -22,6 +22,13 @@ const CASES: readonly (readonly [system: string, model: string, settings: string
   ["two-phase-commit", "twoPhaseCommitFlow", `nodes=7 replicas=3 coordinator=one ${SHORT}`],
   ["transaction-store", "transactionLatency", `bandwidth=100Mbit/s rate=6000/s ${SHORT}`],
   ["transaction-store", "transactionLatency", `concurrency=optimistic rate=8000/s ${SHORT}`],
+  [
+    "transaction-store",
+    "transactionLatency",
+    "nodes=2 payload=4kB bandwidth=10Mbit/s rate=200/s operations=800",
+  ],
+  ["transaction-store", "transactionLatency", "payload=8kB bandwidth=16Mbit/s rate=150/s operations=1500"],
+  ["spanner", "transactionLatency", `${FAST_POLLS} nodes=3 payload=8kB bandwidth=16Mbit/s rate=5/s ${SHORT}`],
   ["percolator", "transactionLatency", `rate=8000/s ${SHORT}`],
   ["calvin", "transactionLatency", `rate=4000/s ${SHORT}`],
   ["spanner", "transactionLatency", `${FAST_POLLS} rate=1000/s ${SHORT}`],

@@ -92,6 +92,8 @@ class Resource {
   time = 0;
   square = 0;
   wait = 0;
+  /** The utilization behind `wait`. */
+  private busy = 0;
 
   /** Adds `count` jobs per request, and returns the response time of one. */
   use(count: number, time: number): number {
@@ -101,10 +103,42 @@ class Resource {
     return this.wait + time;
   }
 
+  /**
+   * Returns the part of the mean wait that a request avoids if it was here `gap` seconds ago. It meets only the
+   * work that has arrived since, so its wait rises from utilization × gap to the mean.
+   */
+  avoided(gap: number): number {
+    return this.wait === 0 ? 0 : this.wait * Math.exp((-this.busy * gap) / this.wait);
+  }
+
   settle(rate: number, servers: number): void {
     const { jobs, time, square } = this;
+    this.busy = (rate * time) / servers;
     this.wait = time === 0 ? 0 : stationWait("mg1", rate * jobs, time / jobs, square / jobs, 1, servers);
     this.jobs = this.time = this.square = 0;
+  }
+}
+
+/** An incoming link. Messages of one sender have queued at its outgoing link, and so do not wait for each other again. */
+class Ingress extends Resource {
+  private times: number[] = [];
+  /** Each sender's fraction of the work behind `wait`. */
+  private shares: number[] = [];
+
+  /** Adds `count` messages per request from a node, and returns the response time of one. */
+  receive(from: number, count: number, time: number): number {
+    this.times[from] = (this.times[from] ?? 0) + count * time;
+    return this.use(count, time) - this.shareOf(from) * this.wait;
+  }
+
+  shareOf(from: number): number {
+    return this.shares[from] ?? 0;
+  }
+
+  override settle(rate: number, servers: number): void {
+    this.shares = this.times.map((time) => time / this.time || 0);
+    this.times = [];
+    super.settle(rate, servers);
   }
 }
 
@@ -114,14 +148,14 @@ class Resource {
  */
 export class Traffic {
   readonly cluster: Cluster;
-  private readonly nodes: Record<"cpu" | "egress" | "ingress" | "disk", Resource>[];
+  private readonly nodes: (Record<"cpu" | "egress" | "disk", Resource> & { ingress: Ingress })[];
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
     this.nodes = cluster.oneWay.map(() => ({
       cpu: new Resource(),
       egress: new Resource(),
-      ingress: new Resource(),
+      ingress: new Ingress(),
       disk: new Resource(),
     }));
   }
@@ -140,7 +174,7 @@ export class Traffic {
       cluster.oneWay[from][to].mean -
       // The two links transmit at the same time.
       bytes * Math.min(cluster.egressPerByte, cluster.ingressPerByte) +
-      nodes[to].ingress.use(count, bytes * cluster.ingressPerByte) +
+      nodes[to].ingress.receive(from, count, bytes * cluster.ingressPerByte) +
       nodes[to].cpu.use(count, cluster.cpuReceive + bytes * cluster.cpuPerByte)
     );
   }
@@ -148,6 +182,12 @@ export class Traffic {
   /** Sends a request that carries `values` payloads, and an acknowledgment back. */
   call(from: number, to: number, count: number, values = 0): number {
     return this.send(from, to, count, values) + this.send(to, from, count);
+  }
+
+  /** Returns the waits at a node's links that a call to or from `peer` avoids, if it follows another one after `gap` seconds. */
+  avoided(node: number, peer: number, gap: number): number {
+    const { egress, ingress } = this.nodes[node];
+    return egress.avoided(gap) + (1 - ingress.shareOf(peer)) * ingress.avoided(gap);
   }
 
   /** Records bytes that a node sends in batches, at no cost per message. */
@@ -166,6 +206,8 @@ export class Traffic {
 
   /** Commits a log entry at a majority of `members`, of which the first leads. */
   replicate(members: readonly number[], count: number, values = 0): number {
+    const copies = members.length - 1;
+    this.vary(members[0], "egress", count * values ** 2 * copies * (copies - 1));
     const acks = members.map(
       (node) => this.call(members[0], node, count, values) + this.persist(node, count),
     );

@@ -118,8 +118,10 @@ export const transactionLatency = defineModel({
   cites: ["Peng, Dabek 2010, §2.2", "Thomson et al. 2012, §3", "Corbett et al. 2012, §4.2.1"],
   assumes: [
     "arrivals are Poisson, and a transaction reads uniformly random keys, one at a time except in Calvin",
-    "CPUs and links are independent queues, and each wait is replaced by its mean",
+    "CPUs and links are M/G/1 queues, and each wait is replaced by its mean",
+    "a message waits at the receiver's link only for other senders, and at a link that its transaction has just used only for newer work",
     "a conflict involves two transactions, so the model is optimistic near the point of thrashing",
+    "all of Spanner's groups log an equal part of the values, so its latency is too low if their transmission dominates",
     "Calvin's batches never collide at a link or overlap the next epoch, so its latency is too low on busy links",
   ],
   covers: [...TRAFFIC_FEATURES, "disk", "reads"],
@@ -177,6 +179,7 @@ export const transactionLatency = defineModel({
   ],
   requires: ["servers <= nodes(oneWay)", "replicas <= servers", "size <= keys"],
   stable: ["utilization < 1"],
+  loads: ["utilization"],
   reads: Object.keys(ASSUMED),
   fromSystem,
 });

@@ -73,8 +73,29 @@ class Steps {
     );
   }
 
+  /**
+   * Calls a shard right after other calls of the same transaction. It waits less at the links that those have used.
+   *
+   * @param earlier the number of calls to random shards before this one, for each position that it may have
+   */
+  private callAfter(earlier: readonly number[], leader: number, count: number, values: number): number {
+    const { traffic, node, leaders } = this;
+    const trip = traffic.call(node, leader, count, values);
+    if (leader === node) return trip;
+    const hasCalled = (shards: number): number =>
+      earlier.reduce((sum, calls) => sum + 1 - (1 - shards / leaders.length) ** calls, 0) / earlier.length;
+    // The gap leaves out the waits, because they also hold back the transactions that could add work.
+    const gap = trip - traffic.avoided(node, leader, 0) - traffic.avoided(leader, node, 0);
+    return (
+      trip -
+      hasCalled(leaders.filter((one) => one !== node).length) * traffic.avoided(node, leader, gap) -
+      hasCalled(1) * traffic.avoided(leader, node, gap)
+    );
+  }
+
   call(count: number, values = 0): number {
-    return this.atShard(count, (leader, each) => this.traffic.call(this.node, leader, each, values));
+    const earlier = firstNodes(this.given.size);
+    return this.atShard(count, (leader, each) => this.callAfter(earlier, leader, each, values));
   }
 
   /** Makes a record durable at a shard. */
@@ -96,7 +117,7 @@ class Steps {
     if (touched === 0) return 0;
     const each = values / (shards * touched);
     const trips = this.leaders
-      .map((leader) => this.traffic.call(this.node, leader, this.share * count * touched, each))
+      .map((leader) => this.callAfter([size], leader, this.share * count * touched, each))
       .sort((a, b) => b - a);
     const avoids = (slowest: number): number => (1 - (fraction * slowest) / shards) ** size;
     const others = this.leaders.filter((leader) => leader !== this.node);
@@ -263,7 +284,8 @@ const spanner: Plan = (steps, { lockWait, restarts }) => {
   const isDistributed = 1 - shards ** (1 - size);
   const access = steps.call(size * (updating + restarts));
   const values = (size * writeShare) / (updating || 1);
-  const request = steps.round(updating + restarts, 1, values);
+  // Only the way out counts, and it carries all values.
+  const request = steps.round(updating + restarts, 1, values) - steps.round(0, 1) / 2;
   const log = steps.log(updating * groups, values / groups);
   const settle = steps.log(updating * (groups - 1));
   const vote = steps.atShard(2 * updating * (groups - 1), (leader, count) =>
@@ -278,7 +300,7 @@ const spanner: Plan = (steps, { lockWait, restarts }) => {
   const reading = size * access + lockWait;
   return {
     execution:
-      updating * (size * access + (request + access) / 2 + commit) +
+      updating * (size * access + request + access / 2 + commit) +
       (1 - updating) * steps.round(1 - updating, 1),
     lockWait: (size * writes * (2 - writeShare) * (held ** 2 + swing ** 2 / 3)) / 2,
     restarts: (size * writes * reading) / 2,
