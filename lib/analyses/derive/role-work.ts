@@ -24,12 +24,12 @@ export type WorkQuantity = (typeof QUANTITIES)[number];
 type Work = Record<WorkQuantity, number>;
 
 const RUNS = 5;
-/** A run is shortened to about this many messages, because all of them are recorded. */
+/** A run is shortened to about this many messages, because the trace of its disk writes records them too. */
 const MAX_MESSAGES = 100_000;
 
 /** Sums each node's work. Messages include those of clients at a node, and bytes only the messages that cross the network. */
 function workIn(
-  { messages, spans, from, to }: SpaceTime,
+  { spans, from, to }: SpaceTime,
   traffic: readonly TrafficCounts[],
   nodes: number,
   issued: number,
@@ -41,16 +41,14 @@ function workIn(
   const add = (node: number, name: WorkQuantity, amount: number): void => {
     if (node < nodes) work[node][name] += amount;
   };
-  for (const message of messages) {
-    add(message.from, "messages sent", 1);
-    if (message.arrived !== null) add(message.to, "messages received", 1);
-  }
-  // Behind an overloaded link, the bytes that arrive are those of the requests that end.
+  // Behind an overloaded link, the messages that arrive are those of the requests that end.
   const ended = sum(traffic.map(({ requests }) => requests));
   const perEnded = ended === 0 ? 1 : issued / ended;
-  for (const { offered, received } of traffic)
-    for (const [node, bytes] of offered.entries()) {
-      add(node, "bytes sent", bytes);
+  for (const { offered, received, local } of traffic)
+    for (let node = 0; node < nodes; node++) {
+      add(node, "messages sent", offered.messages[node] + local.replies[node]);
+      add(node, "messages received", received.messages[node] * perEnded + local.requests[node]);
+      add(node, "bytes sent", offered.bytes[node] - offered.framing[node]);
       add(node, "bytes received", (received.bytes[node] - received.framing[node]) * perEnded);
     }
   for (const span of spans)

@@ -166,6 +166,24 @@ slow("the work per request is the same behind an overloaded link", async () => {
     rows.find((row) => row.role === role && row.quantity === quantity)?.simulated?.mean;
   assertNear(bytes("leader", "bytes sent"), 2 * 65_600, 0.01);
   assertNear(bytes("follower", "bytes received"), 65_600, 0.01);
+  // The request, and two acknowledgments.
+  assertNear(bytes("leader", "messages received"), 3, 0.01);
+});
+
+slow("the messages per request are those of a sweep, plus those of the clients at a node", async () => {
+  for (const [more, local] of [
+    [{ headerBytes: 0 }, 1],
+    [{ testbed: "lan" }, 0],
+  ] as const) {
+    const subject = study(scenario("raft", more));
+    const { rows } = await subject.perRequest({ progress: false });
+    for (const way of ["sent", "received"]) {
+      const measure = `${way}MessagesPerOperation`;
+      const swept = (await subject.run({ ...RUN, measure, operations: 500 })).rows[0].measures[measure];
+      const leader = rows.find(({ role, quantity }) => role === "leader" && quantity === `messages ${way}`);
+      assertNear(leader?.simulated?.mean, Number(swept?.mean) + local, 0.01);
+    }
+  }
 });
 
 slow(
@@ -186,6 +204,8 @@ slow(
     };
     assertNear((await predicted("raft")) ?? 0, (2 * 8064 * 8 * 300) / 200e6, 0.01);
     assert.equal(await predicted("raft", { fsync: "2 ms", groupCommit: false }), null);
+    // Each of three nodes coordinates 100 transactions per second, which send 4/3 values to other nodes.
+    assertNear((await predicted("transaction-store")) ?? 0, (100 * (4 / 3) * 8000 * 8) / 200e6, 0.07);
     for (const measure of ["utilization", "egressUtilisationMax"])
       assert.equal(await predicted("crdt", { measure }), null);
   },

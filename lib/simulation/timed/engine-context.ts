@@ -307,7 +307,7 @@ export abstract class EngineContext extends EngineTimers implements HandlerConte
     const commit = this.clock - clients.reachedBy(operation, this.clock);
     const place = clients.placeOf(operation);
     if (clients.places[place].colocated === this.self) {
-      if (bytes > 0) this.network.bypassEgress(this.self, bytes);
+      if (this.sized === true) this.network.bypassEgress(this.self, bytes);
       // The handler runs ahead of the event queue, so the client's timeout may be due but not yet processed.
       if (clients.timeout < Number.POSITIVE_INFINITY && clients.isLate(operation, this.clock)) return;
       const trace = this.tracer?.message(this.clock, 0, 0, 0, true) ?? -1;

@@ -178,11 +178,13 @@ export class Network {
   bypassIngress(node: number, bytes: number): void {
     const perByte = this.perNode === null ? this.ingressPerByte : this.perNode.ingress[node];
     this.bypassed.ingress[node] += this.wireBytes(bytes) * perByte;
+    if (this.traffic !== null) this.traffic.local.requests[node]++;
   }
 
   /** Counts a reply to such a client. */
   bypassEgress(node: number, bytes: number): void {
     this.bypassed.egress[node] += this.wireBytes(bytes) * this.secondsPerByte(node);
+    if (this.traffic !== null) this.traffic.local.replies[node]++;
   }
 
   /** The longest time for which a link would have carried the bytes of the clients at its node. */

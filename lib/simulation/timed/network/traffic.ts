@@ -23,15 +23,19 @@ export interface TrafficCounts {
   readonly received: Amounts<readonly number[]>;
   /** The part of `sent` that left the sender's site. */
   readonly crossed: Amounts<readonly number[]>;
-  /** The bytes that were handed to each outgoing link, without packet headers. An overloaded link sends fewer. */
-  readonly offered: readonly number[];
+  /** The traffic that was handed to each outgoing link. An overloaded link sends less. */
+  readonly offered: Amounts<readonly number[]>;
+  /** The requests from the clients at each node, and the replies to them. They use no link. */
+  readonly local: Readonly<Record<LocalKind, readonly number[]>>;
 }
 
+type LocalKind = "requests" | "replies";
 type Direction = "sent" | "received" | "crossed";
 
 export class Traffic {
   /** Bytes sent between each pair of sites, as a row-major matrix. Null unless traffic has a price. */
   readonly bySites: Float64Array | null;
+  readonly local: Readonly<Record<LocalKind, Float64Array>>;
   private readonly counts: Readonly<Record<Direction, Amounts<Float64Array>>>;
   private readonly nodes: number;
   private readonly siteOf: Int32Array;
@@ -45,6 +49,7 @@ export class Traffic {
     this.bySites = pairs === 0 ? null : new Float64Array(pairs);
     const zeros = (): Amounts<Float64Array> => amountsOf(() => new Float64Array(siteOf.length));
     this.counts = { sent: zeros(), received: zeros(), crossed: zeros() };
+    this.local = { requests: new Float64Array(nodes), replies: new Float64Array(nodes) };
   }
 
   private add(
@@ -85,19 +90,26 @@ export class Traffic {
       amountsOf((unit) =>
         Array.from(this.counts[direction][unit], (value, at) => value * passed(direction, at)),
       );
-    const { bytes, framing } = this.counts.sent;
-    const offered = Array.from(bytes, (all, at) => all - framing[at]);
-    return { seconds, requests, sent: of("sent"), received: of("received"), crossed: of("crossed"), offered };
+    return {
+      ...{ seconds, requests, sent: of("sent"), received: of("received"), crossed: of("crossed") },
+      offered: amountsOf((unit) => [...this.counts.sent[unit]]),
+      local: { requests: [...this.local.requests], replies: [...this.local.replies] },
+    };
   }
 }
 
 /** Returns the traffic between two totals. */
 export function trafficBetween(before: TrafficCounts, after: TrafficCounts): TrafficCounts {
-  const of = (direction: Direction): Amounts<number[]> =>
+  const of = (direction: Direction | "offered"): Amounts<number[]> =>
     amountsOf((unit) =>
       after[direction][unit].map((value, at) => Math.max(0, value - before[direction][unit][at])),
     );
   const [seconds, requests] = [after.seconds - before.seconds, after.requests - before.requests];
-  const offered = after.offered.map((bytes, at) => bytes - before.offered[at]);
-  return { seconds, requests, sent: of("sent"), received: of("received"), crossed: of("crossed"), offered };
+  const local = (kind: LocalKind): number[] =>
+    after.local[kind].map((all, at) => all - before.local[kind][at]);
+  return {
+    ...{ seconds, requests, sent: of("sent"), received: of("received"), crossed: of("crossed") },
+    offered: of("offered"),
+    local: { requests: local("requests"), replies: local("replies") },
+  };
 }
