@@ -1,13 +1,13 @@
 /** The law "every number": a metric is the same as a result lists it, as a figure draws it, and as a formula is judged against it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { protocolIndex, protocolNamed, scenario, simulation, study } from "protolab";
-import { sampled } from "../../../lib/cases.fixture.ts";
+import { protocolNamed, type scenario, study } from "protolab";
 import { hasClients } from "../../../lib/core/spec/no-clients.ts";
 import { hasMeans } from "../../../lib/measure/diagnosis/state.ts";
 import { LOAD_METRICS, trafficMetric } from "../../../lib/measure/metrics/load-metrics.ts";
 import { hasOneLog, isLag } from "../../../lib/simulation/timed/replica-lag.ts";
 import { assertAlike } from "./laws.fixture.ts";
+import { lawSystems } from "./systems.fixture.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5 } as const;
 
@@ -56,20 +56,5 @@ async function check(definition: ReturnType<typeof scenario>): Promise<void> {
   }
 }
 
-for (const name of sampled(
-  [...protocolIndex.keys()].filter((one) => one !== "station"),
-  13,
-))
-  test(`every number of ${name} is listed, drawn, and judged alike`, () => check(scenario(name)));
-
-test("so is every number of a simulation", () =>
-  check(
-    scenario(
-      simulation("numbers", { nodes: 2, rate: "100/s" }, (sim) =>
-        sim.arrivals(function* () {
-          sim.record("size [B]", 100);
-          yield* sim.call(1, sim.sleep("1 ms"));
-        }),
-      ),
-    ),
-  ));
+for (const [name, make] of lawSystems(13))
+  test(`every number of ${name} is listed, drawn, and judged alike`, () => check(make()));

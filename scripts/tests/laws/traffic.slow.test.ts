@@ -4,8 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault, protocolIndex, protocolNamed, scenario, simulation, study } from "protolab";
-import { sampled } from "../../../lib/cases.fixture.ts";
+import { fault, protocolNamed, scenario, study } from "protolab";
 import { sum } from "../../../lib/core/math/sum.ts";
 import { hasClients } from "../../../lib/core/spec/no-clients.ts";
 import type { SystemSpec } from "../../../lib/core/spec/system.ts";
@@ -22,6 +21,7 @@ import {
 } from "../../../lib/simulation/timed/event-slots.ts";
 import { simulateRun, simulateWith } from "../../../lib/simulation/timed/run.ts";
 import { assertAlike } from "./laws.fixture.ts";
+import { lawSystems } from "./systems.fixture.ts";
 
 const BANDWIDTH = 1e9;
 
@@ -74,19 +74,9 @@ function check(definition: ReturnType<typeof scenario>, faults: SystemSpec["faul
   assert.equal(run.messages.dropped > 0, faults.length > 0);
 }
 
-for (const name of sampled([...protocolIndex.keys()], 4))
-  test(`${name} counts each byte once`, () =>
-    check(scenario(name, name === "station" ? { serviceTime: "1 ms" } : {})));
+for (const [name, make] of lawSystems(4)) test(`${name} counts each byte once`, () => check(make()));
 
 test("lost messages are sent, but not received", () =>
   check(scenario("raft", { timeout: "1 s" }), [fault.loss({ probability: 0.2, at: 0 })]));
 
-test("remote clients and the calls of a simulation count", () => {
-  check(scenario("raft", { testbed: "zones" }));
-  const calling = simulation("calling", { nodes: 2, rate: "100/s" }, (sim) =>
-    sim.arrivals(function* () {
-      yield* sim.call(1, sim.sleep("1 ms"));
-    }),
-  );
-  check(scenario(calling));
-});
+test("remote clients count", () => check(scenario("raft", { testbed: "zones" })));
