@@ -121,6 +121,8 @@ export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execu
   readonly group: number;
   readonly members: readonly NodeId[];
   readonly state: object;
+  /** Present only for `startPhase`, because the oracle's node IDs are not those of the group. */
+  declare readonly oracle?: Oracle;
   /** Whether the node can belong to several groups. If so, messages and timers are tagged with the group. */
   private readonly isOneOfSeveral: boolean;
   private readonly rejectionKind: RejectionKind;
@@ -157,6 +159,7 @@ export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execu
     this.members = members;
     this.isOneOfSeveral = isOneOfSeveral;
     this.outer = outer;
+    if (protocol.startsInCycle && outer.oracle?.startPhase?.() !== undefined) this.oracle = outer.oracle;
     this.state = protocol.boot(this, disk);
   }
 
@@ -331,10 +334,6 @@ export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execu
    */
   isAwaited(): boolean {
     return true;
-  }
-
-  get oracle(): Oracle {
-    return this.outer.oracle as Oracle;
   }
 
   wallTime(): number {
