@@ -20,7 +20,7 @@ for (const name of ["commit-wait", "spanner"])
     const result = await study(scenario(name, SLOW_CLOCKS)).run({ ...RUN, runs: 13 });
     const [{ state, operations, warnings, comparisons }] = result.rows;
     assert.deepEqual([state, operations], ["steady", 5000]);
-    assert.ok(!warnings.some(({ code }) => code === "partial-cycle"));
+    assert.doesNotMatch(warnings.map(({ message }) => message).join(), /cycle/);
     assert.ok(Math.abs(Number(comparisons[0].error)) < 0.1, String(comparisons[0].error));
     assert.match(String(result.table()), /spread over the phases/);
     // A replay checks that it repeats the run.

@@ -51,6 +51,7 @@ export const firstCycle: Rule = {
       .filter(
         ({ kind, period }) =>
           kind === "protocol" &&
+          !e.isSpread &&
           period - e.from > NEGLIGIBLE * Math.max(period, e.seconds) &&
           unrepresentedCycles(e).length === 0,
       )
