@@ -158,6 +158,22 @@ slow("the work per request counts the bytes that cross the network, whatever del
   assertNear(received?.simulated?.mean, 65_620, 0.01);
 });
 
+slow("a single decision has the load of its whole run", async () => {
+  const measure = ["utilization", "totalMessagesPerOperation"];
+  const [{ measures }] = (
+    await study(scenario("paxos", { clients: "node 0" })).run({
+      seed: 1,
+      runs: 5,
+      workers: 1,
+      progress: false,
+      measure,
+    })
+  ).rows;
+  assert.ok(Number(measures.utilization?.mean) >= Number(measures.cpuUtilisationMax?.mean));
+  // Two round trips to two acceptors. The run ends while the announcements are still queued at the link.
+  assertNear(measures.totalMessagesPerOperation?.mean, 8, 0.02);
+});
+
 slow("the work per request is the same behind an overloaded link", async () => {
   const { rows } = await study(scenario("raft", { payload: "64 KiB", rate: 1500 })).perRequest({
     progress: false,

@@ -13,9 +13,10 @@ type Run = Pick<Batch, "load" | "utilisation" | "traffic" | "lag">;
 export const largest = (values: readonly number[]): number =>
   values.reduce((most, value) => Math.max(most, value), Number.NEGATIVE_INFINITY);
 
-/** A run without requests has no samples of its resources, so only its CPUs and links count. */
+/** A run whose requests span no time has no samples of its resources, so only its CPUs and links count. */
 const utilizationOf = ({ load, utilisation: { cpu, egress, ingress } }: Run): number =>
-  load?.busiest ?? Math.min(1, largest([...cpu, ...egress, ...ingress]));
+  (load && load.to > load.from ? load.busiest : null) ??
+  Math.min(1, largest([...cpu, ...egress, ...ingress]));
 
 function amountOf(
   halves: readonly TrafficCounts[],

@@ -63,9 +63,10 @@ export function watchBatches(
   });
   return (throughput) => {
     const loads = loadsOf();
-    if (loads === null)
+    // Requests that all arrive at one instant span no time, so the whole run counts.
+    if (loads === null || (loads.whole.to === loads.whole.from && loads.batches.length === 0))
       return {
-        load: null,
+        load: loads?.whole ?? null,
         ...(hasTraffic && { traffic: [trafficUntil(engine, clients, engine.end)] }),
         ...(lag && { lag: [...lags, lag.cut(engine.end)].slice(Math.min(1, lags.length)) }),
       };
