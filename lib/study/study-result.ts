@@ -99,18 +99,7 @@ import { type ScoreTable, scoreTable } from "../views/tables/score-table.ts";
 import { studyTable, type TableOptions } from "../views/tables/study-table.ts";
 import { shownAs, type TextTable } from "../views/tables/text-table.ts";
 import type { Study } from "./study.ts";
-
-/** Returns a result's study, whose settings at the swept points are those that it ran with. */
-function studyAsRun<P extends PointShape>({ study, rows, facts }: StudyResult<P>): Study<P> {
-  const byKey = new Map(rows.map(({ key, kept }) => [key, kept?.settings]));
-  const settingsAt = (point: P): PointShape => ({
-    ...(byKey.get(pointKey(point)) ??
-      facts.measuredPoints?.[pointKey(point)]?.settings ??
-      study.settingsAt(point)),
-    ...point,
-  });
-  return Object.create(study, { settingsAt: { value: settingsAt } });
-}
+import { studyAsRun } from "./study-as-run.ts";
 
 /** The result of a study: one row per point in sweep order, with methods for tables, charts, and export. */
 export class StudyResult<P extends PointShape = PointShape>
@@ -249,10 +238,11 @@ export class StudyResult<P extends PointShape = PointShape>
 
   /** Returns the largest magnitude of a model's relative error. It is NaN if a selected point has no error. */
   largestError(options: RecordOptions<P> = {}): number {
-    // No model predicts a computed column.
+    // A computed column that no model predicts gives way to the metric behind it.
     const { columns, measures } = this.facts;
-    const simulated =
-      columns?.[this.mainMeasure.measure] && measures.find(({ measure }) => !columns[measure]);
+    const main = this.mainMeasure.measure;
+    const isJudged = this.rows.some(({ comparisons }) => comparisons.some(({ measure }) => measure === main));
+    const simulated = columns?.[main] && !isJudged && measures.find(({ measure }) => !columns[measure]);
     return this.records({ ...(simulated && { metrics: referenceText(simulated) }), ...options }).reduce(
       (most, { error }) => Math.max(most, Math.abs(error)),
       0,

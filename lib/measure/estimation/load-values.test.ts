@@ -123,11 +123,12 @@ slow(
     const { prediction, verdict } = result.compareWith(formula("Sent", "sent.rate = rate * size")).record();
     assert.deepEqual([prediction, verdict], [800_000, "agrees"]);
     const raft = await study(scenario("raft", { payload: "10 kB" })).run({ ...RUN, operations: 2000 });
-    const out = raft
+    const withOut = raft
       .withColumn("out = egressUtilisation * bandwidth")
-      .compareWith(formula("Out", "out = 2 * rate * payload"))
-      .record({}, "out");
+      .compareWith(formula("Out", "out = 2 * rate * payload"));
+    const out = withOut.record({}, "out");
     assert.deepEqual([out.prediction, out.verdict], [160e6, "agrees"]);
+    assert.equal(withOut.largestError(), Math.abs(out.error));
   },
 );
 

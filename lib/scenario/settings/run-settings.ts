@@ -82,7 +82,7 @@ export function readRun(reader: SettingReader, decision: number | null, withClie
     );
   const precision = replications === null ? (reader.number("precision") ?? null) : null;
   if (decision !== null)
-    reader.rejectIfSet(["measure", "by", "horizon", "duration"], "for a protocol that decides only once");
+    reader.rejectIfSet(["by", "horizon", "duration"], "for a protocol that decides only once");
   // A run with clients ends after a number of operations, and a run without clients ends at a time limit
   // (`horizon`). Only one of these limits applies, so ignore the protocol's default for the other limit. If
   // the user explicitly set the limit that does not apply, pass it on so that the study rejects it.

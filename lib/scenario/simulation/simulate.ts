@@ -45,6 +45,8 @@ export async function simulateOnce(
 ): Promise<{ readonly input: SimulateInput; readonly outcome: SimulateOutcome | null }> {
   if (options.controlVariate && requested.decidesOnce)
     throw new UsageError("simulate: --control-variate has no effect for a protocol that decides only once");
+  if (requested.decidesOnce && requested.measure?.length)
+    throw new UsageError("simulate: for a protocol that decides only once, measure works only in a sweep");
   return withoutIdleDefaults(requested, (input) =>
     (input.decidesOnce ? runDecisions : runSteady)(input, options),
   );

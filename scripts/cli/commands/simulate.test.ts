@@ -111,6 +111,8 @@ slow(
       refused.written.err,
       /--control-variate has no effect for a protocol that decides only once/,
     );
+    assert.equal(await runCli(["simulate", "paxos", "measure=dataRate"], refused), 2);
+    assert.match(refused.written.err, /measure works only in a sweep/);
   },
 );
 
