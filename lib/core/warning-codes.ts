@@ -62,6 +62,10 @@ const BY_KIND = {
   unfinished: {
     limit: "a run reached the limit on events",
     "unfinished-measurements": ["some durations outlasted the run, so the mean omits them", { separate }],
+    "unknown-time": [
+      "a time stays level under overload, but may omit the jobs that still wait",
+      { separate },
+    ],
     "unfinished-requests": "requests were in flight at the end of the day",
     "stuck-process": "a process waits forever, or for most of the run",
     "missing-event": "the event that a metric needs did not occur",
@@ -137,6 +141,10 @@ const BY_KIND = {
     "bypassed-link": [
       "clients at a node bypass a link that they would fill",
       { caption, span: (range) => `clients at a node bypass a link, of which they would need ${range}` },
+    ],
+    "spared-backlog": [
+      "messages that were queued before a bandwidth fault kept their speed",
+      { ...LOAD, caption },
     ],
     "extended-timeouts": ["timeouts were extended while messages queued", { caption }],
     unitless: ["a setting without a unit was read in SI units", { caption }],

@@ -44,10 +44,10 @@ test("a bandwidth fault slows both directions while it lasts", () => {
 
 test("overlapping bandwidth faults multiply, and a backlog drains at full speed after them", () => {
   const changes = new BandwidthChanges();
-  changes.add(0, 0.5, 0, 8);
-  changes.add(0, 0.5, 0, 4);
+  changes.add(0.5, [0, 8], 0);
+  changes.add(0.5, [0, 4], 0);
   assert.deepEqual(
-    [1, 2, 5].map((seconds) => changes.stretch(0, 0, seconds)),
+    [1, 2, 5].map((seconds) => changes.stretch(0, seconds)),
     [4, 6, 10],
   );
 });

@@ -3,6 +3,7 @@ import { meanOf } from "../../core/distributions.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { slowestSiteLink } from "../../core/spec/site-links.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { recurringSystem } from "../capacity/saturated-run.ts";
 import { GENERAL_NAMES } from "../metrics/metrics.ts";
 import type { CompareSpec } from "./comparison.ts";
 
@@ -51,8 +52,9 @@ export function majorGap(
 ): string | undefined {
   // A model of a recovery time, or of a protocol's own metric, may describe the fault without reading it.
   const isOfRequests = map.some(({ reference }) => GENERAL_NAMES.includes(reference.measure));
-  if (isOfRequests && ignored.includes("faults")) return "faults";
   const isOfCapacity = map.some(({ reference }) => reference.measure === "capacity");
+  const feelsFaults = isOfRequests || (isOfCapacity && Boolean(recurringSystem(system).faults?.length));
+  if (feelsFaults && ignored.includes("faults")) return "faults";
   if (
     ignored.includes("bandwidth between sites") &&
     (isOfCapacity || (isOfRequests && slowsDown(system, workload)))

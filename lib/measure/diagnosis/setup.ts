@@ -22,7 +22,7 @@ import type { Evidence } from "./evidence.ts";
 import { NOTABLE_DISTANCE } from "./node-sweep.ts";
 import { ANY, CLIENTS, STREAMS } from "./regime.ts";
 import { advising, type Rule } from "./rule.ts";
-import { hasMeans } from "./state.ts";
+import { hasMeans, NEGLIGIBLE } from "./state.ts";
 
 /**
  * Warns of user settings that have no effect, or whose effect is canceled by a default. Also warns if the
@@ -78,6 +78,22 @@ export const bypassedLinks = warning("bypassed-link", STREAMS, ({ summaries }, s
   const advice = "put them on other machines, with testbed=lan";
   return hasMeans(state) && load > 1 + NOTABLE && advising(finding, advice, { fraction: load });
 });
+
+/** Without clients, a single transfer may be the result, however long the run is. */
+export const sparedBacklog = warning(
+  "spared-backlog",
+  ANY,
+  ({ summaries, wholes = summaries, regime, precision }) => {
+    const share = CLIENTS.includes(regime) ? NEGLIGIBLE * precision : 0;
+    return (
+      wholes.some(({ sparedSeconds = 0, seconds = 0 }) => sparedSeconds > share * seconds) &&
+      advising(
+        "messages that were queued before a bandwidth fault chose its node kept their speed, so they arrived too early",
+        "give the fault a node's number, such as node=0",
+      )
+    );
+  },
+);
 
 export const unitlessNumbers = warning("unitless", ANY, ({ system }) =>
   Object.entries({ ...originOf(system, "network").unitless }).map(([key, value]) => {

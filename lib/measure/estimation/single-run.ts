@@ -269,6 +269,7 @@ type SharedFacts = Pick<
   | "postponedTimeouts"
   | "orderDelay"
   | "bypassedLoad"
+  | "sparedSeconds"
   | "quantities"
   | "measuredSeconds"
   | "drifts"
@@ -346,6 +347,7 @@ function summaryOf(
     cut: run.isCut,
     ...(run.quantities && { quantities: run.quantities, measuredSeconds: run.measuredSeconds ?? 0 }),
     ...(run.bypassedLoad && { bypassedLoad: run.bypassedLoad }),
+    ...(run.sparedSeconds && { sparedSeconds: run.sparedSeconds }),
     ...(run.drifts && { drifts: run.drifts }),
     ...(run.slowWait && { slowWait: run.slowWait }),
     ...(run.holds && { holds: run.holds }),

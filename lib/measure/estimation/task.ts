@@ -101,6 +101,8 @@ export interface RunSummary
   readonly orderDelay?: number;
   /** See `RunResult.bypassedLoad`. */
   readonly bypassedLoad?: number;
+  /** See `RunResult.sparedSeconds`. */
+  readonly sparedSeconds?: number;
   /** Duration of the run in virtual seconds. */
   readonly seconds?: number;
   /** Whether the run stopped before all measured operations had completed. */

@@ -254,6 +254,8 @@ export interface RunResult
   readonly orderDelay: number;
   /** The largest share of a limited link that the clients at its node would take, if they did not bypass it. */
   readonly bypassedLoad?: number;
+  /** Seconds of transmission that queued messages escaped, because a `bandwidth` fault chose its node only later. */
+  readonly sparedSeconds?: number;
   /** Describes a message that changed after it was sent, if `guard` found one. */
   readonly changedMessage?: string;
   /** ID of the oldest request in flight, if a run with a guard ended before its measured requests did. */
@@ -506,6 +508,7 @@ function resultOf(
     postponedTimeouts: engine.postponedTimeouts,
     orderDelay: engine.network.heldSeconds / engine.network.flightSeconds || 0,
     ...(bypassedLoad > 0 && { bypassedLoad }),
+    ...(engine.network.sparedSeconds > 0 && { sparedSeconds: engine.network.sparedSeconds }),
     ...(unserved.length > 0 && { unserved }),
     ...guardFindings(engine, clients),
   };

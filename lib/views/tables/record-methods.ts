@@ -25,10 +25,11 @@ interface Fields extends Bounds {
   readonly prediction: number;
   readonly unit: string;
   readonly state?: string;
+  readonly isUnknown?: true;
 }
 
-const isUnbounded = ({ state, unit, low }: Partial<Fields>): boolean =>
-  state === "unstable" && unit === "s" && Number.isNaN(low);
+const isUnbounded = ({ state, unit, low, isUnknown }: Partial<Fields>): boolean =>
+  state === "unstable" && unit === "s" && Number.isNaN(low) && !isUnknown;
 
 const numberOf = (one: Fields): number => (isUnbounded(one) ? Infinity : one.estimate);
 
@@ -56,7 +57,12 @@ export function withMethods<R extends Fields>(fields: R, text: (value: number) =
       const value = typeof other === "number" ? other : other.estimate;
       return Number.isFinite(value) && Math.abs(fields.estimate - value) <= fraction * Math.abs(value);
     },
-    toString: () => (isUnbounded(fields) ? "∞ (overloaded)" : text(fields.estimate)),
+    toString: () =>
+      fields.isUnknown
+        ? "unknown (overloaded)"
+        : isUnbounded(fields)
+          ? "∞ (overloaded)"
+          : text(fields.estimate),
   };
   for (const [name, value] of Object.entries(methods)) Object.defineProperty(fields, name, { value });
   // Without this, `a < b` would compare two texts.

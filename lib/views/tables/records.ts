@@ -69,6 +69,8 @@ export interface ResultRecord extends RecordMethods {
   /** True if costs were fitted to that experiment. `measuredError` is then NaN. */
   readonly fitted?: true;
   readonly state: StudyRow["state"];
+  /** True if the point is overloaded, but this time may still be finite. A warning says how to get it. */
+  readonly isUnknown?: true;
   /** The index of the run. Present only with the option `runs`. */
   readonly run?: number;
   /** The metric in that run, before any control variate is applied. */
@@ -119,6 +121,9 @@ export function recordOf(
   const measured = result.measurements.find(
     (one) => one.metric === metric && pointKey(one.point) === row.key,
   );
+  const isUnknown =
+    Number.isNaN(mean) &&
+    row.warnings.some(({ code, metrics }) => code === "unknown-time" && metrics?.includes(reference.measure));
   const fields = {
     ...{
       metric,
@@ -135,6 +140,7 @@ export function recordOf(
     measuredError: measured === undefined || measured.fitted ? Number.NaN : mean / measured.mean - 1,
     ...(measured?.fitted && { fitted: true as const }),
     state: row.state,
+    ...(isUnknown && { isUnknown }),
     ...ofRun,
   };
   const isShare = isCountedShare(reference.measure, [row.system.protocol]);

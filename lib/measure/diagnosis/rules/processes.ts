@@ -151,17 +151,35 @@ export const driftingQuantity: Rule = {
       .map((one) => trendText(one, "moves")),
 };
 
+const staysLevel = ({ first, second, isKnown }: Reported): boolean =>
+  isKnown && second <= (1 + GROWTH) * first;
+
+/** Whether a quantity may be a time over all jobs. Under overload, it then omits those that still wait. */
+const mayOmitWaiting = ({ part, dimension }: Reported): boolean => part === undefined && dimension === "time";
+
+export const unknownTime: Rule = {
+  ...WARNS,
+  code: "unknown-time",
+  check: ({ reported }, state) =>
+    (state === "unstable" ? reported : [])
+      .filter((one) => one.canGrow && !one.isAutomatic && staysLevel(one) && mayOmitWaiting(one))
+      .map(({ name }) =>
+        advising(
+          `${name} stays level under overload, but is unknown, because it may omit the jobs that still wait`,
+          "if it covers only jobs that keep up, record it with a label to get its value",
+          { metrics: [name] },
+        ),
+      ),
+};
+
 /**
  * Lists the quantities whose values depend on a run length that the study chose. Under overload, a quantity keeps its
- * value only if it stays level, as for a class of jobs with priority. A time over all jobs never does, because it omits
- * those that still wait.
+ * value only if it stays level, as for a class of jobs with priority.
  */
 export function unboundedQuantities({ reported, regime, duration }: Evidence, state: LoadState): string[] {
-  const staysLevel = ({ part, dimension, first, second, isKnown }: Reported): boolean =>
-    isKnown && (part !== undefined || dimension !== "time") && second <= (1 + GROWTH) * first;
   const unbounded =
     hasMeans(state) || state === "unsettled"
       ? reported.filter((one) => regime === "constant" && !duration && isGrowing(one))
-      : reported.filter((one) => one.canGrow && !staysLevel(one));
+      : reported.filter((one) => one.canGrow && (!staysLevel(one) || mayOmitWaiting(one)));
   return unbounded.map(({ name }) => name);
 }

@@ -18,7 +18,6 @@ import type { Cores } from "../cores.ts";
 import type { Disk } from "../disk.ts";
 import * as slotColumns from "../event-slots.ts";
 import { OK, UNKNOWN } from "../history.ts";
-import { BandwidthChanges } from "../network/bandwidth-changes.ts";
 import { isNodeEvent } from "../node-events.ts";
 import type { FaultSpan } from "./fault-log.ts";
 import { FaultyNodes } from "./faulty-nodes.ts";
@@ -63,7 +62,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     const { placement } = system.network;
     this.checkMask = 2 ** Math.ceil(Math.log2(Math.max(CHECK_INTERVAL_WITH_FAULTS, placement.length))) - 1;
     this.faults = streams.stream("faults");
-    this.nemesis = new Nemesis(system.faults ?? [], placement.length, this.faults, this);
+    this.nemesis = new Nemesis(system.faults ?? [], placement.length, this.faults, streams, this);
     this.clientLinks = new ClientLinks(clients, placement);
     const copies = protocol.traits?.(this.settings, placement.length).copies ?? 1;
     this.isReplicated = protocol.entry === "leader" || copies > 1;
@@ -77,7 +76,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
 
   protected override boot(): void {
     super.boot();
-    this.nemesis.findLeader();
+    this.nemesis.findLeader(this.now);
   }
 
   override isNodeUp(node: NodeId): boolean {
@@ -112,13 +111,12 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     this.invalidateUpCache();
   }
 
-  scaleBandwidth(node: NodeId, factor: number, until: number): void {
+  scaleBandwidth(node: NodeId, factor: number, times: Iterable<number>): void {
     if (!this.network.hasLimit(node))
       throw new DomainError(
         `${this.protocol.name}: a bandwidth fault needs a bandwidth limit, but node ${node} has none`,
       );
-    this.network.changes ??= new BandwidthChanges();
-    this.network.changes.add(node, factor, this.now, until);
+    this.network.scaleBandwidth(node, factor, times, this.now);
   }
 
   conform(node: NodeId): void {
@@ -171,7 +169,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
 
   protected override handle(slot: number): void {
     this.dispatchEvent(slot);
-    this.nemesis.findLeader();
+    this.nemesis.findLeader(this.now);
     const { leader } = this.log;
     if (leader >= 0 && leader === this.self && this.protocol.leads?.(this.states[leader]) === false)
       this.log.endLeadership(this.clock);

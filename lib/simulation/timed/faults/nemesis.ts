@@ -8,7 +8,7 @@
  * effects and does not scan the other nodes.
  */
 import { type Distribution, distributionFrom } from "../../../core/distributions.ts";
-import type { RandomStream } from "../../../core/random/random.ts";
+import type { RandomStream, RandomStreams } from "../../../core/random/random.ts";
 import type { FaultSpec } from "../../../core/spec/fault-types.ts";
 import type { NodeId } from "../../../core/spec/system.ts";
 import type { FaultSpan } from "./fault-log.ts";
@@ -27,7 +27,8 @@ export interface FaultTarget {
   close(node: NodeId): void;
   pause(node: NodeId, until: number): void;
   setClock(node: NodeId, offset: number, rate: number): void;
-  scaleBandwidth(node: NodeId, factor: number, until: number): void;
+  /** @param times the starts and ends of the change, in turn */
+  scaleBandwidth(node: NodeId, factor: number, times: Iterable<number>): void;
   /**
    * Makes a node Byzantine. The node runs the named bug, or equivocates if no bug is named. `conform` undoes
    * this.
@@ -44,10 +45,6 @@ export interface FaultTarget {
 /** A fault spec with its distributions resolved. All instances of the fault share it. */
 interface ResolvedFault {
   readonly spec: FaultSpec;
-  /** Distribution of the time to failure. Null unless the fault occurs at random times. */
-  readonly toBegin: Distribution | null;
-  /** Distribution of the time to repair. Null unless the fault occurs at random times. */
-  readonly toEnd: Distribution | null;
   /** The effect on messages. Null unless this is a link fault. */
   readonly onLinks: LinkFault | null;
 }
@@ -57,9 +54,12 @@ interface Instance {
   readonly index: number;
   /** The target node, or -1 if the target is chosen each time the fault starts. */
   readonly fixed: NodeId;
+  /** The starts and ends that are still to be scheduled. */
+  readonly times: Iterator<number>;
+  /** A copy of those times, for a link that must know them in advance. Null if there is no such link. */
+  readonly foreseen: Iterable<number> | null;
   node: NodeId;
   active: boolean;
-  begun: number;
   span: FaultSpan | null;
 }
 
@@ -71,12 +71,9 @@ const waitsForLeader = (spec: FaultSpec): boolean =>
   (spec.fault === "delay" || spec.fault === "bandwidth") && "node" in spec && spec.node === "leader";
 
 function resolveFault(spec: FaultSpec, nodes: number): ResolvedFault {
-  const random = spec.when.times === "random" ? spec.when : null;
   const isOfLinks = !("node" in spec);
   return {
     spec,
-    toBegin: random === null ? null : distributionFrom(random.mttf),
-    toEnd: random === null ? null : distributionFrom(random.mttr),
     onLinks: isOfLinks
       ? {
           links: new LinkSet(spec, nodes),
@@ -92,12 +89,25 @@ function fixedTargets(spec: FaultSpec, nodes: number): readonly NodeId[] {
   if (!("node" in spec)) return [-1];
   if (spec.share !== undefined)
     return Array.from({ length: Math.max(1, Math.round(spec.share * nodes)) }, () => -1);
-  if (spec.node !== "each") return [-1];
+  if (spec.node !== "each") return [typeof spec.node === "number" ? spec.node : -1];
   return spec.nodes ?? Array.from({ length: nodes }, (_, node) => node);
 }
 
-const drawn = (time: Distribution | null, random: RandomStream): number =>
-  time === null ? Number.POSITIVE_INFINITY : time.sample(random);
+/** Yields the starts and ends of a fault, in turn. A random time is drawn only when it is read. */
+function* switchTimes({ when }: FaultSpec, random: RandomStream): Generator<number> {
+  const last = when.until ?? Number.POSITIVE_INFINITY;
+  if (when.times === "scheduled") {
+    for (let start = when.at; start < last; start += when.every ?? Number.POSITIVE_INFINITY)
+      yield* [start, Math.min(last, start + (when.lasts ?? Number.POSITIVE_INFINITY))];
+    return;
+  }
+  const [toBegin, toEnd] = [distributionFrom(when.mttf), distributionFrom(when.mttr)];
+  for (let time = toBegin.sample(random); time < last; time += toBegin.sample(random)) {
+    yield time;
+    time = Math.min(last, time + toEnd.sample(random));
+    yield time;
+  }
+}
 
 /** Bit flags for the directions in which a node is isolated. */
 const [IN, OUT] = [1, 2];
@@ -133,7 +143,13 @@ export class Nemesis {
   private readonly random: RandomStream;
   private readonly engine: FaultTarget;
 
-  constructor(faults: readonly FaultSpec[], nodes: number, random: RandomStream, engine: FaultTarget) {
+  constructor(
+    faults: readonly FaultSpec[],
+    nodes: number,
+    random: RandomStream,
+    streams: RandomStreams,
+    engine: FaultTarget,
+  ) {
     this.nodes = nodes;
     this.random = random;
     this.engine = engine;
@@ -146,7 +162,11 @@ export class Nemesis {
       const stated = resolveFault(spec, nodes);
       for (const fixed of fixedTargets(spec, nodes)) {
         const index = this.instances.length;
-        this.instances.push({ stated, index, fixed, node: -1, active: false, begun: 0, span: null });
+        const isForeseen = spec.fault === "bandwidth" && fixed >= 0;
+        const copy = (): Generator<number> =>
+          switchTimes(spec, isForeseen ? streams.child(index).stream("bandwidth") : random);
+        const [times, foreseen] = [copy(), isForeseen ? copy() : null];
+        this.instances.push({ stated, index, fixed, times, foreseen, node: -1, active: false, span: null });
       }
     }
     this.ofLinks = this.instances.filter(({ stated }) => stated.onLinks !== null);
@@ -178,18 +198,29 @@ export class Nemesis {
 
   /** Schedules the first occurrence of every fault. */
   start(): void {
-    this.instances.forEach(({ stated: { spec, toBegin } }, i) => {
-      const { when } = spec;
-      const first = when.times === "scheduled" ? when.at : drawn(toBegin, this.random);
-      if (when.until === null || first < when.until) this.engine.callAt(first, i);
-    });
+    for (const instance of this.instances) {
+      const {
+        stated: { spec },
+        fixed,
+        foreseen,
+      } = instance;
+      if (foreseen !== null && "factor" in spec) this.engine.scaleBandwidth(fixed, spec.factor, foreseen);
+      this.scheduleNext(instance);
+    }
+  }
+
+  /** Schedules an instance's next start or end, and returns its time. */
+  private scheduleNext({ times, index }: Instance): number {
+    const time: number = times.next().value ?? Number.POSITIVE_INFINITY;
+    if (Number.isFinite(time)) this.engine.callAt(time, index);
+    return time;
   }
 
   /** Handles an instance's scheduled event, which either starts or ends it. */
   due(index: number, now: number): void {
     const instance = this.instances[index];
-    if (instance.active) this.end(instance, index, now);
-    else this.begin(instance, index, now);
+    if (instance.active) this.end(instance);
+    else this.begin(instance, now);
     const { spec, onLinks } = instance.stated;
     if (onLinks !== null) this.updateLinkEffects();
     else if (!DIRECT_FAULTS.includes(spec.fault) && instance.node >= 0) this.updateNodeEffects(instance.node);
@@ -200,30 +231,28 @@ export class Nemesis {
     this.takeDown(node);
   }
 
-  private begin(instance: Instance, index: number, now: number): void {
+  private begin(instance: Instance, now: number): void {
     const { spec } = instance.stated;
     instance.active = true;
-    instance.begun = now;
     instance.node = this.targetOf(instance);
-    const end = this.endOf(instance, now);
-    if (Number.isFinite(end)) this.engine.callAt(end, index);
+    const end = this.scheduleNext(instance);
     if (instance.node < 0 && waitsForLeader(spec)) this.leaderless.set(instance, end);
-    else this.apply(instance, end);
+    else this.apply(instance, now, end);
   }
 
   /** Applies the faults that were waiting for a leader, if there is one now. */
-  findLeader(): void {
+  findLeader(now: number): void {
     const leader = this.leaderless.size === 0 ? -1 : this.engine.leader();
     if (leader < 0) return;
     for (const [instance, end] of this.leaderless) {
       instance.node = leader;
-      this.apply(instance, end);
+      this.apply(instance, now, end);
     }
     this.leaderless.clear();
     this.updateNodeEffects(leader);
   }
 
-  private apply(instance: Instance, end: number): void {
+  private apply(instance: Instance, now: number, end: number): void {
     const { spec } = instance.stated;
     const { node } = instance;
     // The fault has no target node. This happens, for example, if it targets the leader while there is none.
@@ -235,15 +264,16 @@ export class Nemesis {
       if (spec.killed === true) this.engine.close(node);
     } else if (spec.fault === "pause") this.engine.pause(node, end);
     else if (spec.fault === "clock") this.engine.setClock(node, spec.offset, 1 + spec.drift);
-    else if (spec.fault === "bandwidth") this.engine.scaleBandwidth(node, spec.factor, end);
+    else if (spec.fault === "bandwidth" && instance.foreseen === null)
+      this.engine.scaleBandwidth(node, spec.factor, [now, end]);
     else if (spec.fault === "lying") this.engine.deviate(node, spec.bug);
     else if (spec.fault === "command" && this.engine.isUp[node])
       this.engine.order(node, spec.command, spec.argument);
   }
 
-  private end(instance: Instance, index: number, now: number): void {
+  private end(instance: Instance): void {
     const { node } = instance;
-    const { spec, toBegin } = instance.stated;
+    const { spec } = instance.stated;
     instance.active = false;
     this.leaderless.delete(instance);
     if (instance.span !== null) this.engine.noteEnd(instance.span);
@@ -255,22 +285,7 @@ export class Nemesis {
       else if (spec.fault === "clock") this.engine.setClock(node, 0, 1);
       else if (spec.fault === "lying") this.engine.conform(node);
     }
-    const { when } = spec;
-    const next =
-      when.times === "random"
-        ? now + drawn(toBegin, this.random)
-        : when.every === null
-          ? Number.POSITIVE_INFINITY
-          : instance.begun + when.every;
-    if (Number.isFinite(next) && (when.until === null || next < when.until)) this.engine.callAt(next, index);
-  }
-
-  private endOf({ stated }: Instance, now: number): number {
-    const { toEnd, spec } = stated;
-    const { when } = spec;
-    const last = when.until ?? Number.POSITIVE_INFINITY;
-    if (when.times === "random") return Math.min(last, now + drawn(toEnd, this.random));
-    return when.lasts === null ? last : Math.min(last, now + when.lasts);
+    this.scheduleNext(instance);
   }
 
   /** Takes a node down. It stays down until every fault that took it down has ended. */
@@ -296,7 +311,6 @@ export class Nemesis {
     const { spec } = stated;
     if (!("node" in spec)) return -1;
     if (fixed >= 0) return fixed;
-    if (typeof spec.node === "number") return spec.node;
     if (spec.node === "leader") return this.engine.leader();
     if (spec.share === undefined) return this.randomNode(this.engine.isUp);
     // When a fault targets a fraction of the nodes, each instance must pick a different node.

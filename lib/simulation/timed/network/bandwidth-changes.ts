@@ -1,37 +1,81 @@
 /**
- * Temporary changes to the bandwidth of nodes.
+ * The speed of a node's link over time, as a multiple of its bandwidth.
  *
- * A change applies to the messages that are queued after it starts. Its end is known in advance, so a backlog
- * drains at full speed from then on.
+ * A message is priced when it is queued, so the link reads a change's starts and ends before they happen.
  */
-interface Change {
+class Change {
   readonly factor: number;
-  readonly until: number;
+  /** The starts and ends that have been read so far, in turn. */
+  private readonly times: number[] = [];
+  private later: Iterator<number>;
+
+  constructor(factor: number, times: Iterable<number>) {
+    this.factor = factor;
+    this.later = times[Symbol.iterator]();
+  }
+
+  /** Returns the number of starts and ends up to a time. It is odd while the change applies. */
+  switchesBy(time: number): number {
+    const { times } = this;
+    while ((times.at(-1) ?? time) <= time) times.push(this.later.next().value ?? Number.POSITIVE_INFINITY);
+    let [low, high] = [0, times.length - 1];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (times[middle] <= time) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  isOver(time: number): boolean {
+    return this.switchesBy(time) % 2 === 0 && this.nextSwitch(time) === Number.POSITIVE_INFINITY;
+  }
+
+  /** Continues a change that is over with more starts and ends. */
+  resume(times: Iterable<number>): void {
+    this.times.pop();
+    this.later = times[Symbol.iterator]();
+  }
+
+  nextSwitch(time: number): number {
+    return this.times[this.switchesBy(time)];
+  }
 }
 
 export class BandwidthChanges {
-  /** Each node's changes, in the order in which they end. */
-  private readonly byNode = new Map<number, readonly Change[]>();
+  private readonly changes: Change[] = [];
 
-  add(node: number, factor: number, now: number, until: number): void {
-    const active = (this.byNode.get(node) ?? []).filter((change) => change.until > now);
-    this.byNode.set(
-      node,
-      [...active, { factor, until }].sort((a, b) => a.until - b.until),
-    );
+  /** @param times the starts and ends of the change, in turn. They may be endless. */
+  add(factor: number, times: Iterable<number>, now: number): void {
+    const past = this.changes.find((one) => one.factor === factor && one.isOver(now));
+    if (past) past.resume(times);
+    else this.changes.push(new Change(factor, times));
+  }
+
+  /** Returns the first time after `time` at which the speed may change. */
+  steadyUntil(time: number): number {
+    return this.changes.reduce((first, one) => Math.min(first, one.nextSwitch(time)), Infinity);
+  }
+
+  private speedAt(time: number): number {
+    return this.changes.reduce((speed, one) => (one.switchesBy(time) % 2 ? speed * one.factor : speed), 1);
   }
 
   /** Returns the duration of a transmission that begins at `start` and would normally take `seconds`. */
-  stretch(node: number, start: number, seconds: number): number {
-    const changes = this.byNode.get(node) ?? [];
-    let [time, left] = [start, seconds];
-    for (const { until } of changes) {
-      if (until <= time) continue;
-      const speed = changes.reduce((all, one) => (one.until >= until ? all * one.factor : all), 1);
+  stretch(start: number, seconds: number): number {
+    for (let [time, left] = [start, seconds]; ; ) {
+      const [speed, until] = [this.speedAt(time), this.steadyUntil(time)];
       if (left <= speed * (until - time)) return time - start + left / speed;
       left -= speed * (until - time);
       time = until;
     }
-    return time - start + left;
+  }
+
+  /** Returns the seconds that the link would normally need for the bytes that it can carry between two times. */
+  carried(from: number, to: number): number {
+    let seconds = 0;
+    for (let time = from; time < to; time = this.steadyUntil(time))
+      seconds += this.speedAt(time) * (Math.min(to, this.steadyUntil(time)) - time);
+    return seconds;
   }
 }

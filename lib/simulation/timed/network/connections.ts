@@ -18,6 +18,7 @@ import {
   unsplitBytes,
   windowOf,
 } from "../../../core/spec/tcp.ts";
+import type { BandwidthChanges } from "./bandwidth-changes.ts";
 import { SharedLink, type Transmission } from "./shared-link.ts";
 import type { Crossing, SiteLinks } from "./site-links.ts";
 import { TcpWindow } from "./tcp-window.ts";
@@ -59,6 +60,7 @@ export interface Departure {
 interface Paths {
   readonly nodes: number;
   readonly siteLinks?: SiteLinks | null;
+  readonly changes?: readonly (BandwidthChanges | undefined)[] | null;
   roundTrip(from: number, to: number): number;
   /** Returns the seconds that a node's outgoing link takes per byte, or 0 if it is unlimited. */
   secondsPerByte(node: number): number;
@@ -115,8 +117,17 @@ export class Connections {
    *
    * @param seconds the message's transmission time
    * @param inTurn when the last bit would leave a FIFO link
+   * @param usual its transmission time without faults
    */
-  send(from: number, to: number, bytes: number, time: number, seconds: number, inTurn: number): number {
+  send(
+    from: number,
+    to: number,
+    bytes: number,
+    time: number,
+    seconds: number,
+    inTurn: number,
+    usual = seconds,
+  ): number {
     const connection = this.byPair[from][to] ?? this.connect(from, to);
     const perByte = this.paths.secondsPerByte(from);
     this.statelessBytes[from] = -1;
@@ -139,10 +150,11 @@ export class Connections {
     const { heldUntil } = connection;
     if (this.links === null || perByte === 0) return Math.max(inTurn, heldUntil);
     const link = this.links[from];
+    link.changes = this.paths.changes?.[from];
     let transmission: Transmission;
-    if (this.unsplit < 0 || link.isBusyAt(time)) transmission = link.start(to, seconds, time);
+    if (this.unsplit < 0 || link.isBusyAt(time)) transmission = link.start(to, usual, time);
     // Sharing begins once the small messages that are already queued have left.
-    else if (bytes > this.unsplit) transmission = link.start(to, seconds, inTurn - seconds);
+    else if (bytes > this.unsplit) transmission = link.start(to, usual, inTurn - seconds);
     else if (connection.pending > 0) transmission = { tag: 0, finishedAt: inTurn, next: null };
     else return Math.max(inTurn, heldUntil);
     this.latest = {

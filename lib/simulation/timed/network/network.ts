@@ -16,7 +16,7 @@ import type { RandomStream } from "../../../core/random/random.ts";
 import { longestRtt, meanDelays } from "../../../core/spec/longest-rtt.ts";
 import type { NetworkSpec, NodeMachine } from "../../../core/spec/system.ts";
 import { sharesLinks } from "../../../core/spec/tcp.ts";
-import type { BandwidthChanges } from "./bandwidth-changes.ts";
+import { BandwidthChanges } from "./bandwidth-changes.ts";
 import { Connections } from "./connections.ts";
 import { IdleGaps } from "./idle-gaps.ts";
 import { LinkOrder } from "./link-order.ts";
@@ -103,8 +103,10 @@ export class Network {
   private readonly random: RandomStream;
   /** Null unless traffic has a price, or a metric asks for it. */
   traffic: Traffic | null = null;
-  /** Null until a fault changes a bandwidth. */
-  changes: BandwidthChanges | null = null;
+  /** By node. Null unless a fault changes a bandwidth. */
+  changes: (BandwidthChanges | undefined)[] | null = null;
+  /** Seconds by which messages arrived too early, because they were queued before their link's fault was known. */
+  sparedSeconds = 0;
   /** Extra software delay added to each message between nodes. The delay occupies no resource. */
   private readonly software: SoftwareDelay | null;
   /** Payload bytes per packet, or 0 if framing is not modeled. */
@@ -169,6 +171,28 @@ export class Network {
     return this.secondsPerByte(node) + this.ingressPerByte > 0;
   }
 
+  /**
+   * Multiplies a node's bandwidth from each start to the next end. Messages that are already queued keep their
+   * arrival times, so the later ones wait for the time that they would have needed.
+   */
+  scaleBandwidth(node: number, factor: number, times: Iterable<number>, now: number): void {
+    this.changes ??= [];
+    this.changes[node] ??= new BandwidthChanges();
+    const changes = this.changes[node];
+    const links = [
+      [this.egressFree, this.egressBusy],
+      [this.ingressFree, this.ingressBusy],
+    ];
+    const backlogs = links.map(([free]) => changes.carried(now, free[node]));
+    changes.add(factor, times, now);
+    for (const [i, [free, busy]] of links.entries()) {
+      const owed = backlogs[i] > 0 ? Math.max(0, now + changes.stretch(now, backlogs[i]) - free[node]) : 0;
+      free[node] += owed;
+      busy[node] += owed;
+      this.sparedSeconds += owed;
+    }
+  }
+
   /** Returns the seconds that a node's outgoing link takes per byte, or 0 if it is unlimited. */
   secondsPerByte(node: number): number {
     return this.perNode === null ? this.egressPerByte : this.perNode.egress[node];
@@ -209,11 +233,12 @@ export class Network {
     let left = time;
     let transmission = 0;
     const perByte = this.secondsPerByte(from);
+    let usual = 0;
     if (perByte > 0 && from < this.nodes) {
       const free = this.egressFree[from];
       if (free > left) left = free;
-      transmission = this.wireBytes(bytes) * perByte;
-      if (this.changes !== null) transmission = this.changes.stretch(from, left, transmission);
+      usual = this.wireBytes(bytes) * perByte;
+      transmission = this.changes?.[from]?.stretch(left, usual) ?? usual;
       if (transmission > this.longest) this.longest = transmission;
       this.egressWait = left - time;
       left += transmission;
@@ -225,7 +250,7 @@ export class Network {
     const { connections } = this;
     const isTracked = connections !== null && from < this.nodes && connections.tracks(from, bytes);
     if (isTracked) {
-      left = connections.send(from, to, bytes, time, transmission, left);
+      left = connections.send(from, to, bytes, time, transmission, left, usual);
       this.egressWait = Math.max(0, left - time - transmission);
     }
     if (this.siteLinks !== null) {
@@ -362,11 +387,15 @@ export class Network {
     if (this.traffic !== null && to < this.nodes) this.traffic.receive(to, bytes, this.wireBytes(bytes));
     const perByte = this.perNode === null ? this.ingressPerByte : this.perNode.ingress[to];
     if (perByte === 0 || to >= this.nodes) return lastBit;
-    let time = this.wireBytes(bytes) * perByte;
+    const usual = this.wireBytes(bytes) * perByte;
     const free = this.ingressFree[to];
     const start = free > firstBit ? free : firstBit;
-    if (this.changes !== null) time = this.changes.stretch(to, start, time);
-    const rest = free > firstBit ? this.gaps[to].fill(firstBit, time) : time;
+    const changes = this.changes?.[to];
+    const time = changes === undefined ? usual : changes.stretch(start, usual);
+    // A gap at another speed holds another number of bytes.
+    const mayFill =
+      free > firstBit && (changes === undefined || changes.steadyUntil(firstBit) >= start + time);
+    const rest = mayFill ? this.gaps[to].fill(firstBit, time) : time;
     const passed = start + rest;
     const horizon = lastBit - this.longest;
     // A slower sender leaves part of the link idle. A message that waited for a paused process does not.

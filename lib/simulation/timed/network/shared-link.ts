@@ -5,6 +5,7 @@
  * together also finish together. This is generalized processor sharing with equal weights (Parekh and
  * Gallager, IEEE/ACM Transactions on Networking 1993). Each connection sends its own messages in order.
  */
+import type { BandwidthChanges } from "./bandwidth-changes.ts";
 
 /** One message on a shared link. */
 export interface Transmission {
@@ -26,12 +27,14 @@ interface Backlog {
 const SHORTEST = 1e-9;
 
 export class SharedLink {
+  /** Undefined unless a fault changes the bandwidth. */
+  changes: BandwidthChanges | undefined = undefined;
   private time = 0;
   /** Seconds of the link that a connection has received if it has been sending since the link was last idle. */
   private virtualTime = 0;
   private readonly backlogs: Backlog[] = [];
 
-  /** Starts a message that would take `seconds` on an otherwise idle link. */
+  /** Starts a message that would take `seconds` on an otherwise idle link without faults. */
   start(to: number, seconds: number, time: number): Transmission {
     this.advance(time);
     const backlog = this.backlogs.find((one) => one.to === to);
@@ -54,7 +57,12 @@ export class SharedLink {
     if (!Number.isNaN(message.finishedAt)) return message.finishedAt;
     let work = 0;
     for (const { last } of this.backlogs) work += Math.min(last.tag, message.tag) - this.virtualTime;
-    return this.time + work;
+    return this.after(work);
+  }
+
+  /** Returns when the link will have done some seconds of work. */
+  private after(work: number): number {
+    return this.time + (this.changes?.stretch(this.time, work) ?? work);
   }
 
   isBusyAt(time: number): boolean {
@@ -82,9 +90,9 @@ export class SharedLink {
         return;
       }
       const { first } = soonest;
-      const end = this.time + Math.max(0, first.tag - this.virtualTime) * backlogs.length;
+      const end = this.after(Math.max(0, first.tag - this.virtualTime) * backlogs.length);
       if (end > until) {
-        this.virtualTime += (until - this.time) / backlogs.length;
+        this.virtualTime += (this.changes?.carried(this.time, until) ?? until - this.time) / backlogs.length;
         this.time = until;
         return;
       }

@@ -175,6 +175,27 @@ test("under overload, a class with priority keeps its mean, and an extreme overl
   );
 });
 
+test("under overload, a time without a label is unknown if it stays level, and infinite if it grows", async () => {
+  const classes = simulation("classes", { rate: "120/s" }, (sim) => {
+    const core = sim.resource("core", 1, { preempt: true });
+    sim.arrivals(function* () {
+      const [start, priority] = [sim.now, sim.random.integer(2)];
+      yield* core.use("exponential(mean=10 ms)", { priority });
+      sim.record(priority === 0 ? "urgent" : "other", sim.now - start);
+    });
+  });
+  const result = await study(classes).run(ONE_THREAD);
+  const [urgent, other] = [result.record({}, "urgent"), result.record({}, "other")];
+  assert.deepEqual([`${urgent}`, `${other}`], ["unknown (overloaded)", "∞ (overloaded)"]);
+  assert.deepEqual([urgent.isAbove("1 s"), other.isAbove("1 s")], [false, true]);
+  const advised = result.rows[0].warnings.filter(({ code }) => code === "unknown-time");
+  assert.deepEqual(
+    advised.map(({ metrics }) => metrics),
+    [["urgent"]],
+  );
+  assert.match(advised[0].message, /label/);
+});
+
 test("a growing quantity is named, and leaves the others their means", async () => {
   const logged = simulation("logged", { rate: "50/s" }, (sim) => {
     let entries = 0;
