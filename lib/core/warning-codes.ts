@@ -87,6 +87,7 @@ const BY_KIND = {
       { scope: ["time"], doubts: "lower", terse: "short runs may understate latencies" },
     ],
     "correlated-batches": ["the run is short, so the confidence intervals may be too narrow", NARROW],
+    "identical-runs": ["random runs gave the same value, so they may all lack a rare event", { separate }],
     "early-fault": [
       "a fault ends during the warm-up, so the values show only its aftermath",
       { ...LOAD, caption },

@@ -14,9 +14,6 @@ import { runOptionsOf } from "./settings/run-settings.ts";
 import type { Described } from "./source.ts";
 import { protocolOf } from "./systems.ts";
 
-/** Settings that fix the length or number of runs. Paired comparisons choose these themselves. */
-const RUN_LENGTH_SETTINGS = ["runs", "replications", "warmUp", "horizon"];
-
 /**
  * Returns the method's default options.
  *
@@ -61,19 +58,30 @@ export function questionDefaults(
   for (const note of input.notes) (options as JobOptions | undefined)?.warn?.(note);
   const seed = input.seedChosen ? {} : { seed: input.seed };
   if (method === "size" || method === "day" || method === "derive") return seed;
-  if (method === "whereItHolds" || method === "crossover") return searchDefaults(method, ofRun, input);
-  const idle = RUN_LENGTH_SETTINGS.find((key) => ofRun.includes(key));
-  if (idle !== undefined)
-    throw new UsageError(
-      `${method}: ${idle} has no effect here; use the precision setting to control how long the comparison runs`,
-    );
-  const run = Object.entries({
+  const { minReplications: runs, precision, operations, duration, warmUp, horizon } = runOptionsOf(input);
+  const ifStated = <Value>(value: Value, ...keys: string[]): Value | undefined =>
+    keys.some((key) => ofRun.includes(key)) ? value : undefined;
+  const shared = {
+    ...seed,
+    operations,
+    runs: ifStated(runs, "runs", "replications"),
+    horizon: ifStated(horizon, "horizon"),
+  };
+  if (method === "whereItHolds" || method === "crossover") {
+    const [measure, ...more] = ifStated(input.measure, "measure") ?? [];
+    if (more.length > 0)
+      throw new UsageError(`${method}: measure must name one metric, got ${[measure, ...more].join(", ")}`);
+    // A search has its own default precision.
+    const own = { precision: ifStated(precision, "precision"), duration: ifStated(duration, "duration") };
+    return defined({ ...shared, ...own, warmUp, measure });
+  }
+  const paired = defined({
+    ...shared,
+    precision,
+    duration,
+    warmUp: ifStated(warmUp, "warmUp"),
     measure: input.measure,
-    precision: input.precision,
-    operations: input.operations,
-    duration: input.duration,
   });
-  const paired = { ...seed, ...Object.fromEntries(run.filter(([, value]) => value !== null)) };
   if (method === "difference") return paired;
   const own = productIndex.get(systems[0])?.settings ?? {};
   // If a setting is varied over a FROM:TO range, its usual default is not the baseline. The baseline is the
@@ -95,26 +103,8 @@ function describedValue({ protocol, system }: SimulateInput, key: string): strin
   return typeof value === "number" || typeof value === "string" ? String(value) : undefined;
 }
 
-/** Passes on the stated run settings. A search has its own precision, and chooses the number of runs. */
-function searchDefaults(method: string, stated: readonly string[], input: SimulateInput): object {
-  const idle = ["runs", "replications", "horizon", "duration"].find((key) => stated.includes(key));
-  if (idle !== undefined)
-    throw new UsageError(
-      `${method}: ${idle} has no effect here; use the precision setting to limit the runs`,
-    );
-  const { seed, operations, warmUp, precision } = runOptionsOf(input);
-  const measures = stated.includes("measure") ? (input.measure ?? []) : [];
-  if (measures.length > 1)
-    throw new UsageError(`${method}: measure must name one metric, got ${measures.join(", ")}`);
-  const options = {
-    seed,
-    operations,
-    warmUp,
-    measure: measures[0],
-    ...(stated.includes("precision") && { precision }),
-  };
-  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
-}
+const defined = (options: object): object =>
+  Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined && value !== null));
 
 function checkDay(stated: readonly string[]): void {
   if (!stated.includes("schedule"))

@@ -23,7 +23,7 @@ import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { canonicalJson } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import { fairnessWarnings, sweepFairness } from "../measure/diagnosis/fairness.ts";
-import type { Seedless } from "../measure/planning/options.ts";
+import { mergeRunOptions, type Seedless } from "../measure/planning/options.ts";
 import type { GridFactor, PointShape } from "../measure/planning/points.ts";
 import { resultOriginOf, withResultOrigin, withSource } from "../results/origin.ts";
 import { type FixedSetting, setupNotes } from "../results/setup.ts";
@@ -242,8 +242,9 @@ export class StudyAnalyses {
     const defaults = presets.optionsFor(question, point) as Pick<SensitivityOptions, "at">;
     const { at } = (question.options ?? {}) as typeof defaults;
     const options = {
-      ...defaults,
-      ...question.options,
+      ...(derives || given.method === "day"
+        ? { ...defaults, ...question.options }
+        : mergeRunOptions(defaults as object, question.options ?? {})),
       ...(defaults.at && { at: { ...defaults.at, ...at } }),
     };
     return withSource(await run(options as Options), presets.source({ ...question, unprintable }));

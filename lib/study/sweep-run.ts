@@ -17,8 +17,14 @@ import { refuseInapplicable } from "../measure/comparison/comparison.ts";
 import { sweepFairness } from "../measure/diagnosis/fairness.ts";
 import { scaledParameterWarnings, withWarnings } from "../measure/diagnosis/scaled-parameters.ts";
 import { longRuns, studyRuns } from "../measure/estimation/single-run.ts";
+import { openRunner } from "../measure/execution/backend.ts";
 import { partOf, splitIntoParts } from "../measure/execution/part.ts";
-import { type MeasureReference, momentsAmong, refuseForeign } from "../measure/metrics/metrics.ts";
+import {
+  type MeasureReference,
+  momentsAmong,
+  protocolsOf,
+  refuseForeign,
+} from "../measure/metrics/metrics.ts";
 import { withGroupings } from "../measure/planning/groupings.ts";
 import { readJournal, readOn } from "../measure/planning/job-options.ts";
 import {
@@ -29,12 +35,7 @@ import {
 } from "../measure/planning/options.ts";
 import { checkRecoveryMetrics, type PointBuilder, type PointPlan } from "../measure/planning/plan.ts";
 import { expandPoints, gridSize, type PointShape } from "../measure/planning/points.ts";
-import {
-  checkGridSize,
-  isLongStudy,
-  minTotalOperations,
-  ROUGH_SPEED,
-} from "../measure/planning/study-size.ts";
+import { checkGridSize, isLongStudy, isShortStudy } from "../measure/planning/study-size.ts";
 import { ownProtocol } from "../protocols/registry.ts";
 import { calibrationsAt } from "../results/calibration.ts";
 import { withKeptSettings } from "../results/kept-runs.ts";
@@ -42,9 +43,8 @@ import { measuredScope } from "../results/measurement-columns.ts";
 import { addMeasurements, type Measurement } from "../results/measurements.ts";
 import type { RunFacts } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import { type Backend, openBackend } from "../runs/backends.ts";
-import { keptProtocol, protocolCodes } from "../runs/code/protocol-code.ts";
-import { type Executor, inThisThread } from "../runs/executor.ts";
+import { keptProtocol } from "../runs/code/protocol-code.ts";
+import type { Executor } from "../runs/executor.ts";
 import { runYielding } from "../runs/yielding.ts";
 import type { Study } from "./study.ts";
 import type { Parts, StudyDefinition } from "./study-grid.ts";
@@ -62,34 +62,6 @@ const noRuns = (points: number): RunCounts => ({
 
 /** An executor, a function that wraps the default executor, or null for the default executor. */
 export type GivenExecutor = Executor | ((chosen: Executor) => Executor) | null;
-
-interface Job {
-  readonly journal: ReturnType<typeof readJournal>;
-  readonly on: ReturnType<typeof readOn>;
-  readonly warn: RunOptions["warn"];
-  readonly given: GivenExecutor;
-}
-
-/** Opens the backend that runs some points, and returns it with the code of the user's own protocols. */
-async function backendFor(
-  plans: readonly PointPlan[],
-  settings: RunSettings,
-  { journal, on, warn, given }: Job,
-): Promise<{ backend: Backend; executor: Executor; codes: ReturnType<typeof protocolCodes>["codes"] }> {
-  const protocols = new Set(plans.map((plan) => plan.protocol));
-  const { codes, portable, ...usable } = protocolCodes("study", protocols, { journal, warn });
-  const isShort = minTotalOperations(plans, settings) < ROUGH_SPEED / 2;
-  // A short study of the user's own protocol stays on this thread, where breakpoints work.
-  const joinsPool = codes.size === 0;
-  const need = { work: studyRuns, on, workers: settings.workers, isShort, joinsPool, ...usable, warn };
-  const chosen = portable ? null : inThisThread;
-  const backend = await openBackend(need, typeof given === "function" ? chosen : (given ?? chosen));
-  return {
-    backend,
-    codes,
-    executor: typeof given === "function" ? given(backend.executor) : backend.executor,
-  };
-}
 
 /** A study with its protected state. `copy` returns a copy in which some parts, or the definition, are replaced. */
 export interface OpenStudy<P extends PointShape> {
@@ -126,7 +98,7 @@ export class SweepRun<P extends PointShape> {
   ): Promise<StudyResult<P>> {
     const started = new Date();
     const settings = readRunOptions(options);
-    const job = { journal: readJournal("study", options), on: readOn("study", options), warn: options.warn };
+    for (const check of [readJournal, readOn]) check("study", options);
     const part = options.part === undefined ? null : partOf(options);
     checkGridSize(this.parts.factors, settings);
     const baseMetrics = settings.measures ?? this.defaultMetrics();
@@ -151,7 +123,13 @@ export class SweepRun<P extends PointShape> {
     if (this.parts.skipsSimulation) return this.unsimulated(planned, facts, measurements);
     const plans = part === null ? planned.plans : splitIntoParts(planned.plans, part.of)[part.number - 1];
     const settingsByKey = new Map(plans.map(({ key, point }) => [key, this.study.settingsAt(point as P)]));
-    const { backend, executor, codes } = await backendFor(plans, settings, { ...job, given });
+    const backend = await openRunner("study", options, {
+      work: studyRuns,
+      protocols: protocolsOf(plans),
+      isShort: isShortStudy(plans, settings),
+      executor: typeof given === "function" ? null : given,
+    });
+    const executor = typeof given === "function" ? given(backend.executor) : backend.executor;
     try {
       this.checkModels(planned);
       const { rows, complete, lost } = await runPlans(plans, {
@@ -163,7 +141,7 @@ export class SweepRun<P extends PointShape> {
         predictions: planned.predictions,
         defaultMachines: this.parts.defaultMachines ?? [],
         executor,
-        codes,
+        codes: backend.codes,
         isAnnounced: planned.isAnnounced,
         work: isLongStudy(plans, settings, executor.workers) ? longRuns : studyRuns,
         options,

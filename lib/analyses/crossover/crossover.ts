@@ -121,6 +121,7 @@ export async function findCrossover(
   const pointsAt = (value: number): PointShape[] => pointsOf(sides, given.name, value);
   const bases = sides.map(({ point }) => point);
   const settings = settingsOf(
+    WHERE,
     options,
     reference ?? readMetric(WHERE, "clientLatency"),
     MIN_RUNS,

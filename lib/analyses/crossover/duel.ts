@@ -6,11 +6,11 @@ import { warningsFor } from "../../measure/diagnosis/relevance.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
 import { intervalOf } from "../../measure/estimation/estimates.ts";
 import { countRequests, isIncomplete, unservedShare } from "../../measure/estimation/requests.ts";
+import { type PointOutcome, type PrecisionTarget, runGroup } from "../../measure/execution/point-run.ts";
 import type { MeasureReference } from "../../measure/metrics/metrics.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { differenceOf } from "../difference/differences.ts";
-import { type PairedPoint, type PrecisionTarget, runPaired } from "../difference/paired-run.ts";
 import type { PairedSystems } from "../difference/session.ts";
 import { simulatedCapacity } from "../where-it-holds/capacity.ts";
 import type { Simulator } from "../where-it-holds/simulator.ts";
@@ -53,18 +53,18 @@ export async function latencyDuel(
   const { level } = on.context.settings;
   const plans = points.map((point) => on.plan(point));
   const runnable = plans.filter(({ system, workload }) => provenOverload(system, workload) === null);
-  const fails = ({ diagnosis: { state }, summaries, plan }: PairedPoint): boolean =>
+  const fails = ({ diagnosis: { state }, summaries, plan }: PointOutcome): boolean =>
     state === "unstable" ||
     state === "no answers" ||
     (hasMeans(state) && isIncomplete(unservedShare(countRequests(summaries), plan.system), reference));
-  const estimate = (one: PairedPoint | undefined): Interval | undefined =>
+  const estimate = (one: PointOutcome | undefined): Interval | undefined =>
     one !== undefined && hasMeans(one.diagnosis.state) && !fails(one)
       ? (one.control?.intervalOf(one.summaries, reference, level) ??
         intervalOf(one.summaries, reference, level))
       : undefined;
-  const differenceIn = ([a, b]: readonly (PairedPoint | undefined)[]): Interval | undefined =>
+  const differenceIn = ([a, b]: readonly (PointOutcome | undefined)[]): Interval | undefined =>
     a && b && estimate(a) && estimate(b) ? differenceOf(a, b, reference, level) : undefined;
-  const targetsOf = (soFar: readonly PairedPoint[]): PrecisionTarget[] => {
+  const targetsOf = (soFar: readonly PointOutcome[]): PrecisionTarget[] => {
     const difference = differenceIn(soFar);
     if (difference === undefined || lowerOf(difference) !== null) return [];
     const floor = precision * Math.abs(estimate(soFar[0])?.mean ?? 0);
@@ -72,8 +72,8 @@ export async function latencyDuel(
       { difference, targetHalfWidth: Math.max(floor, Math.abs(difference.mean) / 2, Number.MIN_VALUE) },
     ];
   };
-  const ran = runnable.length === 0 ? [] : await runPaired(runnable, on.context, targetsOf);
-  const sides = plans.map((plan): PairedPoint | undefined => ran[runnable.indexOf(plan)]);
+  const ran = await runGroup(runnable, { ...on.context, targetsOf });
+  const sides = plans.map((plan): PointOutcome | undefined => ran[runnable.indexOf(plan)]);
   const simulated = sides.map((one) => boundsOf(estimate(one)));
   const overloaded = sides.map((one) => one === undefined || fails(one));
   const difference = boundsOf(differenceIn(sides));

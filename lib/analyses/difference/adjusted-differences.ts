@@ -8,6 +8,7 @@
 
 import { MIN_EXPLAINED_VARIANCE } from "../../measure/estimation/control-variates.ts";
 import { partsOf } from "../../measure/estimation/estimates.ts";
+import type { PointOutcome } from "../../measure/execution/point-run.ts";
 import type { MeasureReference } from "../../measure/metrics/metrics.ts";
 import {
   type ControlledParts,
@@ -16,7 +17,6 @@ import {
   controlLine,
   controlledValues,
 } from "../../statistics/control-variate.ts";
-import type { PairedPoint } from "./paired-run.ts";
 
 /** Paired differences after adjustment by control variates. */
 export interface AdjustedDifferences {
@@ -35,8 +35,8 @@ const MIN_RUNS_FOR_QUANTILE = 13;
  * @returns null if the controls are unavailable or explain too little variance
  */
 export function adjustDifferences(
-  a: PairedPoint,
-  b: PairedPoint,
+  a: PointOutcome,
+  b: PointOutcome,
   { measure, statistic }: MeasureReference,
   differences: readonly number[],
 ): AdjustedDifferences | null {
@@ -64,7 +64,7 @@ export function adjustDifferences(
  * Returns each run's batch means of a latency with the matching control values, or null if either is
  * unavailable.
  */
-function partsAt({ control, summaries }: PairedPoint, measure: string): ControlledParts[] | null {
+function partsAt({ control, summaries }: PointOutcome, measure: string): ControlledParts[] | null {
   const controls = control?.controlsOf(summaries) ?? null;
   const values = partsOf(summaries, measure);
   return controls === null || values === null

@@ -8,11 +8,11 @@ import { warningsFor } from "../../measure/diagnosis/relevance.ts";
 import { hasMeans, type LoadState } from "../../measure/diagnosis/state.ts";
 import { intervalOf } from "../../measure/estimation/estimates.ts";
 import { countRequests, lostShare } from "../../measure/estimation/requests.ts";
+import type { PointOutcome, PrecisionTarget } from "../../measure/execution/point-run.ts";
 import { type MeasureReference, referenceText } from "../../measure/metrics/metrics.ts";
 import { factsSince, withResultOrigin } from "../../results/origin.ts";
 import type { Interval, PairedInterval } from "../../statistics/interval.ts";
-import { differenceOf } from "./differences.ts";
-import { type PairedPoint, type PrecisionTarget, targetHalfWidthOf } from "./paired-run.ts";
+import { differenceOf, targetHalfWidthOf } from "./differences.ts";
 import { DesignComparison } from "./result.ts";
 import { type DifferenceOptions, readDifference, Session } from "./session.ts";
 
@@ -95,14 +95,14 @@ export async function comparePaired(
     systemAt: ({ design }: { readonly design?: unknown }) => systems[String(design)],
     workloadAt: () => workload,
   };
-  const { references, settings } = difference;
+  const { references, settings, precision } = difference;
   const points = names.map((design) => ({ design }));
   const session = await Session.open(WHERE, from, points, difference, options);
-  const targetsOf = (designs: readonly PairedPoint[]): PrecisionTarget[] =>
+  const targetsOf = (designs: readonly PointOutcome[]): PrecisionTarget[] =>
     differencesFrom(designs, references, settings.level).flatMap(({ difference: found, size }) =>
       found === null
         ? []
-        : [{ difference: found, targetHalfWidth: targetHalfWidthOf(settings.precision, found.mean, size) }],
+        : [{ difference: found, targetHalfWidth: targetHalfWidthOf(precision, found.mean, size) }],
     );
   const found = await session.together(points, targetsOf).finally(() => session.close());
   const differences = differencesFrom(found, references, settings.level);
@@ -137,7 +137,7 @@ function readNames(systems: Readonly<Record<string, SystemSpec>>): string[] {
 
 function simulated(
   design: string,
-  point: PairedPoint,
+  point: PointOutcome,
   references: readonly MeasureReference[],
   level: number,
 ): SimulatedDesign {
@@ -167,11 +167,11 @@ function simulated(
  * design's mean of that metric, which sets the scale for the required precision.
  */
 function differencesFrom(
-  [first, ...others]: readonly PairedPoint[],
+  [first, ...others]: readonly PointOutcome[],
   references: readonly MeasureReference[],
   level: number,
 ): (DesignDifference & { readonly size: number })[] {
-  const nameOf = ({ plan }: PairedPoint): string => String(plan.point.design);
+  const nameOf = ({ plan }: PointOutcome): string => String(plan.point.design);
   return references.flatMap((reference) =>
     others.map((other) => {
       const isKnown = [first, other].every(({ diagnosis }) => hasMeans(diagnosis.state));

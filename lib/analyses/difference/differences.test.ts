@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { copies, run } from "../../measure/diagnosis/runs.fixture.ts";
+import type { PointOutcome } from "../../measure/execution/point-run.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { differenceOf } from "./differences.ts";
-import type { PairedPoint } from "./paired-run.ts";
 
-const withoutFailures = (ok: number): PairedPoint =>
-  ({ summaries: copies(2, run({ ok })), control: null }) as PairedPoint;
+const withoutFailures = (ok: number): PointOutcome =>
+  ({ summaries: copies(2, run({ ok })), control: null }) as unknown as PointOutcome;
 
 test("if no run saw a failure, each point's own upper bound limits the difference on one side", () => {
   const reference = { measure: "failedShare", statistic: "mean" };

@@ -4,6 +4,7 @@ import { countsOf, intervalOf, isResult, sampleOf } from "../../measure/estimati
 import { openIn, requestsIn } from "../../measure/estimation/requests.ts";
 import { latencyValues, scalarValues } from "../../measure/estimation/run-values.ts";
 import type { RunSummary } from "../../measure/estimation/task.ts";
+import type { PointOutcome } from "../../measure/execution/point-run.ts";
 import {
   isLatency,
   type MeasureReference,
@@ -20,7 +21,6 @@ import { Moments } from "../../statistics/moments.ts";
 import { widenedByParts } from "../../statistics/parts-spread.ts";
 import { quantileValues } from "../../statistics/quantile-values.ts";
 import { adjustDifferences } from "./adjusted-differences.ts";
-import type { PairedPoint } from "./paired-run.ts";
 
 /** Returns a metric's value in a single run, or NaN if the run had nothing to measure. */
 export function valueIn(summary: RunSummary, { measure, statistic }: MeasureReference): number {
@@ -64,13 +64,13 @@ const ROUNDING = 1e-9;
  * @returns undefined if any run had nothing to measure
  */
 export function differenceOf(
-  a: PairedPoint,
-  b: PairedPoint,
+  a: PointOutcome,
+  b: PointOutcome,
   reference: MeasureReference,
   level: number,
 ): PairedInterval | undefined {
   const { measure, statistic } = reference;
-  const isUnpaired = ({ summaries }: PairedPoint): boolean =>
+  const isUnpaired = ({ summaries }: PointOutcome): boolean =>
     isResult(summaries, measure) || summaries.some((run) => sampleOf(run, measure)?.negative);
   if (statistic !== "mean" && [a, b].some(isUnpaired)) return unpaired(a, b, reference, level);
   const [before, after] = [a, b].map(({ summaries }) => valuesOf(summaries, reference));
@@ -96,8 +96,8 @@ export function differenceOf(
  * means gives a wider confidence interval, the adjusted interval is widened to match.
  */
 function withControlVariates(
-  a: PairedPoint,
-  b: PairedPoint,
+  a: PointOutcome,
+  b: PointOutcome,
   reference: MeasureReference,
   differences: readonly number[],
   paired: PairedInterval,
@@ -118,8 +118,8 @@ function withControlVariates(
 
 /** Bounds a difference by the separate confidence intervals of the two points. */
 function unpaired(
-  a: PairedPoint,
-  b: PairedPoint,
+  a: PointOutcome,
+  b: PointOutcome,
   reference: MeasureReference,
   level: number,
 ): PairedInterval | undefined {
@@ -136,3 +136,17 @@ const widened = (interval: PairedInterval, low: number, high: number): PairedInt
   high,
   halfWidth: (high - low) / 2,
 });
+
+/**
+ * Sets a lower bound on the target half-width of a difference, because a difference near zero can never be
+ * estimated to a relative precision. The bound is this factor × the requested precision × the metric's value.
+ */
+const METRIC_FLOOR_FACTOR = 0.1;
+
+/**
+ * Returns the confidence interval half-width to which a difference must be estimated. The half-width is about
+ * `precision` times the difference, but never less than `precision / 10` times the metric's value.
+ */
+export const targetHalfWidthOf = (precision: number, difference: number, measure: number): number =>
+  precision * Math.max(Math.abs(difference) / (1 + precision), METRIC_FLOOR_FACTOR * Math.abs(measure)) ||
+  Number.MIN_VALUE;

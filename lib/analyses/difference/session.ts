@@ -1,39 +1,44 @@
 /** Manages the options, workers, and progress reports for simulating points with common random numbers. */
 
 import { checkKeys, DomainError, show, UsageError } from "../../core/errors.ts";
+import { readNumber } from "../../core/settings/numbers.ts";
+import { domainOf } from "../../core/settings/shared-settings.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
-import type { TimeInput } from "../../core/units.ts";
 import { studyRuns as work } from "../../measure/estimation/single-run.ts";
 import type { RunSummary } from "../../measure/estimation/task.ts";
+import { openRunner, type Runner } from "../../measure/execution/backend.ts";
 import type { RunContext } from "../../measure/execution/point-run.ts";
-import { runRound, withMeasuredRate } from "../../measure/execution/rounds.ts";
+import { type PointOutcome, type PrecisionTargets, runGroup } from "../../measure/execution/point-run.ts";
+import { findWarmUp, runRound, withMeasuredRate } from "../../measure/execution/rounds.ts";
 import {
   type MeasureReference,
   momentsAmong,
   protocolsOf,
   refuseForeign,
 } from "../../measure/metrics/metrics.ts";
+import {
+  needsHistory,
+  readAnalysisOptions,
+  SHARED_RUN_KEYS,
+  type SharedRunOptions,
+} from "../../measure/planning/analysis-options.ts";
 import { IdleMachines } from "../../measure/planning/idle-machines.ts";
-import { JOB_KEYS, type JobOptions, readJournal, readOn } from "../../measure/planning/job-options.ts";
-import { quantilesWith, type RunSettings, readRunOptions } from "../../measure/planning/options.ts";
+import { JOB_KEYS, type JobOptions } from "../../measure/planning/job-options.ts";
+import { quantilesWith, type RunSettings } from "../../measure/planning/options.ts";
 import { checkRecoveryMetrics, type PointPlan, planPoints } from "../../measure/planning/plan.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
+import { isShortStudy } from "../../measure/planning/study-size.ts";
 import { forecast } from "../../measure/progress/forecast.ts";
 import { ProgressMeter, progressListener } from "../../measure/progress/progress.ts";
 import { stopSignal } from "../../measure/progress/stop-signal.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
-import { type Backend, openBackend } from "../../runs/backends.ts";
-import { protocolCodes } from "../../runs/code/protocol-code.ts";
 import { runConcurrently } from "../../runs/concurrency.ts";
-import { inThisThread } from "../../runs/executor.ts";
 import { atOnce } from "../../runs/yielding.ts";
-import { withOwnLengths } from "../../simulation/profile.ts";
 import { simultaneousLevel } from "../../statistics/interval.ts";
 import { mainMetricOf, requireSamples } from "../sweep/default-metrics.ts";
-import { type PairedPoint, type PrecisionTargets, runPaired } from "./paired-run.ts";
 
 /** Options for estimating differences between simulated points. */
-export interface DifferenceOptions extends JobOptions {
+export interface DifferenceOptions extends JobOptions, SharedRunOptions {
   /** Random seed, an integer from 0 to 2^53 − 1. The same seed gives the same result. */
   readonly seed: number;
   /**
@@ -49,17 +54,10 @@ export interface DifferenceOptions extends JobOptions {
   readonly precision?: number;
   /** Simultaneous confidence level of all the intervals. Defaults to 0.95. */
   readonly level?: number;
-  /**
-   * Number of operations measured per run. Defaults to the same number as in a study. The default is
-   * increased if the runs prove too short.
-   */
-  readonly operations?: number;
-  /** Simulated time for which each run measures, such as `"10 s"`. It replaces `operations`. */
-  readonly duration?: TimeInput;
 }
 
 /** Keys of `DifferenceOptions`, excluding the job options. */
-export const DIFFERENCE_KEYS = ["seed", "measure", "precision", "level", "operations", "duration"];
+export const DIFFERENCE_KEYS = ["seed", "measure", "precision", ...SHARED_RUN_KEYS];
 
 /** Builds the system and the workload for a point. */
 export interface PairedSystems {
@@ -72,6 +70,7 @@ export interface PairedSystems {
  * agree by chance and stop the sampling too early.
  */
 const MIN_RUNS = 10;
+const MAX_RUNS = 200;
 
 /** Validated `DifferenceOptions`. */
 export interface Difference {
@@ -79,6 +78,8 @@ export interface Difference {
   readonly references: readonly MeasureReference[];
   /** Simultaneous confidence level. `settings.level` is the stricter level of each single interval. */
   readonly level: number;
+  /** The precision of the differences. `settings.precision` only decides which drifts and rare events matter. */
+  readonly precision: number;
 }
 
 /**
@@ -98,32 +99,18 @@ export function readDifference(
     throw new UsageError(`${where} needs options with a seed, got ${show(options)}`);
   checkKeys(where, "option", options, [...DIFFERENCE_KEYS, ...keys, ...JOB_KEYS]);
   const usual = subject ? mainMetricOf(subject.systems, subject.workload) : "clientLatency";
-  const { seed, measure = usual, precision = 0.1, level = 0.95, workers, operations } = options;
-  const stated = {
-    seed,
-    measure,
-    precision,
-    level,
-    ...(workers === undefined ? {} : { workers }),
-    ...(operations === undefined ? {} : { operations }),
-    ...(options.duration === undefined ? {} : { duration: options.duration }),
-  };
-  const plain = readRunOptions({
-    ...(subject ? withOwnLengths(stated, subject.systems[0]) : stated),
-    minReplications: MIN_RUNS,
-    commonRandomNumbers: true,
-  });
-  const references = plain.measures ?? [];
-  // Record operation histories only if a metric may need them, because checking a history takes as long as
-  // the simulation itself.
-  const histories = references.some(({ measure: name }) => !/Latency$|throughput/.test(name));
+  const { seed, measure = usual } = options;
+  const own = { seed, measure, minRuns: MIN_RUNS, maxRuns: MAX_RUNS };
+  const plain = readAnalysisOptions(where, options, own, subject?.systems[0]);
+  const precision = readNumber("study", "precision", options.precision ?? 0.1, domainOf("precision"), true);
+  const [references, { level }] = [plain.measures ?? [], plain];
   const settings = {
     ...plain,
-    histories,
+    histories: references.some(needsHistory),
     quantiles: quantilesWith(plain, references),
     level: simultaneousLevel(level, Math.max(1, intervals * references.length)),
   };
-  return { settings, references, level };
+  return { settings, references, level, precision };
 }
 
 /** Simulates the points of one study on one backend with the same options. */
@@ -132,22 +119,20 @@ export class Session {
   private readonly from: PairedSystems;
   private readonly difference: Difference;
   private readonly options: DifferenceOptions;
-  private readonly place: Backend;
-  private readonly codes: RunContext["codes"];
+  private readonly runner: Runner;
 
   private constructor(
     where: string,
     from: PairedSystems,
     difference: Difference,
     options: DifferenceOptions,
-    { place, codes }: { readonly place: Backend; readonly codes: RunContext["codes"] },
+    runner: Runner,
   ) {
     this.where = where;
     this.from = from;
     this.difference = difference;
     this.options = options;
-    this.place = place;
-    this.codes = codes;
+    this.runner = runner;
   }
 
   /**
@@ -163,28 +148,26 @@ export class Session {
   ): Promise<Session> {
     const { references, settings } = difference;
     const plans = plansOf(from, points, difference);
-    const protocols = protocolsOf(plans);
     refuseForeign(where, references, plans);
     requireSamples(where, references, plans[0]);
     checkRecoveryMetrics(momentsAmong(references), plans);
     rejectRecoveryQuantiles(where, references);
-    const { warn } = options;
-    const [job, on] = [{ journal: readJournal(where, options), warn }, readOn(where, options)];
-    const { codes, portable, journal } = protocolCodes("study", protocols, job);
-    const need = { work, on, workers: settings.workers, isShort: true, journal, warn };
-    const place = await openBackend(need, portable ? null : inThisThread);
-    return new Session(where, from, difference, options, { place, codes });
+    const job = { work, protocols: protocolsOf(plans), isShort: isShortStudy(plans, settings) };
+    return new Session(where, from, difference, options, await openRunner(where, options, job));
   }
 
   close(): Promise<void> {
-    return this.place.close();
+    return this.runner.close();
   }
 
   /** Simulates points with common random numbers until their differences are precise enough. */
-  async together(points: readonly PointShape[], look: PrecisionTargets): Promise<readonly PairedPoint[]> {
+  async together(
+    points: readonly PointShape[],
+    targetsOf: PrecisionTargets,
+  ): Promise<readonly PointOutcome[]> {
     const plans = plansOf(this.from, points, this.difference);
     return this.withProgress(plans, this.difference.settings.minReplications, (context) =>
-      runPaired(plans, context, look),
+      runGroup(plans, { ...context, targetsOf }),
     );
   }
 
@@ -204,12 +187,12 @@ export class Session {
       const run = async (at: number): Promise<void> => {
         const own = { ...context, settings: { ...context.settings, seed: points[at].seed } };
         const plan = await withMeasuredRate(plans[at], own);
-        const round = { first: 0, count, warmUp: plan.warmUp ?? 0 };
+        const round = { first: 0, count, warmUp: plan.warmUp ?? (await findWarmUp(plan, own)) };
         const limit = await runRound(plan, own, round, found[at]);
         if (limit !== null) throw new DomainError(`${this.where}: ${limit} (point ${plans[at].key})`);
       };
       await runConcurrently(
-        () => 2 * this.place.executor.workers,
+        () => 2 * this.runner.executor.workers,
         () => (next < plans.length ? run(next++) : undefined),
       );
     });
@@ -224,7 +207,7 @@ export class Session {
     const { settings, references } = this.difference;
     const meter = new ProgressMeter(plans, count, references[0]);
     const listener = progressListener(this.where, this.options);
-    const { executor } = forecast(this.place.executor, {
+    const { executor } = forecast(this.runner.executor, {
       name: this.where,
       announce: (notice) => listener.update({ ...meter.report(), notice }),
       plans,
@@ -236,7 +219,7 @@ export class Session {
         idle: new IdleMachines(plans),
         measures: references,
         executor,
-        codes: this.codes,
+        codes: this.runner.codes,
         work,
         signal: stopSignal(this.options.signal),
         finished: (plan, operations, replications) => {

@@ -3,10 +3,10 @@
 import { warningsFor } from "../../measure/diagnosis/relevance.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
 import { intervalOf, intervalOnly } from "../../measure/estimation/estimates.ts";
+import type { PointOutcome } from "../../measure/execution/point-run.ts";
 import type { MeasureReference } from "../../measure/metrics/metrics.ts";
 import { seedOfRun } from "../../runs/seeds.ts";
 import { differenceOf, valueIn } from "../difference/differences.ts";
-import type { PairedPoint } from "../difference/paired-run.ts";
 import type { Difference, Session } from "../difference/session.ts";
 import type { Evaluator, Outcomes } from "./evaluator.ts";
 
@@ -17,7 +17,7 @@ const RUNS_PER_POINT = 2;
 
 /** Returns an evaluator that simulates points in the given session. */
 export function simulationEvaluator(session: Session, { settings, references }: Difference): Evaluator {
-  const outcomesOf = (points: readonly PairedPoint[]): Outcomes[] =>
+  const outcomesOf = (points: readonly PointOutcome[]): Outcomes[] =>
     references.map((reference) => outcomesFrom(points, reference, settings.level));
   return {
     models: [],
@@ -41,7 +41,7 @@ export function simulationEvaluator(session: Session, { settings, references }: 
   };
 }
 
-function outcomesFrom(points: readonly PairedPoint[], reference: MeasureReference, level: number): Outcomes {
+function outcomesFrom(points: readonly PointOutcome[], reference: MeasureReference, level: number): Outcomes {
   const isKnown = (point: number): boolean => hasMeans(points[point].diagnosis.state);
   return {
     value: (point) =>

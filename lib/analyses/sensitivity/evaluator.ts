@@ -1,8 +1,8 @@
 /** The interface through which a sensitivity analysis evaluates metrics, by simulation or with a model. */
 import type { Warning } from "../../core/warning.ts";
+import type { PrecisionTarget } from "../../measure/execution/point-run.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import type { PrecisionTarget } from "../difference/paired-run.ts";
 
 /** The values of one metric at several points, addressed by index. */
 export interface Outcomes {

@@ -3,7 +3,7 @@ import { randomStreams } from "../../core/random/random.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { samplePairs, type VarianceShare, varianceShares } from "../../statistics/variance-shares.ts";
-import { targetHalfWidthOf } from "../difference/paired-run.ts";
+import { targetHalfWidthOf } from "../difference/differences.ts";
 import type { ParameterEffect } from "./effects.ts";
 import type { Evaluator } from "./evaluator.ts";
 import type { UncertainParameter, UncertainPoint } from "./ranges.ts";

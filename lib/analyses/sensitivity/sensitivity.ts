@@ -7,12 +7,13 @@
 import { DomainError, show } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { CompareSpec } from "../../measure/comparison/comparison.ts";
+import type { PrecisionTarget } from "../../measure/execution/point-run.ts";
 import { referenceText } from "../../measure/metrics/metrics.ts";
 import { rejectUnusedParameters } from "../../measure/planning/plan.ts";
 import type { PointShape, PointValue } from "../../measure/planning/points.ts";
 import { factsSince, withResultOrigin } from "../../results/origin.ts";
 import { MOST_INPUTS } from "../../statistics/variance-shares.ts";
-import { type PrecisionTarget, targetHalfWidthOf } from "../difference/paired-run.ts";
+import { targetHalfWidthOf } from "../difference/differences.ts";
 import {
   type Difference,
   type DifferenceOptions,
@@ -87,12 +88,12 @@ export async function findSensitivity(
     );
   const subject = { systems: [from.systemAt(centre)], workload: from.workloadAt(centre) };
   const difference = readDifference(WHERE, options, parameters.length, KEYS, subject);
-  const { references, level, settings } = difference;
+  const { references, level, settings, precision } = difference;
   const evaluator = await evaluatorOf(from, uncertain, difference, options);
   try {
     const points = pointsOf(uncertain);
     const outcomes = await evaluator.outcomes(points, (found) =>
-      swingsOf(found, parameters.length, settings.precision),
+      swingsOf(found, parameters.length, precision),
     );
     if (!simulate) await refuseUnused(from, uncertain, outcomes, evaluator);
     const effects = references.flatMap((reference, i) =>
@@ -101,7 +102,7 @@ export async function findSensitivity(
     const skipCorners = parameters.length === 1 || outcomes[0].value(0) === null;
     const corners = skipCorners
       ? null
-      : await cornersOf(evaluator, uncertain, effects.slice(0, parameters.length), settings.precision);
+      : await cornersOf(evaluator, uncertain, effects.slice(0, parameters.length), precision);
     const wantsIndices = interactions && corners !== null;
     const overload = corners?.highest.reason ?? corners?.lowest.reason ?? null;
     const result = new SensitivityAnswer({

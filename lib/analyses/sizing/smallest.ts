@@ -13,15 +13,10 @@ import type { Dimension, TimeInput } from "../../core/units.ts";
 import type { PriceOptions } from "../../measure/costs/prices.ts";
 import { machineCost } from "../../measure/costs/run-cost.ts";
 import { studyRuns } from "../../measure/estimation/single-run.ts";
+import { openRunner } from "../../measure/execution/backend.ts";
 import { refuseForeign } from "../../measure/metrics/metrics.ts";
-import {
-  checkListeners,
-  JOB_KEYS,
-  type JobOptions,
-  readJournal,
-  readOn,
-  readWorkers,
-} from "../../measure/planning/job-options.ts";
+import { SHARED_RUN_KEYS, type SharedRunOptions } from "../../measure/planning/analysis-options.ts";
+import { checkListeners, JOB_KEYS, type JobOptions } from "../../measure/planning/job-options.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import { forecast } from "../../measure/progress/forecast.ts";
 import { runCounter } from "../../measure/progress/progress.ts";
@@ -29,9 +24,6 @@ import { stopSignal } from "../../measure/progress/stop-signal.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { factsSince, withResultOrigin } from "../../results/origin.ts";
-import { openBackend } from "../../runs/backends.ts";
-import { protocolCodes } from "../../runs/code/protocol-code.ts";
-import { inThisThread } from "../../runs/executor.ts";
 import { checkSeed } from "../../runs/seeds.ts";
 import { deploymentInfo } from "../../simulation/deployment.ts";
 import { requireSamples } from "../sweep/default-metrics.ts";
@@ -54,7 +46,7 @@ import { runTrial, type TrialContext } from "./trials.ts";
 export type Price = PriceOptions | NonNullable<PriceOptions["machine"]>;
 
 /** The targets, failure scenarios, prices, and confidence level of a sizing search. */
-export interface SizingOptions extends JobOptions {
+export interface SizingOptions extends JobOptions, SharedRunOptions {
   /**
    * The targets (SLOs) to meet: a string such as `"clientLatency.p99 <= 100 ms"`, an array of such strings,
    * or an object such as `{ "clientLatency.p99": ms(100) }`.
@@ -85,6 +77,8 @@ export interface SizingOptions extends JobOptions {
    */
   readonly highest?: boolean;
   /** Required probability that the result is correct. Defaults to 0.95. */
+  readonly level?: number;
+  /** Alias of `level`. */
   readonly confidence?: number;
   /**
    * Multiplier on the amount of simulation spent on a candidate whose metrics are close to a target. Defaults
@@ -95,7 +89,17 @@ export interface SizingOptions extends JobOptions {
   readonly duration?: TimeInput;
 }
 
-const KEYS = ["meet", "survive", "during", "price", "highest", "seed", "confidence", "effort", "duration"];
+const KEYS = [
+  "meet",
+  "survive",
+  "during",
+  "price",
+  "highest",
+  "seed",
+  "confidence",
+  "effort",
+  ...SHARED_RUN_KEYS,
+];
 
 /**
  * Finds the lowest value of a parameter that meets the targets, or the cheapest combination of several
@@ -132,19 +136,19 @@ export async function findSmallest(
     );
   const { warn } = options;
   if (long?.isSampled === false) (warn ?? console.error)(`${where}: ${long.note}`);
-  const [job, on] = [{ journal: readJournal(where, options), warn }, readOn(where, options)];
-  const { protocol } = from.systemAt(points[0]);
-  const { codes, portable, journal } = protocolCodes("study", [protocol], job);
-  const workers = readWorkers(where, options.workers);
-  const need = { work: studyRuns, on, workers, isShort: isShortSearch(problems[0]), journal, warn };
-  const place = await openBackend(need, portable ? null : inThisThread);
+  const protocols = [from.systemAt(points[0]).protocol];
+  const runner = await openRunner(where, options, {
+    work: studyRuns,
+    protocols,
+    isShort: isShortSearch(problems[0]),
+  });
   const counter = runCounter("size", problems.length * points.length, options);
   let [trials, simulated] = [0, 0];
   // A search simulates the result in each scenario, once more with headroom, and usually two other candidates.
   const usualTrials =
     (options.highest === true ? 1 : 2) * (1 + failures.length) + Math.min(2, points.length - 1);
   const later = (): number => Math.max(0, usualTrials - simulated - 1);
-  const { executor, watch } = forecast(place.executor, { name: "size", announce: counter.announce, later });
+  const { executor, watch } = forecast(runner.executor, { name: "size", announce: counter.announce, later });
   try {
     const context: TrialContext = {
       requirements,
@@ -153,10 +157,10 @@ export async function findSmallest(
       // gets half of the allowed error probability.
       error: (1 - confidence) / 2,
       effort: options.effort ?? 1,
-      ...(options.duration !== undefined && { lengths: { duration: options.duration } }),
+      stated: options,
       services: new ServiceTimeControl(options.seed),
       executor,
-      codes,
+      codes: runner.codes,
       signal: stopSignal(options.signal),
     };
     const run: RunTrial = async (point, scenario) => {
@@ -174,7 +178,7 @@ export async function findSmallest(
     return withResultOrigin(result, { name: "size", facts: factsSince(started, options), cases });
   } finally {
     counter.end();
-    await place.close();
+    await runner.close();
   }
 }
 
@@ -209,8 +213,14 @@ function checkOptions(where: string, ranges: unknown, options: SizingOptions): v
   if (options.seed === undefined)
     throw new UsageError(`${where}: seed is missing (an integer from 0 to 2^53 - 1)`);
   checkSeed(options.seed);
-  const { confidence = 0.95, effort = 1, during } = options;
-  checkNumber(where, "confidence", confidence, { dimension: "one", above: 0.5, below: 1 });
+  const { level, confidence, effort = 1, during } = options;
+  if (level !== undefined && confidence !== undefined)
+    throw new UsageError(`${where}: level and confidence are aliases, so only one may be given, got both`);
+  checkNumber(where, level === undefined ? "confidence" : "level", level ?? confidence ?? 0.95, {
+    dimension: "one",
+    above: 0.5,
+    below: 1,
+  });
   checkNumber(where, "effort", effort, { dimension: "one", above: 0, max: 1000 });
   if (during !== undefined && during !== "peak" && during !== "day")
     throw new UsageError(`${where}: the "during" option must be "peak" or "day", got ${show(during)}`);
@@ -281,7 +291,7 @@ export function problemOf(
   from: SizingSource,
   { name, values, isOrdered }: Candidates,
   fixed: PointShape,
-  { meet, survive, highest = false, confidence = 0.95 }: SizingOptions,
+  { meet, survive, highest = false, level = 0.95, confidence = level }: SizingOptions,
 ): SizingProblem {
   const inOrder = highest ? [...values].reverse() : values;
   const points = inOrder.map((value) => ({ [name]: value, ...fixed }));

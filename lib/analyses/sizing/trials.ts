@@ -15,7 +15,12 @@ import { countRequests, lostShare } from "../../measure/estimation/requests.ts";
 import { studyRuns as work } from "../../measure/estimation/single-run.ts";
 import { type PointOutcome, runPoint } from "../../measure/execution/point-run.ts";
 import { momentsAmong, quantileOfLabel } from "../../measure/metrics/metrics.ts";
-import { type RunSettings, readRunOptions } from "../../measure/planning/options.ts";
+import {
+  needsHistory,
+  readAnalysisOptions,
+  type SharedRunOptions,
+} from "../../measure/planning/analysis-options.ts";
+import type { RunSettings } from "../../measure/planning/options.ts";
 import { type PointPlan, planPoints, withOperations } from "../../measure/planning/plan.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import { defaultLengths } from "../../measure/planning/run-lengths.ts";
@@ -23,7 +28,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
 import type { Executor } from "../../runs/executor.ts";
 import { atOnce } from "../../runs/yielding.ts";
-import { profileOf, withOwnLengths } from "../../simulation/profile.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { type Requirement, requirementText } from "./requirements.ts";
 import type { Scenario } from "./scenarios.ts";
@@ -79,8 +84,8 @@ export interface TrialContext {
   readonly effort: number;
   /** True for the headroom check, whose verdict does not decide the result. */
   readonly isAdvisory?: boolean;
-  /** The length of a run, if the caller states it. */
-  readonly lengths?: object;
+  /** The number and the length of the runs, as far as the caller states them. */
+  readonly stated?: SharedRunOptions;
   readonly services: ServiceTimeControl;
   readonly executor: Executor;
   readonly codes: ReadonlyMap<string, ProtocolCode>;
@@ -196,7 +201,7 @@ async function simulateScenario(
   context: TrialContext,
 ): Promise<Measured> {
   // A recovery deadline needs windows of its own.
-  const settings = settingsOf(context, within === null ? withOwnLengths(context.lengths ?? {}, system) : {});
+  const settings = settingsOf(context, within === null ? system : null);
   const moments = momentsAmong(context.requirements.map(({ reference }) => reference));
   const builder = { system: () => system, workload: () => workload };
   const [planned] = atOnce(planPoints([point], builder, settings, settings.quantiles, moments));
@@ -395,17 +400,22 @@ export function combineVerdicts(judgements: readonly TargetVerdict[]): Verdict {
   };
 }
 
-function settingsOf({ seed, effort, requirements }: TrialContext, lengths: object): RunSettings {
-  const quantiles = requirements.flatMap(({ reference: { statistic } }) => quantileOfLabel(statistic) ?? []);
-  const ofHistory = requirements.some(({ reference: { measure } }) => !/Latency$|throughput/.test(measure));
-  return readRunOptions({
-    ...lengths,
+/** @param system may declare the length of its runs. With null, no stated length applies. */
+function settingsOf(
+  { seed, effort, requirements, stated }: TrialContext,
+  system: SystemSpec | null,
+): RunSettings {
+  const references = requirements.map(({ reference }) => reference);
+  const quantiles = references.flatMap(({ statistic }) => quantileOfLabel(statistic) ?? []);
+  // The verdicts on the targets have their own level.
+  const { level: _, ...own } = stated ?? {};
+  const { operations, duration, warmUp, ...counts } = own;
+  const usual = {
     seed,
     quantiles: quantiles.length > 0 ? quantiles : [0.5],
-    minReplications: MIN_RUNS,
-    maxReplications: Math.max(MIN_RUNS, Math.round(MAX_RUNS * effort)),
-    commonRandomNumbers: true,
-    controlVariate: true,
-    histories: ofHistory,
-  });
+    minRuns: MIN_RUNS,
+    maxRuns: Math.max(MIN_RUNS, Math.round(MAX_RUNS * effort)),
+  };
+  const settings = readAnalysisOptions("size", system ? own : counts, usual, system ?? undefined);
+  return { ...settings, histories: references.some(needsHistory) };
 }

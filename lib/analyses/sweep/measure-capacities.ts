@@ -1,14 +1,15 @@
 /** Measures the capacities that a sweep needs for its rates, with progress and a chance to stop. */
+
 import { canonicalJson } from "../../core/spec/system.ts";
 import { keptCapacity, withKnownCapacities } from "../../measure/capacity/saturation.ts";
 import { type CapacityTask, runCapacityTask } from "../../measure/capacity/saturation-search.ts";
 import { studyRuns } from "../../measure/estimation/single-run.ts";
-import { readJournal } from "../../measure/planning/job-options.ts";
-import { type RunOptions, readRunOptions } from "../../measure/planning/options.ts";
+import { openRunner } from "../../measure/execution/backend.ts";
+import type { RunOptions } from "../../measure/planning/options.ts";
 import { noticesBeforeRuns } from "../../measure/progress/progress.ts";
 import { stopSignal } from "../../measure/progress/stop-signal.ts";
 import { protocolIndex } from "../../protocols/index.ts";
-import { openBackend } from "../../runs/backends.ts";
+import { THREADS } from "../../runs/backend-name.ts";
 import { runAll } from "../../runs/executor.ts";
 import { yieldToEventLoop } from "../../runs/yielding.ts";
 
@@ -60,15 +61,8 @@ async function searchAll(
   announce: (done: number, total: number) => void,
 ): Promise<void> {
   const work = { ...studyRuns, name: "runCapacityTask", run: runCapacityTask };
-  const { workers } = readRunOptions({ ...options, seed: 0 });
-  const backend = await openBackend({
-    work,
-    workers,
-    isShort: tasks.length === 1,
-    joinsPool: true,
-    journal: readJournal("study", options ?? {}),
-    warn: options?.warn,
-  });
+  const job = { work, protocols: [], isShort: tasks.length === 1 };
+  const backend = await openRunner("study", { ...options, on: THREADS }, job);
   const failure = new AbortController();
   let done = 0;
   await runAll(backend.executor, work, tasks, {

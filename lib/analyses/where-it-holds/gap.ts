@@ -264,6 +264,7 @@ function gapAt(
   const { seed, level, operations, warmUp } = result.facts.settings;
   const lengths = { ...(operations !== null && { operations }), ...(warmUp !== null && { warmUp }) };
   const settings = settingsOf(
+    WHERE,
     { over: {}, seed, level, ...lengths, ...options, maxRuns: MAX_RUNS },
     reference,
     MIN_RUNS,

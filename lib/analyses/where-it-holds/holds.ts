@@ -87,7 +87,7 @@ export async function findValidity(
   });
   const points = gridOf(axes).map(([x, y]) => pointAt([isRelative ? FIRST_RATE : x, y]));
   const claim = claimOf(from, points, options);
-  const settings = settingsOf(options, claim.reference, MIN_RUNS, from.systemAt(points[0]));
+  const settings = settingsOf(WHERE, options, claim.reference, MIN_RUNS, from.systemAt(points[0]));
   return withSimulator({ where: WHERE, from, points, settings, options }, async (on) => {
     const capacityAt = once((y: number) => simulatedCapacity(WHERE, on, from, pointAt([FIRST_RATE, y])));
     const check = once(async (x: number, y: number) => {

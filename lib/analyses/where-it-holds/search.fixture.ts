@@ -96,7 +96,7 @@ export function runWith(commit: number, changes: Partial<RunSummary> = {}, clien
 
 /** A simulator whose runs come from a function. */
 export function running(run: (index: number, task: StudyTask) => RunSummary): Simulator {
-  const settings = settingsOf(OPTIONS, COMMIT, 5);
+  const settings = settingsOf("test", OPTIONS, COMMIT, 5);
   const executor = {
     workers: 1,
     run: async (_: unknown, task: StudyTask) =>

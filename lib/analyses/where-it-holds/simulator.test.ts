@@ -4,14 +4,14 @@ import { COMMIT, OPTIONS, STATION } from "./search.fixture.ts";
 import { checkOptions, readFineness, settingsOf, withSimulator } from "./simulator.ts";
 
 test("a search uses 99% intervals and common random numbers, and histories only if the metric needs them", () => {
-  const one = settingsOf(OPTIONS, COMMIT, 10);
+  const one = settingsOf("test", OPTIONS, COMMIT, 10);
   assert.deepEqual(
     [one.level, one.minReplications, one.maxReplications, one.operations],
     [0.99, 10, 100, 500],
   );
   assert.deepEqual([one.commonRandomNumbers, one.controlVariate, one.histories], [true, true, false]);
-  assert.equal(settingsOf({ ...OPTIONS, maxRuns: 7 }, COMMIT, 10).minReplications, 7);
-  assert.equal(settingsOf(OPTIONS, { ...COMMIT, measure: "staleReads" }, 10).histories, true);
+  assert.equal(settingsOf("test", { ...OPTIONS, maxRuns: 7 }, COMMIT, 10).minReplications, 7);
+  assert.equal(settingsOf("test", OPTIONS, { ...COMMIT, measure: "staleReads" }, 10).histories, true);
 });
 
 test("the grid, the precision, and the seed are validated", () => {
@@ -34,7 +34,7 @@ test("the work adds up, and the expected total stays ahead of it", async () => {
       where: "test",
       from: STATION,
       points: [{}, { rate: 200 }],
-      settings: settingsOf(OPTIONS, COMMIT, 5),
+      settings: settingsOf("test", OPTIONS, COMMIT, 5),
       options: { onProgress: ({ done, total }) => reports.push(`${done}/${total}`) },
     },
     async (on) => {

@@ -1,12 +1,14 @@
 /** Simulates the points that a search picks, on one backend and with common random numbers. */
+
 import { checkKeys, show, UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { type Diagnosis, diagnose } from "../../measure/diagnosis/diagnose.ts";
 import { studyRuns as work } from "../../measure/estimation/single-run.ts";
 import type { RunSummary } from "../../measure/estimation/task.ts";
+import { openRunner } from "../../measure/execution/backend.ts";
 import type { RunContext } from "../../measure/execution/point-run.ts";
-import { runRound, runsOf } from "../../measure/execution/rounds.ts";
+import { findWarmUp, runRound, runsOf } from "../../measure/execution/rounds.ts";
 import {
   type MeasureReference,
   momentsAmong,
@@ -14,39 +16,28 @@ import {
   refuseForeign,
 } from "../../measure/metrics/metrics.ts";
 import {
-  checkListeners,
-  JOB_KEYS,
-  type JobOptions,
-  readJournal,
-  readOn,
-} from "../../measure/planning/job-options.ts";
-import {
-  quantilesWith,
-  type RunOptions,
-  type RunSettings,
-  readRunOptions,
-} from "../../measure/planning/options.ts";
+  needsHistory,
+  readAnalysisOptions,
+  SHARED_RUN_KEYS,
+  type SharedRunOptions,
+} from "../../measure/planning/analysis-options.ts";
+import { checkListeners, JOB_KEYS, type JobOptions } from "../../measure/planning/job-options.ts";
+import { quantilesWith, type RunOptions, type RunSettings } from "../../measure/planning/options.ts";
 import { type PointPlan, planPoints } from "../../measure/planning/plan.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
-import { minTotalOperations, ROUGH_SPEED } from "../../measure/planning/study-size.ts";
+import { isShortStudy } from "../../measure/planning/study-size.ts";
 import { forecast } from "../../measure/progress/forecast.ts";
 import { progressLine } from "../../measure/progress/progress-line.ts";
 import { stopSignal } from "../../measure/progress/stop-signal.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
-import { openBackend } from "../../runs/backends.ts";
 import { allowManyListeners } from "../../runs/builtin.ts";
-import { protocolCodes } from "../../runs/code/protocol-code.ts";
-import { inThisThread } from "../../runs/executor.ts";
 import { atOnce } from "../../runs/yielding.ts";
-import { withOwnLengths } from "../../simulation/profile.ts";
 import type { PairedSystems } from "../difference/session.ts";
 import { requireSamples } from "../sweep/default-metrics.ts";
 import type { Fineness, SearchRanges } from "./axis.ts";
 
 /** The options that `whereItHolds` and `crossover` share. */
-export interface SearchOptions
-  extends JobOptions,
-    Pick<RunOptions, "seed" | "operations" | "warmUp" | "maxRuns"> {
+export interface SearchOptions extends JobOptions, SharedRunOptions, Pick<RunOptions, "seed"> {
   /** The parameters to search, such as `{ payload: ["1 KiB", "1 MiB"] }` or `"rate"`. */
   readonly over: SearchRanges;
   /**
@@ -65,7 +56,7 @@ export interface SearchOptions
   readonly refine?: number;
 }
 
-const KEYS = ["over", "seed", "measure", "level", "precision", "operations", "warmUp", "maxRuns"];
+const KEYS = ["over", "seed", "measure", "precision", ...SHARED_RUN_KEYS];
 const MAX_RUNS = 100;
 
 /** Rejects options that are not an object, and unknown option names. */
@@ -95,26 +86,16 @@ export function readFineness(where: string, options: SearchOptions, usual: Finen
 
 /** Returns the settings of every run of a search. */
 export function settingsOf(
+  where: string,
   options: SearchOptions,
   reference: MeasureReference,
   minRuns: number,
-  system: Pick<SystemSpec, "settings"> = { settings: {} },
+  system?: Pick<SystemSpec, "settings">,
 ): RunSettings {
-  const { seed, level = 0.99, operations, warmUp, workers, maxRuns = MAX_RUNS } = options;
-  const stated = Object.entries({ operations, warmUp, workers }).filter(([, value]) => value !== undefined);
-  const settings = readRunOptions({
-    ...withOwnLengths(Object.fromEntries(stated), system),
-    seed,
-    level,
-    minRuns: maxRuns >= 5 ? Math.min(minRuns, maxRuns) : 5,
-    maxRuns,
-    quantiles: [],
-    commonRandomNumbers: true,
-    controlVariate: true,
-    // Checking a history takes as long as the simulation, so record one only if the metric may need it.
-    histories: !/Latency$|throughput/.test(reference.measure),
-  });
-  return { ...settings, measures: [reference], quantiles: quantilesWith(settings, [reference]) };
+  const usual = { seed: options.seed, level: 0.99, minRuns, maxRuns: MAX_RUNS, quantiles: [] };
+  const settings = readAnalysisOptions(where, options, usual, system);
+  const quantiles = quantilesWith(settings, [reference]);
+  return { ...settings, measures: [reference], quantiles, histories: needsHistory(reference) };
 }
 
 /** What a search needs to simulate. */
@@ -156,12 +137,8 @@ export async function withSimulator<T>(setup: Setup, search: (on: Simulator) => 
   rejectIdleSettings(plans);
   const given = stopSignal(options.signal);
   given?.throwIfAborted();
-  const { warn } = options;
-  const [job, on] = [{ journal: readJournal(where, options), warn }, readOn(where, options)];
-  const { codes, portable, journal } = protocolCodes("study", protocolsOf(plans), job);
-  const isShort = minTotalOperations(plans, settings) < ROUGH_SPEED / 2;
-  const need = { work, on, workers: settings.workers, isShort, journal, warn };
-  const place = await openBackend(need, portable ? null : inThisThread);
+  const job = { work, protocols: protocolsOf(plans), isShort: isShortStudy(plans, settings) };
+  const runner = await openRunner(where, options, job);
   const stop = new AbortController();
   allowManyListeners(stop.signal);
   const abort = (): void => stop.abort(given?.reason);
@@ -172,9 +149,9 @@ export async function withSimulator<T>(setup: Setup, search: (on: Simulator) => 
   const context: RunContext = {
     settings,
     measures,
-    executor: forecast(place.executor, { name: where, announce: meter.announce, plans, settings: unlimited })
+    executor: forecast(runner.executor, { name: where, announce: meter.announce, plans, settings: unlimited })
       .executor,
-    codes,
+    codes: runner.codes,
     work,
     signal: stop.signal,
     finished: (_plan, operations, runs) => meter.add(operations, runs),
@@ -183,7 +160,7 @@ export async function withSimulator<T>(setup: Setup, search: (on: Simulator) => 
   const sample = async (one: PointPlan, count: number, attribution = false): Promise<Sampled> => {
     const summaries: RunSummary[] = [];
     const own = { ...context, settings: { ...settings, attribution } };
-    const warmUp = one.warmUp ?? 0;
+    const warmUp = one.warmUp ?? (await findWarmUp(one, own));
     const limit = await runRound(one, own, { first: 0, count, warmUp }, summaries);
     return { summaries, diagnosis: diagnose(runsOf(one, own, summaries, warmUp, false), limit) };
   };
@@ -195,7 +172,7 @@ export async function withSimulator<T>(setup: Setup, search: (on: Simulator) => 
     given?.removeEventListener("abort", abort);
     stop.abort();
     meter.end(given?.aborted === true);
-    await place.close();
+    await runner.close();
   }
 }
 

@@ -270,6 +270,7 @@ type SharedFacts = Pick<
   | "orderDelay"
   | "bypassedLoad"
   | "sparedSeconds"
+  | "draws"
   | "quantities"
   | "measuredSeconds"
   | "drifts"
@@ -348,6 +349,7 @@ function summaryOf(
     ...(run.quantities && { quantities: run.quantities, measuredSeconds: run.measuredSeconds ?? 0 }),
     ...(run.bypassedLoad && { bypassedLoad: run.bypassedLoad }),
     ...(run.sparedSeconds && { sparedSeconds: run.sparedSeconds }),
+    ...(run.draws && { draws: run.draws }),
     ...(run.drifts && { drifts: run.drifts }),
     ...(run.slowWait && { slowWait: run.slowWait }),
     ...(run.holds && { holds: run.holds }),

@@ -103,6 +103,8 @@ export interface RunSummary
   readonly bypassedLoad?: number;
   /** See `RunResult.sparedSeconds`. */
   readonly sparedSeconds?: number;
+  /** See `RunResult.draws`. */
+  readonly draws?: number;
   /** Duration of the run in virtual seconds. */
   readonly seconds?: number;
   /** Whether the run stopped before all measured operations had completed. */

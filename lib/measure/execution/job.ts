@@ -1,16 +1,16 @@
 /** Runs one task with many seeds in parallel. The election, availability, and queue runners build on this. */
+
 import { UsageError } from "../../core/errors.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { mapLocations } from "../../protocols/handler-error.ts";
-import { openBackend } from "../../runs/backends.ts";
-import { protocolCodes } from "../../runs/code/protocol-code.ts";
 import { inThisThread } from "../../runs/executor.ts";
 import { runInParts } from "../../runs/run-in-parts.ts";
 import { errorOf, type Task, valueIn, type Work } from "../../runs/task.ts";
-import { type JobOptions, readJournal, readOn, readWorkers } from "../planning/job-options.ts";
+import type { JobOptions } from "../planning/job-options.ts";
 import { forecast, type Watch } from "../progress/forecast.ts";
 import { runCounter } from "../progress/progress.ts";
 import { stopSignal } from "../progress/stop-signal.ts";
+import { openRunner } from "./backend.ts";
 
 /** Metadata about a job, for the provenance of its result. */
 export interface JobFacts {
@@ -53,20 +53,16 @@ export async function runJob<G extends JobTask, Value>(
   const started = new Date();
   const { where } = work;
   const { warn = console.error } = options;
-  const [workers, journal] = [readWorkers(where, options.workers), readJournal(where, options)];
-  const on = readOn(where, options);
-  const names = task.system === undefined || variant !== null ? [] : [task.system.protocol];
-  const { codes, portable, ...usable } = protocolCodes(where, names, { journal, warn });
-  if (variant !== null && journal !== null)
+  if (variant !== null && options.journal !== undefined)
     throw new UsageError(
       `${where}: the journal option needs a protocol that is given by name, got a variant of ${variant}`,
     );
   if (variant !== null)
     warn(`${where}: ${variant} runs on a single thread because it was passed as an object, not by name`);
-  const mustRunLocally = variant !== null || !portable;
-  const need = { work, on, workers, isShort: false, ...usable, warn };
-  const backend = await openBackend(need, mustRunLocally ? inThisThread : null);
-  const code = codes.get(names[0]);
+  const protocols = task.system === undefined || variant !== null ? [] : [task.system.protocol];
+  const job = { work, protocols, isShort: false, executor: variant === null ? null : inThisThread };
+  const backend = await openRunner(where, options, job);
+  const code = backend.codes.get(protocols[0]);
   const given = code === undefined ? task : { ...task, code: code.text };
   const counter = runCounter(where, task.seeds.length, options);
   const settings = { minReplications: task.seeds.length, maxReplications: task.seeds.length };

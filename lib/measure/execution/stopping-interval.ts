@@ -1,11 +1,18 @@
-/** Keeps a study of a user's system from stopping just because its first runs happen to agree. */
-import { protocolNamed } from "../../protocols/index.ts";
+/** Decides whether intervals are precise enough, and keeps a study from stopping just because its first runs happen to agree. */
+import { findProtocol, protocolNamed } from "../../protocols/index.ts";
+import { profileOf } from "../../simulation/profile.ts";
 import { criticalValue } from "../../statistics/critical-value.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
+import type { PrecisionPlan } from "../../statistics/sequential.ts";
 import type { Evidence } from "../diagnosis/evidence.ts";
+import { hasFewDraws } from "../diagnosis/rules/identical-runs.ts";
 import { intervalOf, partsOf } from "../estimation/estimates.ts";
-import type { MeasureReference } from "../metrics/metrics.ts";
+import { operationsForTails, runsForRecovery } from "../estimation/rare-tails.ts";
+import type { RunSummary } from "../estimation/task.ts";
+import { type MeasureReference, momentsAmong } from "../metrics/metrics.ts";
+import type { PointPlan } from "../planning/plan.ts";
+import type { RunContext } from "./point-run.ts";
 
 /** Number of runs from which their own spread decides. */
 const TRUSTED_RUNS = 12;
@@ -33,4 +40,51 @@ export function stoppingInterval(
   const { variance, count } = Moments.of(parts.flat());
   const byParts = MARGIN * criticalValue(level, parts.length - 1) * Math.sqrt(variance / count);
   return { ...interval, halfWidth: Math.max(interval.halfWidth, byParts) };
+}
+
+/** Returns the factor by which `stoppingInterval` widens a point's interval. */
+export const stoppingFactor = (e: Evidence, reference: MeasureReference, allowed: number): number =>
+  Number(stoppingInterval(e, reference, allowed)?.halfWidth) /
+    Number(intervalOf(e.summaries, reference, e.level)?.halfWidth) || 1;
+
+/** Least number of runs of processes without arrivals, unless they are expensive. */
+const ONE_OFF_RUNS = 20;
+
+/** Returns the number of runs expected to include enough of the rare events that affect the metrics. */
+export function runsForTails(
+  plan: PointPlan,
+  { measures, settings: { precision, level, maxReplications } }: RunContext,
+  summaries: readonly RunSummary[],
+): number {
+  const isRecovery = momentsAmong(measures).some((moment) => plan.moments.includes(moment));
+  // The results of processes may be small integers, on which a few runs can agree by chance.
+  const isOneOff = !profileOf(findProtocol(plan.protocol)).hasArrivals;
+  const affordable = Math.min(runsForRecovery(summaries[0].events + Number(isOneOff)), maxReplications);
+  // As with a recovery, one rare draw can decide a run that has only a few.
+  const hasRareRuns = isRecovery || (isOneOff && hasFewDraws(summaries, plan.system));
+  return Math.max(
+    hasRareRuns ? affordable : Math.min(isOneOff ? ONE_OFF_RUNS : 0, affordable),
+    Math.ceil(operationsForTails(plan, summaries, measures, precision, level) / plan.operations),
+  );
+}
+
+interface PrecisionCheck {
+  readonly done: boolean;
+  readonly reached: boolean;
+  readonly next: number;
+  readonly relative: number;
+}
+
+export function checkPrecision(
+  stop: PrecisionPlan,
+  intervals: readonly (Interval | undefined)[],
+): PrecisionCheck {
+  const missing = intervals.includes(undefined);
+  // A constant metric is exact and needs no more runs. An example is disk utilization with no disk.
+  const open = intervals.filter((i): i is Interval => i !== undefined && i.halfWidth > 0);
+  const relative = Math.max(0, ...open.map((i) => (i.mean === 0 ? 1 : i.halfWidth / Math.abs(i.mean))));
+  if (open.length === 0) return { done: true, reached: !missing, next: 0, relative };
+  const decision = stop.decideAll(open);
+  const reached = decision.reason === "precision reached" && !missing;
+  return { done: decision.done, reached, next: decision.next, relative };
 }

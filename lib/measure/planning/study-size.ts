@@ -38,3 +38,7 @@ export function isLongStudy(plans: readonly PointPlan[], settings: RunSettings, 
 export function minTotalOperations(plans: readonly PointPlan[], { minReplications }: RunSettings): number {
   return plans.reduce((sum, plan) => sum + (plan.operations + (plan.warmUp ?? 0)) * minReplications, 0);
 }
+
+/** Whether a study should end before threads could start. */
+export const isShortStudy = (plans: readonly PointPlan[], settings: RunSettings): boolean =>
+  minTotalOperations(plans, settings) < ROUGH_SPEED / 2;

@@ -256,6 +256,8 @@ export interface RunResult
   readonly bypassedLoad?: number;
   /** Seconds of transmission that queued messages escaped, because a `bandwidth` fault chose its node only later. */
   readonly sparedSeconds?: number;
+  /** Number of random words that a user's own code drew. Counting stops at 2000. */
+  readonly draws?: number;
   /** Describes a message that changed after it was sent, if `guard` found one. */
   readonly changedMessage?: string;
   /** ID of the oldest request in flight, if a run with a guard ended before its measured requests did. */
@@ -509,6 +511,7 @@ function resultOf(
     orderDelay: engine.network.heldSeconds / engine.network.flightSeconds || 0,
     ...(bypassedLoad > 0 && { bypassedLoad }),
     ...(engine.network.sparedSeconds > 0 && { sparedSeconds: engine.network.sparedSeconds }),
+    ...(protocol.isUserDefined && { draws: engine.draws }),
     ...(unserved.length > 0 && { unserved }),
     ...guardFindings(engine, clients),
   };

@@ -61,7 +61,7 @@ test("mistakes get one line", async () => {
     ["holds raft", /--over is missing/],
     ["holds raft --over nodes", /nodes needs a range/],
     ["holds raft --over rate rate=5/s", /rate must be either set or searched/],
-    ["holds raft --over rate runs=5", /runs has no effect here/],
+    ["holds raft --over rate runs=3", /runs must be >= 5/],
     ["holds raft --over rate --model rttPlusFsinc", /did you mean rttPlusFsync/],
     ["crossover raft nodes=5 --over rate", /needs two different systems/],
   ] as const) {

@@ -10,6 +10,7 @@ import { clientWindow, packetLoss } from "../transport.ts";
 import * as batches from "./batches.ts";
 import { freePayloads } from "./free-payloads.ts";
 import { hiddenTail, unseenHolds } from "./holds.ts";
+import { identicalRuns } from "./identical-runs.ts";
 import * as losses from "./losses.ts";
 import * as overload from "./overload.ts";
 import * as processes from "./processes.ts";
@@ -64,6 +65,7 @@ export const RULES: readonly Rule[] = [
   batches.correlatedBatches,
   unseenHolds,
   hiddenTail,
+  identicalRuns,
   relaxation.fewBusyPeriods,
   relaxation.rareWork,
   losses.partlyAnswered,

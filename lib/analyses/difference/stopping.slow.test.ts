@@ -1,0 +1,92 @@
+/** A sweep and the analyses that compare points stop by the same rules, and take the same options. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { scenario, simulation, study } from "protolab";
+import { sized } from "../../cases.fixture.ts";
+
+const QUIET = { workers: 1, progress: false } as const;
+const SEEDS = Array.from({ length: sized(8, 100) }, (_, i) => i + 1);
+
+/** A job takes 1 s, and 10 s more with probability `p`. */
+const job = simulation("job", { p: 0.1, noise: 0 }, function* (sim) {
+  const { p, noise } = sim.settings;
+  yield* sim.sleep(noise > 0 ? sim.random.uniform(1 - noise, 1 + noise) : 1);
+  if (p > 0 && sim.random.uniform() < p) yield* sim.sleep(10);
+  sim.result("finish", sim.now);
+});
+
+for (const noise of [0, 0.01])
+  test(`means of 1 s and 2 s differ, although the first runs may agree within ${noise} s`, async () => {
+    const subject = study(scenario(job, { noise }));
+    for (const seed of SEEDS) {
+      const { differences } = await subject.difference({ a: { p: 0 }, b: { p: 0.1 } }, { ...QUIET, seed });
+      const { low = Number.NaN, mean = Number.NaN } = differences[0].difference ?? {};
+      // The standard error of 200 runs is 0.21 s.
+      assert.ok(low > 0 && Math.abs(mean - 1) < 0.85, `seed ${seed}: ${mean}`);
+      const { estimate } = (await subject.run({ ...QUIET, seed })).record();
+      assert.ok(Math.abs(estimate - 2) < 0.85, `seed ${seed}: ${estimate}`);
+    }
+  });
+
+test("random runs that all agree get every run and a warning, and deterministic ones neither", async () => {
+  const { rows } = await study(job)
+    .sweep({ p: [0, 1e-6] })
+    .run({ ...QUIET, seed: 1 });
+  assert.deepEqual(
+    rows.map(({ replications, warnings }) => [replications, ...warnings.map(({ code }) => code)]),
+    [[20], [200, "identical-runs"]],
+  );
+});
+
+test("a draw that decides all requests of a run is not missed either", async () => {
+  const unlucky = simulation("unlucky", { rate: "1/s" }, (sim) => {
+    const seconds = sim.random.bernoulli(0.1) ? 0.011 : 0.001;
+    sim.arrivals(function* () {
+      yield* sim.sleep(seconds);
+    });
+  });
+  for (const seed of SEEDS.slice(0, 4)) {
+    const [row] = (await study(unlucky).run({ ...QUIET, seed, operations: 50, warmUp: 0 })).rows;
+    // A run is then only one sample, which the diagnosis sees once the runs differ.
+    assert.deepEqual([row.replications, row.state], [200, "unsettled"], `seed ${seed}`);
+  }
+});
+
+test("every analysis takes the number and the length of its runs, as options or as settings", async () => {
+  const lengths = { runs: 6, operations: 200, warmUp: 50 };
+  const settings = { serviceTime: "exponential(mean=1 ms)", rate: 100 };
+  const [A, B] = [{ servers: 1 }, { servers: 2 }];
+  for (const [stated, given] of [
+    [lengths, {}],
+    [{}, lengths],
+  ]) {
+    const subject = study(scenario("station", { ...settings, ...stated }));
+    const options = { ...QUIET, seed: 1, level: 0.9, ...given };
+    const { designs } = await subject.difference({ A, B }, options);
+    const sweep = await subject.run({ ...options, commonRandomNumbers: true });
+    assert.deepEqual(
+      designs.map(({ replications }) => replications),
+      [6, 6],
+    );
+    assert.deepEqual(designs[0].measures.clientLatency.mean, sweep.record({}, "clientLatency").estimate);
+    let runs = 0;
+    const counted = { ...options, onProgress: ({ done }: { done: number }) => (runs = done) };
+    await subject.sensitivity({ rate: [90, 110] }, counted);
+    assert.equal(runs, 3 * 6);
+    await subject
+      .sweep({ servers: [1, 2] })
+      .crossover({ ...counted, over: { rate: [100, 200] }, grid: 2, refine: 1 });
+    assert.ok(runs >= 4 * 6 && runs <= 5 * 6, String(runs));
+    const { rows } = await subject.whereItHolds({
+      ...options,
+      over: { rate: [100, 200] },
+      grid: 2,
+      refine: 1,
+    });
+    assert.ok(rows.every((row) => row.runs <= 6 && row.operations === row.runs * 250));
+    const fewest = await subject.size({ servers: [1, 4] }, { ...options, meet: "clientLatency <= 5 ms" });
+    assert.deepEqual([fewest.answer, fewest.tried[0].operations], [A, 6 * 250]);
+  }
+  const few = study(scenario("station", settings)).difference({ A, B }, { seed: 1, runs: 3 });
+  await assert.rejects(few, /runs must be >= 5/);
+});

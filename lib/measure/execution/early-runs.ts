@@ -1,0 +1,147 @@
+/** Finishes a lone point with fewer or shorter runs than usual, where those leave no doubt. */
+
+import { hasClients } from "../../core/spec/no-clients.ts";
+import { precisionPlan } from "../../statistics/sequential.ts";
+import { wantsCapacity } from "../capacity/saturation.ts";
+import { exceedsCapacity, provenOverload } from "../diagnosis/demand.ts";
+import { diagnose } from "../diagnosis/diagnose.ts";
+import {
+  BRIEF_PRECISION_FACTOR,
+  briefLength,
+  canBeBrief,
+  cautiousInterval,
+} from "../estimation/brief-runs.ts";
+import {
+  coversRow,
+  hasOpenLengths,
+  isCalm,
+  mayBePrecise,
+  type ShortPlan,
+  shortPlan,
+  widestOf,
+} from "../estimation/short-runs.ts";
+import type { RunSummary } from "../estimation/task.ts";
+import { cyclesOf } from "../planning/cycles.ts";
+import { MIN_RUNS } from "../planning/options.ts";
+import type { PointPlan } from "../planning/plan.ts";
+import { runOnlyOnce } from "./batched-run.ts";
+import type { PointOutcome, RunContext } from "./point-run.ts";
+import { refuseIdle, runRound, runsOf } from "./rounds.ts";
+import { checkPrecision, runsForTails } from "./stopping-interval.ts";
+
+/** Tries to finish a lone point with less than the usual runs. `begun` receives those that need not be repeated. */
+export async function runEarly(
+  plan: PointPlan,
+  context: RunContext,
+  begun: RunSummary[],
+): Promise<PointOutcome | null> {
+  // Searches have their own stopping rules, and runs that measure the capacity have their own length.
+  const isOpen =
+    hasOpenLengths(context.settings) &&
+    context.isSettled === undefined &&
+    !wantsCapacity(context.measures, plan.protocol);
+  if (!isOpen) return runBriefly(plan, context);
+  return (
+    (await runShort(plan, context)) ??
+    (await runOnlyOnce(plan, context)) ??
+    runOverloaded(plan, context, begun)
+  );
+}
+
+/** Adds runs until there are `count` of them, and diagnoses them. */
+async function runUpTo(
+  count: number,
+  plan: ShortPlan,
+  context: RunContext,
+  summaries: RunSummary[],
+): Promise<PointOutcome> {
+  const [{ warmUp }, first] = [plan, summaries.length];
+  const limit = await runRound(plan, context, { first, count: count - first, warmUp }, summaries);
+  const diagnosis = diagnose(runsOf(plan, context, summaries, warmUp, true), limit);
+  return { plan, warmUp, summaries, diagnosis, precisionReached: false, control: null };
+}
+
+/**
+ * Tries to finish a point with short runs. The first run shows whether the others are worth trying. Returns null
+ * if runs of the default length are needed.
+ */
+async function runShort(plan: PointPlan, context: RunContext): Promise<PointOutcome | null> {
+  const { settings, measures } = context;
+  const { minReplications, precision, level } = settings;
+  const short = shortPlan(plan, measures, settings.quantiles);
+  if (short === null || provenOverload(plan.system, plan.workload) !== null) return null;
+  const runs: RunSummary[] = [];
+  await runRound(short, context, { first: 0, count: 1, warmUp: short.warmUp }, runs);
+  if (runs.length === 0 || !isCalm(runs[0], short) || !mayBePrecise(runs[0], settings)) return null;
+  const outcome = { ...(await runUpTo(minReplications, short, context, runs)), precisionReached: true };
+  if (outcome.diagnosis.state !== "steady" || !runs.every((run) => isCalm(run, short))) return null;
+  const relative = widestOf(runs, measures, level);
+  if (relative > BRIEF_PRECISION_FACTOR * precision || !coversRow(short, runs, settings)) return null;
+  if (context.isDecided?.(outcome) === false) return null;
+  context.looked(short, relative, minReplications);
+  await refuseIdle(plan, context, runs);
+  return outcome;
+}
+
+/** Number of runs after which a clear overload ends a point. Fewer give too wide an interval for its throughput. */
+const OVERLOAD_RUNS = 3;
+
+/**
+ * Ends a point after a few runs if its demand exceeds its capacity, and its throughput is precise. The runs have
+ * the default length, because a backlog may grow for a while before batching absorbs the load.
+ *
+ * @param runs receives the runs, so that they are not repeated if the result is null
+ */
+async function runOverloaded(
+  plan: PointPlan,
+  context: RunContext,
+  runs: RunSummary[],
+): Promise<PointOutcome | null> {
+  const { system, workload, warmUp } = plan;
+  const { minReplications, precision, level } = context.settings;
+  if (warmUp === null || minReplications > MIN_RUNS || (system.faults ?? []).length > 0) return null;
+  if (!hasClients(workload) || workload.arrivals.process !== "poisson") return null;
+  const { rate } = workload.arrivals;
+  const limit = await runRound(plan, context, { first: 0, count: OVERLOAD_RUNS, warmUp }, runs);
+  const isProven = provenOverload(system, workload) !== null;
+  if (limit === null && !isProven && !runs.every((run) => exceedsCapacity(run, rate))) return null;
+  const diagnosis = diagnose(runsOf(plan, context, runs, warmUp, true), limit);
+  const isClear = (): boolean =>
+    diagnosis.state === "unstable" &&
+    widestOf(runs, [{ measure: "throughput", statistic: "mean" }], level) <= precision;
+  if (limit === null && !isClear()) return null;
+  return { plan, warmUp, summaries: runs, diagnosis, precisionReached: false, control: null };
+}
+
+/**
+ * Tries to finish a point with a few short runs, if `minOperations` is set. Returns null if they are not
+ * conclusive. Short runs cannot establish overload, so only a "steady" diagnosis is accepted.
+ */
+async function runBriefly(plan: PointPlan, context: RunContext): Promise<PointOutcome | null> {
+  const { measures, settings } = context;
+  const { minReplications, precision, level, quantiles, minOperations } = settings;
+  const { warmUp } = plan;
+  if (minOperations === undefined || warmUp === null || plan.batches || !canBeBrief(plan, measures))
+    return null;
+  const brief = { ...plan, warmUp, operations: briefLength(plan, minOperations, quantiles) };
+  if (cyclesOf(plan.system).length > 0) return null;
+  if (brief.operations >= plan.operations) return null;
+  const summaries: RunSummary[] = [];
+  const outcome = await runUpTo(minReplications, brief, context, summaries);
+  if (outcome.diagnosis.state !== "steady") return null;
+  if (runsForTails(brief, context, summaries) > minReplications) return null;
+  const stop = precisionPlan({
+    precision: precision * BRIEF_PRECISION_FACTOR,
+    level,
+    minReplications,
+    maxReplications: minReplications,
+  });
+  const check = checkPrecision(
+    stop,
+    measures.map((measure) => cautiousInterval(summaries, measure, level)),
+  );
+  context.looked(plan, check.relative, minReplications);
+  if (!check.reached) return null;
+  await refuseIdle(plan, context, summaries);
+  return { ...outcome, precisionReached: true };
+}
