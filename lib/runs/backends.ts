@@ -44,7 +44,7 @@ export interface Backend {
 
 /**
  * Chooses a local executor. Starting threads takes as long as simulating about 10^5 operations, so short jobs
- * start on the current thread and move only if they turn out to be long. Long jobs always use a worker
+ * start on the current thread and move to all workers if they turn out to be long. Long jobs always use a worker
  * thread, even if only one worker is allowed. The current thread then stays free to handle signals. Worker
  * threads also avoid the TypeScript loader's `import` hooks, which slow runs by 10%.
  *
@@ -52,8 +52,8 @@ export interface Backend {
  */
 function executorFor({ workers, isShort, joinsPool }: BackendOptions): Executor {
   if (joinsPool && workers === null && hasPool(processors())) return onThreads(processors());
-  const count = workers ?? (isShort ? 1 : processors());
-  return count === 1 && isShort ? atFirstInThisThread(() => onThreads(1), withinTime) : onThreads(count);
+  const threads = onThreads(workers ?? processors());
+  return isShort && (workers ?? 1) === 1 ? atFirstInThisThread(() => threads, withinTime) : threads;
 }
 
 const reusableVersions = new Map<string, string | null>();

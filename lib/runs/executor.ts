@@ -86,7 +86,9 @@ export function atFirstInThisThread(
 ): Executor {
   let left = INLINE_BUDGET_MS;
   return {
-    workers: 1,
+    get workers() {
+      return left > 0 ? 1 : later().workers;
+    },
     async run(work, task, signal) {
       await yieldToEventLoop();
       signal?.throwIfAborted();

@@ -87,3 +87,13 @@ slow("a proven or measured overload ends after 3 runs, unless their number is fi
   assert.deepEqual([measured.state, measured.replications], ["unstable", 3]);
   assert.equal((await rowOf(queue(ms(1)), load, { maxRuns: 5 })).replications, 5);
 });
+
+slow("only a requested quantile must reach the precision", async () => {
+  const lengthOf = async (measure: string) => {
+    const row = await rowOf(MM1, workload.poisson(50), { precision: 0.12, measure });
+    const { mean, halfWidth } = row.measures.clientLatency?.quantiles.p99 ?? assert.fail("no p99");
+    return [row.operations, halfWidth / mean <= 0.12];
+  };
+  assert.deepEqual(await lengthOf("clientLatency"), [1000, false]);
+  assert.deepEqual(await lengthOf("clientLatency.p99"), [5000, true]);
+});

@@ -132,8 +132,8 @@ export const widestOf = (
 ): number => Math.max(...measures.map((measure) => relativeWidth(cautiousInterval(runs, measure, level))));
 
 /**
- * Whether short runs also suffice for the rest of a row: the quantiles, the protocol's own metrics, and the rare
- * delays that the system's distributions contain.
+ * Whether short runs also suffice for the rest of a row: the other means, and the rare delays that the system's
+ * distributions contain. A quantile that was not requested needs an interval, but no precision.
  */
 export function coversRow(plan: PointPlan, runs: readonly RunSummary[], settings: RunSettings): boolean {
   const { quantiles, level, precision } = settings;
@@ -143,7 +143,7 @@ export function coversRow(plan: PointPlan, runs: readonly RunSummary[], settings
     if (found === undefined) return runs.every(({ own }) => Number.isNaN(own[name]));
     const known = Object.values(found.quantiles);
     if (sampleOf(runs[0], name) !== undefined && known.length < quantiles.length) return false;
-    return [found, ...known].every((one) => one.mean === 0 || relativeWidth(one) <= precision);
+    return found.mean === 0 || relativeWidth(found) <= precision;
   };
   const seesTails = (measure: string): boolean => {
     const shift = UNSEEN_SHIFT * relativeWidth(estimates[measure]);

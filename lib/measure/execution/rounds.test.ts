@@ -7,8 +7,11 @@ import type { Outcome, Outcomes } from "../../runs/task.ts";
 import { UNDIAGNOSED } from "../diagnosis/diagnose.ts";
 import { PLAIN } from "../diagnosis/runs.fixture.ts";
 import { studyRuns } from "../estimation/single-run.ts";
+import type { RunSummary, StudyTask } from "../estimation/task.ts";
+import { readRunOptions } from "../planning/options.ts";
 import type { PointPlan } from "../planning/plan.ts";
-import { withTrials } from "./rounds.ts";
+import type { RunContext } from "./point-run.ts";
+import { runRound, withTrials } from "./rounds.ts";
 
 test("each trial goes to the executor with the protocol's code, and only a finding adds a warning", async () => {
   const outcomes: Outcome<unknown>[] = [
@@ -37,4 +40,41 @@ test("each trial goes to the executor with the protocol's code, and only a findi
     "over TCP, the capacity would differ by more than 10%, because packets have headers; set transport=tcp, or transport=ideal to keep this network";
   const added = { kind: "assumption", code: "ideal-transport", message, metrics: ["capacity"] };
   assert.deepEqual(diagnosis, { ...UNDIAGNOSED, warnings: [earlier, added] });
+});
+
+test("expensive runs get a task each, whether their cost is seen or follows from the number of nodes", async () => {
+  const sizesOf = async (nodes: number, done: readonly { events: number }[]): Promise<number[]> => {
+    const sizes: number[] = [];
+    const run = async (_: unknown, { seeds }: StudyTask) => {
+      sizes.push(seeds.length);
+      return [];
+    };
+    const system = { ...PLAIN, network: { ...PLAIN.network, placement: new Array(nodes).fill(0) } };
+    const plan = {
+      key: "",
+      system,
+      protocol: PLAIN.protocol,
+      workload: workload.poisson(1),
+      operations: 1000,
+      moments: [],
+    };
+    const context = {
+      settings: readRunOptions({ seed: 1 }),
+      measures: [],
+      codes: new Map(),
+      executor: { run },
+      finished() {},
+    };
+    const round = { first: done.length, count: 3, warmUp: 200 };
+    await runRound(
+      plan as unknown as PointPlan,
+      context as unknown as RunContext,
+      round,
+      done as RunSummary[],
+    );
+    return sizes;
+  };
+  assert.deepEqual(await sizesOf(3, []), [3]);
+  assert.deepEqual(await sizesOf(101, []), [1, 1, 1]);
+  assert.deepEqual(await sizesOf(3, [{ events: 250_000 }]), [2, 1]);
 });

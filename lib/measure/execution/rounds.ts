@@ -31,6 +31,8 @@ import type { RunContext } from "./point-run.ts";
  * progress updates.
  */
 const TASK_OPERATIONS = 25_000;
+/** The same target in events. Before a run has shown its cost, a request counts as `EVENTS_PER_NODE` for each node. */
+const [TASK_EVENTS, EVENTS_PER_NODE] = [500_000, 4];
 /** Number of pilot runs used to estimate the warm-up. */
 const WARM_UP_PILOTS = 5;
 interface Round {
@@ -50,7 +52,8 @@ export async function runRound(
 ): Promise<string | null> {
   const { executor, work, signal } = context;
   const each = plan.operations + round.warmUp;
-  const size = Math.max(1, Math.floor(TASK_OPERATIONS / each));
+  const events = summaries[0]?.events ?? EVENTS_PER_NODE * plan.system.network.placement.length * each;
+  const size = Math.max(1, Math.floor(Math.min(TASK_OPERATIONS / each, TASK_EVENTS / events)));
   const tasks: StudyTask[] = [];
   for (let first = round.first; first < round.first + round.count; first += size) {
     const count = Math.min(size, round.first + round.count - first);

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { workload } from "../../core/spec/workloads.ts";
 import { studyRuns } from "../../measure/estimation/single-run.ts";
 import type { StudyTask } from "../../measure/estimation/task.ts";
+import { openRunner } from "../../measure/execution/backend.ts";
 import type { ProgressReport } from "../../measure/planning/job-options.ts";
 import { progressText } from "../../measure/progress/progress.ts";
 import { atFirstInThisThread, type Executor, inThisThread } from "../../runs/executor.ts";
@@ -157,6 +158,32 @@ test("a run that turns out to be long moves to a worker thread, with the same re
   // An explicit event limit applies on either thread.
   const limited = { ...task, maxEvents: 1000 };
   assert.deepEqual(await atFirst().run(studyRuns, limited), await inThisThread.run(studyRuns, limited));
+});
+
+test("a job that proves long moves to all cores, unless it is limited to one", async () => {
+  const long = { ...studyRuns, run: () => [{ is: "limit", message: "too many events" } as const] };
+  const task: StudyTask = {
+    ...{
+      kind: "measure",
+      system: server(),
+      workload: workload.poisson(100),
+      point: "{}",
+      first: 0,
+      seeds: [1],
+    },
+    ...{ warmUp: 0, operations: 100, attribution: false, histories: false, maxEvents: 1e7, maxSeconds: null },
+  };
+  await closeWorkers();
+  for (const workers of [1, null]) {
+    const { executor } = await openRunner(
+      "test",
+      { ...(workers && { workers }) },
+      { work: long, protocols: [], isShort: true },
+    );
+    const before = executor.workers;
+    const [{ is }] = await executor.run(long, task);
+    assert.deepEqual([before, is, executor.workers], [1, "done", workers ?? availableParallelism()]);
+  }
 });
 
 test("a study that is canceled before it starts has no rows and is incomplete", async () => {
