@@ -56,6 +56,15 @@ test("Zab takes one round trip at the leader and two at a follower, matching a h
   near(stored.commitLatency, at(0).commitLatency + 0.002);
 });
 
+test("a Zab follower forwards a write with its payload", () => {
+  const links = { payload: 100_000, headerBytes: 0, egressPerByte: 1e-8, cpuReceive: 0, cpuSend: 0 };
+  const at = (replica: number) =>
+    models.zabCommitLatency({ ...group(2), ...links, clients: [beside(replica)] });
+  // A copy takes 1 ms. The leader sends one, and a follower first sends one to the leader.
+  near(at(0).commitLatency, 0.011);
+  near(at(1).commitLatency, 0.022);
+});
+
 test("PigPaxos commits with the first group that completes a majority, whichever relay is chosen", () => {
   const { commitLatency, propagation } = models.pigPaxosCommitLatency({
     ...group(5),

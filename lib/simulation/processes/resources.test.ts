@@ -36,6 +36,20 @@ test("a queue follows its order, priorities, limit, and custom positions", () =>
   assert.equal(served(jobs, { dequeue: (queue) => Math.min(1, queue.length - 1) }), "acdeb");
 });
 
+test("jobs share the slots of a resource, but none runs on more than one", () => {
+  const ends: number[] = [];
+  runProcesses((sim) => {
+    const cores = sim.resource("cores", 2, { order: "shared" });
+    for (const work of [1, 1, 1, 4])
+      sim.spawn(function* () {
+        yield* cores.use(work);
+        ends.push(sim.now);
+      });
+  });
+  // Four jobs run at half speed for 2 s. The last one then has 3 s of work left.
+  assert.deepEqual(ends, [2, 2, 2, 5]);
+});
+
 slow("in random order, each waiting job is equally likely to be next", () => {
   const { own } = runProcesses(function* (sim) {
     const server = sim.resource("server", 1, { order: "random" });

@@ -203,3 +203,28 @@ test("a long queue in a handler's variables is unsettled only if it varies as at
     ),
   );
 });
+
+test("a loop whose queue is only a number in its own code is unstable if its latency grows", async () => {
+  const booked = simulation("booked", { work: 0.5, duration: "20 s", warmUp: "2 s" }, (sim) => {
+    let freeAt = 0;
+    function* job() {
+      const start = sim.now;
+      freeAt = Math.max(freeAt, start) + sim.random.exponential(sim.settings.work / 100);
+      yield* sim.sleep(freeAt - start);
+      sim.record("stay", sim.now - start);
+    }
+    sim.spawn(function* () {
+      for (;;) {
+        yield* sim.sleep(sim.random.exponential(0.01));
+        sim.spawn(job());
+      }
+    });
+  });
+  const { rows } = await study(booked)
+    .sweep({ work: [0.5, 1.5] })
+    .run({ seed: 1, runs: 5, workers: 1, progress: false });
+  assert.deepEqual(
+    rows.map(({ state }) => state),
+    ["steady", "unstable"],
+  );
+});
