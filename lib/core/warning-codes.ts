@@ -119,6 +119,10 @@ const BY_KIND = {
     "few-runs": ["the confidence intervals omit differences between runs, so they may be too narrow", NARROW],
     "more-runs": ["the point got five runs, because its disks keep their phases", LOAD],
     "rough-result": "the budget of events ended the point before it was precise",
+    "unreached-capacity": [
+      "open arrivals do not confirm the capacity",
+      { scope: ["capacity"], doubts: "all", caption },
+    ],
     "inexact-load": ["the loads are fractions of an inexact capacity", { ...LOAD, caption }],
     "near-saturation": [
       "a deployment's bottleneck is over 90% busy",

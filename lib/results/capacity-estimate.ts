@@ -1,12 +1,12 @@
 /** Completes the measured capacity of a row. */
 
-import { capacityRunOf, saturationOf } from "../measure/capacity/saturation.ts";
 import { resolutionOf } from "../measure/capacity/saturation-search.ts";
 import type { CompareSpec } from "../measure/comparison/comparison.ts";
 import { compareAll, withDoubts } from "../measure/comparison/verdicts.ts";
 import { omittedCycleWarning } from "../measure/diagnosis/cycles.ts";
 import { nodeText } from "../measure/diagnosis/demand.ts";
 import type { Estimates } from "../measure/estimation/estimates.ts";
+import { capacityRunOf, saturationOf } from "../measure/execution/capacities.ts";
 import { ownMetricsOf } from "../measure/metrics/metrics.ts";
 import type { StudyRow } from "./row.ts";
 

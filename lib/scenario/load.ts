@@ -15,7 +15,7 @@ import { NO_CLIENTS } from "../core/spec/no-clients.ts";
 import type { ClientSpec, SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { type WorkloadOptions, withUnstated, workload } from "../core/spec/workloads.ts";
 import type { ParsedTimes } from "../input/load/arrival-file.ts";
-import { saturationOf } from "../measure/capacity/saturation.ts";
+import { saturationOf } from "../measure/execution/capacities.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { replayedLoad, scheduledLoad } from "./files.ts";
 import type { SettingReader } from "./setting-reader.ts";
@@ -92,13 +92,13 @@ function atLoad(reader: SettingReader, system: SystemSpec, requests: WorkloadSpe
   const { arrivals } = requests;
   const fraction = arrivals.process === "closed" || changes(requests) ? undefined : loadOf(reader);
   if (fraction === undefined || arrivals.process === "closed") return requests;
-  const { capacity: exact, isByLaw } = saturationOf(system, requests, true);
+  const { capacity: exact, isByLaw, doubt } = saturationOf(system, requests, true);
   const capacity = Number(exact.toPrecision(4));
   const rate = Number((fraction * capacity).toPrecision(12));
   return {
     ...requests,
     arrivals: { ...arrivals, rate },
-    load: { fraction, capacity, ...(isByLaw && { isByLaw }) },
+    load: { fraction, capacity, ...(isByLaw && { isByLaw }), ...(doubt && { doubt }) },
   };
 }
 

@@ -39,7 +39,7 @@ test("an automatic range goes from 1% of the lower capacity to 95% of the higher
     LIMITED,
     STATION,
     AUTO,
-    [2000, 500].map((limit) => ({ limit, cost: 1 / limit })),
+    [2000, 500].map((limit) => ({ limit })),
   );
   assert.deepEqual(values, [5, 1900]);
 });

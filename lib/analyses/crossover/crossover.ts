@@ -236,7 +236,7 @@ export async function upToCapacity(
   span: Span,
   bases: readonly PointShape[],
 ): Promise<Span> {
-  const found = await Promise.all(bases.map((point) => simulatedCapacity(WHERE, on, from, point)));
+  const found = await Promise.all(bases.map((point) => simulatedCapacity(on, from, point)));
   const [least, most] = found.map(({ mean }) => mean).sort((a, b) => a - b);
   return { ...span, values: [LOADS[0] * least, LOADS[1] * most].map((rate) => Number(rate.toPrecision(3))) };
 }

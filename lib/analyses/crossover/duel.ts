@@ -14,7 +14,6 @@ import { differenceOf } from "../difference/differences.ts";
 import type { PairedSystems } from "../difference/session.ts";
 import { simulatedCapacity } from "../where-it-holds/capacity.ts";
 import type { Simulator } from "../where-it-holds/simulator.ts";
-import { WHERE } from "./sides.ts";
 
 /** An estimate and its confidence interval, in SI units. */
 export type Bounds = Pick<Interval, "mean" | "low" | "high">;
@@ -88,7 +87,7 @@ export async function capacityDuel(
   from: PairedSystems,
   points: readonly PointShape[],
 ): Promise<Duel> {
-  const [a, b] = await Promise.all(points.map((point) => simulatedCapacity(WHERE, on, from, point)));
+  const [a, b] = await Promise.all(points.map((point) => simulatedCapacity(on, from, point)));
   const difference = { mean: b.mean - a.mean, low: b.low - a.high, high: b.high - a.low };
   const lower = lowerOf(difference);
   return {
@@ -96,6 +95,6 @@ export async function capacityDuel(
     simulated: [a, b].map(boundsOf),
     overloaded: [false, false],
     difference,
-    warnings: [[], []],
+    warnings: [a.warnings ?? [], b.warnings ?? []],
   };
 }

@@ -14,9 +14,9 @@ import { screen } from "../../derive/screening.ts";
 import { withNumbers } from "../../derive/shown-counts.ts";
 import { loadStructureOf, type RequestKind, type Structure } from "../../derive/structure.ts";
 import type { Subject } from "../../derive/subject.ts";
-import { saturationOf } from "../../measure/capacity/saturation.ts";
-import { resolutionOf } from "../../measure/capacity/saturation-search.ts";
+import { boundsOf } from "../../measure/capacity/saturation-search.ts";
 import { DEFAULT_TOLERANCE } from "../../measure/comparison/comparison.ts";
+import { saturationOf } from "../../measure/execution/capacities.ts";
 import { asResult, plotEstimates, type Result } from "../../views/common.ts";
 import { columnUnit, digits, intervalText, signedPercent, TextTable } from "../../views/tables/text-table.ts";
 import { QUANTITIES, simulatedWork, type WorkQuantity } from "./role-work.ts";
@@ -84,13 +84,11 @@ function roleExpression(structure: Structure, role: string, name: WorkQuantity):
 
 function capacityRow({ system, workload }: Subject, structure: Structure | null): PerRequestRow {
   const saturation = saturationOf(system, workload);
-  const { capacity: mean } = saturation;
-  const margin = mean * Math.hypot(resolutionOf(saturation), saturation.margin ?? 0);
   const rates =
     structure === null ? [] : limitsOf(structure, ({ saturated }) => saturated).map(({ rate }) => rate);
   const exact =
     structure?.write.saturated.roles.every(({ busy }) => Object.values(busy).every(isExact)) ?? false;
-  const simulated = { mean, low: mean - margin, high: mean + margin };
+  const simulated = boundsOf(saturation);
   return rowOf(
     structure,
     rates.length === 0 || saturation.limit === null ? null : [call("min", rates), exact],

@@ -84,7 +84,10 @@ test("every analysis takes the number and the length of its runs, as options or 
       refine: 1,
     });
     assert.ok(rows.every((row) => row.runs <= 6 && row.operations === row.runs * 250));
-    const fewest = await subject.size({ servers: [1, 4] }, { ...options, meet: "clientLatency <= 5 ms" });
+    const fewest = await subject.size(
+      { servers: [1, 4] },
+      { ...options, ...lengths, meet: "clientLatency <= 5 ms" },
+    );
     assert.deepEqual([fewest.answer, fewest.tried[0].operations], [A, 6 * 250]);
   }
   const few = study(scenario("station", settings)).difference({ A, B }, { seed: 1, runs: 3 });

@@ -11,9 +11,9 @@ import { groupBy } from "../../core/collections/records.ts";
 import { checkNames, DomainError, messageOf, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import { formatQuantity, parseQuantity } from "../../core/units.ts";
-import { withKnownCapacities } from "../../measure/capacity/saturation.ts";
 import { type CompareSpec, predict } from "../../measure/comparison/comparison.ts";
 import { isIncomplete, unservedShare } from "../../measure/estimation/requests.ts";
+import { withKnownCapacities } from "../../measure/execution/capacities.ts";
 import type { MeasureReference } from "../../measure/metrics/metrics.ts";
 import {
   hasQuantiles,

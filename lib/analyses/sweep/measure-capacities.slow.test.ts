@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { deserialize } from "node:v8";
 import { scenario, study } from "../../index.ts";
-import { withKnownCapacities } from "../../measure/capacity/saturation.ts";
 import { type CapacityTask, searchCapacity } from "../../measure/capacity/saturation-search.ts";
+import { withKnownCapacities } from "../../measure/execution/capacities.ts";
 import { hasPool } from "../../runs/threads.ts";
 import { measureCapacities } from "./measure-capacities.ts";
 import { inOrderOfWork } from "./schedule.ts";
@@ -51,7 +51,9 @@ test("a journal keeps each capacity, even if the study stops before its first ru
   const kept = readFileSync(journal, "utf8").trim().split("\n").slice(1);
   assert.deepEqual(
     kept
-      .map((line) => deserialize(Buffer.from(line.split(" ")[2], "base64")).value.capacity.toPrecision(4))
+      .flatMap(
+        (line) => deserialize(Buffer.from(line.split(" ")[2], "base64")).value.capacity?.toPrecision(4) ?? [],
+      )
       .sort((a, b) => b - a),
     sweep.points().map((point) => sweep.workloadAt(point).load?.capacity.toPrecision(4)),
   );

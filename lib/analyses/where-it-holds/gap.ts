@@ -179,7 +179,7 @@ async function attempt(on: Simulator, claim: Claim, row: StudyRow, suspect: Susp
   try {
     if (claim.reference.measure === "capacity") {
       const predicted = predict(claim.spec, { ...setup, point }).outputs?.[claim.output] ?? Number.NaN;
-      const found = await simulatedCapacity(WHERE, on, viewOf(setup), point);
+      const { warnings: _, ...found } = await simulatedCapacity(on, viewOf(setup), point);
       const simulated = {
         ...found,
         halfWidth: (found.high - found.low) / 2,

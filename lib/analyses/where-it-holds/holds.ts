@@ -89,7 +89,7 @@ export async function findValidity(
   const claim = claimOf(from, points, options);
   const settings = settingsOf(WHERE, options, claim.reference, MIN_RUNS, from.systemAt(points[0]));
   return withSimulator({ where: WHERE, from, points, settings, options }, async (on) => {
-    const capacityAt = once((y: number) => simulatedCapacity(WHERE, on, from, pointAt([FIRST_RATE, y])));
+    const capacityAt = once((y: number) => simulatedCapacity(on, from, pointAt([FIRST_RATE, y])));
     const check = once(async (x: number, y: number) => {
       const rate = isRelative ? Number((x * (await capacityAt(y)).mean).toPrecision(4)) : x;
       return checkPoint(on, claim, pointAt([rate, y]), isRelative ? x : null);

@@ -117,6 +117,7 @@ export function running(run: (index: number, task: StudyTask) => RunSummary): Si
     plan: (point, from = STATION) =>
       atOnce(planPoints([point], { system: from.systemAt, workload: from.workloadAt }, settings, [], []))[0],
     sample: () => Promise.reject(new Error("unexpected sample")),
+    capacity: () => Promise.reject(new Error("unexpected search")),
   };
 }
 
@@ -146,21 +147,11 @@ export const tracing = (at: (point: PointShape) => Parts): Simulator =>
     runWith(1, { parts: isTraced ? PARTS.map((part) => at(point)[part] ?? 0) : null }),
   ]);
 
-/** A run with a CPU at the given utilization, a less busy link, and a disk that batches and is always busy. */
-export function busyRun(throughput: number, utilization: number): RunSummary {
-  const resources = [
-    { utilization: utilization / 2, batches: false },
-    { utilization, batches: false },
-    { utilization: 1, batches: true },
-  ];
-  return runWith(1, { scalars: { throughput }, load: { resources } } as unknown as RunSummary);
-}
-
-/** A simulator of a system that saturates at the point's `limit`. Without a `cost`, no resource is busy. */
-export const LIMITED = sampling(({ rate, limit, cost = 0 }) => [
-  busyRun(Number(rate), Number(rate) * Number(cost)),
-  { state: Number(rate) < Number(limit) ? "steady" : "unstable" },
-]);
+/** A simulator of a system whose capacity is within 1% of the point's `limit`. */
+export const LIMITED: Simulator = {
+  ...UNUSED,
+  capacity: async ({ point: { limit } }) => interval(Number(limit), Number(limit) / 100),
+};
 
 const PLAN = UNUSED.plan({});
 

@@ -1,12 +1,21 @@
 /** Simulates the points that a search picks, on one backend and with common random numbers. */
 
-import { checkKeys, show, UsageError } from "../../core/errors.ts";
+import { checkKeys, LimitError, show, UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
+import type { Warning } from "../../core/warning.ts";
+import { boundsOf } from "../../measure/capacity/saturation-search.ts";
 import { type Diagnosis, diagnose } from "../../measure/diagnosis/diagnose.ts";
+import { capacityWarning } from "../../measure/diagnosis/rules/capacity.ts";
 import { studyRuns as work } from "../../measure/estimation/single-run.ts";
 import type { RunSummary } from "../../measure/estimation/task.ts";
 import { openRunner } from "../../measure/execution/backend.ts";
+import {
+  capacityRunOf,
+  measureCapacity,
+  missingCapacity,
+  saturationOf,
+} from "../../measure/execution/capacities.ts";
 import type { RunContext } from "../../measure/execution/point-run.ts";
 import { findWarmUp, runRound, runsOf } from "../../measure/execution/rounds.ts";
 import {
@@ -22,8 +31,14 @@ import {
   type SharedRunOptions,
 } from "../../measure/planning/analysis-options.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../../measure/planning/job-options.ts";
-import { quantilesWith, type RunOptions, type RunSettings } from "../../measure/planning/options.ts";
-import { type PointPlan, planPoints } from "../../measure/planning/plan.ts";
+import {
+  MIN_RUNS,
+  MIN_STEADY_OPERATIONS,
+  quantilesWith,
+  type RunOptions,
+  type RunSettings,
+} from "../../measure/planning/options.ts";
+import { type PointPlan, planPoints, withOperations } from "../../measure/planning/plan.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import { isShortStudy } from "../../measure/planning/study-size.ts";
 import { forecast } from "../../measure/progress/forecast.ts";
@@ -32,6 +47,7 @@ import { stopSignal } from "../../measure/progress/stop-signal.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
 import { allowManyListeners } from "../../runs/builtin.ts";
 import { atOnce } from "../../runs/yielding.ts";
+import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import type { PairedSystems } from "../difference/session.ts";
 import { requireSamples } from "../sweep/default-metrics.ts";
 import type { Fineness, SearchRanges } from "./axis.ts";
@@ -58,6 +74,7 @@ export interface SearchOptions extends JobOptions, SharedRunOptions, Pick<RunOpt
 
 const KEYS = ["over", "seed", "measure", "precision", ...SHARED_RUN_KEYS];
 const MAX_RUNS = 100;
+const CAPACITY = { measure: "capacity", statistic: "mean" };
 
 /** Rejects options that are not an object, and unknown option names. */
 export function checkOptions(where: string, options: SearchOptions, own: readonly string[]): void {
@@ -106,7 +123,12 @@ export interface Simulator {
   plan(point: PointShape, from?: PairedSystems): PointPlan;
   /** Simulates a fixed number of runs. */
   sample(plan: PointPlan, count: number, attribution?: boolean): Promise<Sampled>;
+  /** Measures the capacity as `measure: "capacity"` does. */
+  capacity(plan: PointPlan): Promise<Capacity>;
 }
+
+/** A capacity in requests per second, with its confidence interval. */
+export type Capacity = Pick<Interval, "mean" | "low" | "high"> & { readonly warnings?: readonly Warning[] };
 
 export interface Sampled {
   readonly summaries: readonly RunSummary[];
@@ -165,7 +187,13 @@ export async function withSimulator<T>(setup: Setup, search: (on: Simulator) => 
     return { summaries, diagnosis: diagnose(runsOf(one, own, summaries, warmUp, false), limit) };
   };
   try {
-    return await search({ context, operations: meter.operations, plan, sample });
+    return await search({
+      context,
+      operations: meter.operations,
+      plan,
+      sample,
+      capacity: (one) => capacityOf(one, context),
+    });
   } catch (error) {
     throw given?.aborted ? given.reason : error;
   } finally {
@@ -174,6 +202,25 @@ export async function withSimulator<T>(setup: Setup, search: (on: Simulator) => 
     meter.end(given?.aborted === true);
     await runner.close();
   }
+}
+
+async function capacityOf(plan: PointPlan, context: RunContext): Promise<Capacity> {
+  const [{ system, workload }, { executor, signal, settings }] = [plan, context];
+  const task = missingCapacity(() => saturationOf(system, workload));
+  if (task) await measureCapacity(task, executor, signal);
+  const found = saturationOf(system, workload);
+  const warnings = found.doubt ? [capacityWarning(found.doubt)] : [];
+  if (!capacityRunOf(system, workload).recurs) return { ...boundsOf(found), warnings };
+  // The search leaves out recurring faults. Each of these runs has a second one that includes them.
+  const [runs, own] = [[] as RunSummary[], { ...context, measures: [CAPACITY] }];
+  const brief = withOperations({ ...plan, warmUpUntil: 0 }, MIN_STEADY_OPERATIONS);
+  const limit = await runRound(brief, own, { first: 0, count: MIN_RUNS, warmUp: 0 }, runs);
+  if (limit !== null) throw new LimitError(limit);
+  const { mean, halfWidth } = replicationInterval(
+    runs.map((run) => run.own.capacity),
+    settings.level,
+  );
+  return { ...boundsOf({ ...found, capacity: mean, margin: halfWidth / mean }), warnings };
 }
 
 interface Meter {

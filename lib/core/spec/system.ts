@@ -293,6 +293,8 @@ export interface WorkloadSpec {
     readonly capacity: number;
     /** Present if the capacity follows from the utilization at a lower load. */
     readonly isByLaw?: true;
+    /** Present if open arrivals at 90% of the capacity collapse, or do not settle. */
+    readonly doubt?: "collapses" | "drifts";
   };
   /** How the workload was described. Warnings and notes depend on it, and runs do not. */
   readonly origin?: SpecOrigin;

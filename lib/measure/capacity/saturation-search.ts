@@ -45,6 +45,8 @@ export interface Saturation {
   /** Present if few requests visit the bottleneck, so that a single run is imprecise. */
   readonly isRare?: true;
   readonly slowWait?: RunResult["slowWait"];
+  /** Present if ordinary runs did not confirm the capacity. */
+  readonly doubt?: NonNullable<NonNullable<WorkloadSpec["load"]>["doubt"]>;
 }
 
 interface Subject {
@@ -56,6 +58,8 @@ interface Subject {
   /** Factor by which the runs are lengthened, because few requests visit the bottleneck. */
   readonly scale?: number;
   readonly slow?: ObservedCycle;
+  /** Whether users pause between their requests. Otherwise, one that takes no time lets them spend a run in one instant. */
+  readonly pauses?: true;
 }
 
 const MAX_USERS = 2 ** 15;
@@ -70,9 +74,9 @@ const [BUSY, FULL] = [0.9, 0.97];
 /** A run has collapsed if it needs this many times the events per request of the run before. */
 const EVENT_GROWTH = 6;
 /** Number of events after which the runs with other seeds end. */
-const MAX_EVENTS = 2e6;
-const MAX_OPERATIONS = 400_000;
-const MIN_OPERATIONS = 3000;
+export const MAX_EVENTS = 2e6;
+export const MAX_OPERATIONS = 400_000;
+export const MIN_OPERATIONS = 3000;
 /** Number of visits by each user after which their moving to the bottleneck adds under 1% to a run's throughput. */
 const SETTLED_ROUNDS = 100;
 /** Standard error of the capacity, relative to its mean, at which the runs end. */
@@ -117,7 +121,7 @@ export function searchCapacity({ system, code, workload, mayUseLaw }: CapacityTa
   return refined(subject, { ...peak, run: longer(peak.run, factor) });
 }
 
-const longer = (run: SaturatedRun, factor: number): SaturatedRun => ({
+export const longer = (run: SaturatedRun, factor: number): SaturatedRun => ({
   ...run,
   operations: factor * run.operations,
   maxSeconds: factor * run.maxSeconds,
@@ -164,11 +168,13 @@ export const runCapacityTask = (task: CapacityTask): Outcomes<Saturation> => [
 
 /** Plans a run with a number of requests in flight. `rate` is the best throughput so far, or 0. */
 function closedLoop(
-  { system, workload: mix, idleUntil, scale = 1 }: Subject,
+  { system, workload: mix, idleUntil, scale = 1, pauses }: Subject,
   users: number,
   rate: number,
 ): SaturatedRun {
-  const think = toDistribution("think", 0, "time").spec;
+  // With such pauses, the users offer at most four times the best throughput so far.
+  const pause = { distribution: "exponential", mean: users / (4 * rate || 1) } as const;
+  const think = pauses ? pause : toDistribution("think", 0, "time").spec;
   const workload: WorkloadSpec = {
     ...mix,
     arrivals: { process: "closed", clients: users, think, roams: true },
@@ -196,7 +202,7 @@ function attempt(
   );
 }
 
-const limitIn = ({ load }: RunResult): ResourceUse | null =>
+export const limitIn = ({ load }: Pick<RunResult, "load">): ResourceUse | null =>
   load?.resources.find(({ utilization }) => utilization >= BUSY) ?? null;
 const busiestIn = ({ load }: RunResult): number => load?.resources[0]?.utilization ?? 0;
 
@@ -250,9 +256,10 @@ function peakOf(subject: Subject): Saturation {
     if (wanted > 2 * scale) return peakOf({ ...subject, scale: wanted });
     const { run, result } = covered(subject, trial);
     const { throughput, load, operations } = result;
+    if (best === undefined && throughput === 0 && !subject.pauses)
+      return peakOf({ ...subject, pauses: true });
     if (best === undefined && operations.ok === 0)
       throw new DomainError(`${protocol.name}: the capacity is unknown, because no request succeeds`);
-    if (best === undefined && throughput === 0) throw unlimited(subject);
     const lagging = load?.resources.find((resource) => fallsBehind(resource, result, users, system));
     const isPeak = throughput >= (scale > 1 ? COLLAPSE : TIE) * before;
     const limited = isPeak && lagging && belowLimit(subject, trial.run, lagging, throughput);
@@ -267,6 +274,7 @@ function peakOf(subject: Subject): Saturation {
     if (users >= MIN_USERS ? throughput < GAIN * before : users > 4 && throughput < COLLAPSE * before) break;
     if (scale > 1 && users >= MIN_USERS && busiestIn(result) > 0.999 && roomOf(trial) < 4) break;
   }
+  if (subject.pauses && users > MAX_USERS) throw unlimited(subject);
   // Users whose requests differ that much do not travel together.
   return scale > 1 && users <= MAX_USERS
     ? { ...saturationIn(best as Trial), isRare: true }
@@ -364,7 +372,7 @@ function belowLimit(
  * A run's rate is its requests over a random time, so the mean of the rates exceeds the total requests over the
  * total time by their relative variance. The runs are lengthened until that bias is negligible.
  */
-function refined(subject: Subject, found: Saturation): Saturation {
+export function refined(subject: Subject, found: Saturation): Saturation {
   const { protocol, system } = subject;
   const values: number[] = [];
   const errorOf = (all: number[]): number => sampleStandardDeviation(all) / mean(all) / Math.sqrt(all.length);
@@ -392,8 +400,16 @@ function refined(subject: Subject, found: Saturation): Saturation {
   return { ...found, capacity: mean(values), margin: halfWidth / mean(values) };
 }
 
+/** Whether a closed loop keeps a resource always busy. */
+export const isFull = ({ run, limit }: Saturation): boolean =>
+  run.workload.arrivals.process === "closed" && (limit?.utilization ?? 0) > 0.99;
+
 /** Returns the relative error of the search itself, which more runs do not reduce. */
-export function resolutionOf({ run, limit }: Saturation): number {
-  const isFull = run.workload.arrivals.process === "closed" && (limit?.utilization ?? 0) > 0.99;
-  return (isFull ? 0.01 : 1 - TIE) + (run.stalled?.doubt ?? 0);
+export const resolutionOf = (found: Saturation): number =>
+  (isFull(found) ? 0.01 : 1 - TIE) + (found.run.stalled?.doubt ?? 0);
+
+/** Returns a capacity with the bounds that its noise and the resolution of the search allow. */
+export function boundsOf(found: Saturation): Record<"mean" | "low" | "high", number> {
+  const error = found.capacity * Math.hypot(resolutionOf(found), found.margin ?? 0);
+  return { mean: found.capacity, low: found.capacity - error, high: found.capacity + error };
 }

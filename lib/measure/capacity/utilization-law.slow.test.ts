@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario, study } from "../../index.ts";
 import { interval } from "../diagnosis/runs.fixture.ts";
-import { saturationOf } from "./saturation.ts";
+import { saturationOf } from "../execution/capacities.ts";
 import { utilizationWarnings } from "./utilization-law.ts";
 
 const described = (name: string, settings: Record<string, string | number>) =>

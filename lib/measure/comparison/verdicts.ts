@@ -132,7 +132,9 @@ export function withDoubts(
   // The capacity has its own runs.
   if (one.measure === "capacity")
     return one.verdict &&
-      warnings.some(({ kind, metrics }) => kind === "short-run" && metrics?.includes("capacity"))
+      warnings.some(
+        (w) => (w.kind === "short-run" || declared(w).doubts === "all") && w.metrics?.includes("capacity"),
+      )
       ? { ...one, verdict: "undecided" }
       : one;
   const isTooShort = one.verdict === "differs" && mayBeTooShort(one, warnings);

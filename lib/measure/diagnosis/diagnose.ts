@@ -136,7 +136,7 @@ function textOf({ regime, mayWarmUpLonger }: Evidence, { code }: Rule, { message
 const effectAt = (e: Evidence, { effect }: Rule): Rule["effect"] =>
   effect !== "lengthen" ? effect : e.canLengthen && e.mayWarmUpLonger ? "unsettled" : "doubt";
 
-function stateOf(e: Evidence): Steadiness {
+export function stateOf(e: Evidence): Steadiness {
   for (const rule of RULES) {
     const state = effectAt(e, rule) as LoadState;
     const [found] = ["doubt", "warn"].includes(state) ? [] : findingsOf(rule, e);

@@ -1,4 +1,5 @@
 /** Applies single rules to hand-made runs. */
+
 import { findingsOf } from "./diagnose.ts";
 import { evidenceOf } from "./evidence.ts";
 import type { Finding, Rule } from "./rule.ts";

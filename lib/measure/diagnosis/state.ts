@@ -1,4 +1,5 @@
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import type { Saturation } from "../capacity/saturation-search.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import type { Covering } from "../planning/observed-cycle.ts";
@@ -50,6 +51,8 @@ export interface Runs {
   readonly isSpread?: true;
   /** The requested metrics. */
   readonly measures: readonly MeasureReference[];
+  /** The result of the search for the capacity. Absent unless the runs measure it. */
+  readonly saturation?: Saturation;
   /** The smallest drift that matters, relative to the mean. */
   readonly precision: number;
   /** Confidence level of the tests. */

@@ -14,7 +14,6 @@ import { percent } from "../../core/words.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
 import { SITE_LINK } from "../../simulation/timed/load-watch.ts";
-import { saturationOf, wantsCapacity } from "../capacity/saturation.ts";
 import { NOTABLE, TRIAL_EVENTS, type Trials } from "../estimation/transport-trials.ts";
 import { LATENCY_NAMES } from "../metrics/metrics.ts";
 import { CLIENTS, COMPLETE } from "./regime.ts";
@@ -48,15 +47,13 @@ export function transportTrials(runs: Runs, isOverloaded: boolean): Trials[] {
   const own = operations === 0 ? [] : [{ workload, operations, isOverloaded }];
   if (isOverloaded) return own;
   const metrics = [...LATENCY_NAMES, ...("clients" in workload.arrivals ? ["throughput"] : [])];
-  return [
-    ...own.map((one) => ({ ...one, metrics })),
-    ...(wantsCapacity(runs.measures, system.protocol) ? capacityOverTcp(runs) : []),
-  ];
+  return [...own.map((one) => ({ ...one, metrics })), ...capacityOverTcp(runs)];
 }
 
 /** Tries the load at which the capacity was found, if a link or a window may limit it. */
-function capacityOverTcp({ system, workload }: Runs): Trials[] {
-  const { run, limit } = saturationOf(system, workload);
+function capacityOverTcp({ system, saturation }: Runs): Trials[] {
+  if (saturation === undefined) return [];
+  const { run, limit } = saturation;
   if (!isLink(limit?.name) && !mayFillWindow(system, run.workload, DEFAULT_WINDOW)) return [];
   return [{ workload: run.workload, operations: run.operations, isOverloaded: true, metrics: ["capacity"] }];
 }

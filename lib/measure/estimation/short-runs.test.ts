@@ -34,14 +34,21 @@ slow(
   },
 );
 
-slow("high load, rare delays, and retries give the same rows as without short runs", async () => {
+slow("high load, stalls, and retries give the same rows as without short runs", async () => {
   for (const [system, load] of [
     [queue(ms(1)), workload.poisson(700)],
-    [queue(RARELY_SLOW), LIGHT],
     [STALLING, LIGHT],
     [MM1, workload.poisson(200, { retry: 0.1 })],
   ] as const)
     assert.deepEqual(await rowOf(system, load), await rowOf(system, load, FULL));
+});
+
+slow("a rare delay is in the interval of the mean, however long the runs are", async () => {
+  // The Pollaczek-Khinchine formula, with E[S] = 1.0058 ms and E[S²] = 1.1798 ms².
+  const exact = ms(1.0058 + (0.2 * 1.1798) / (2 * (1 - 0.2 * 1.0058)));
+  const { low, high } =
+    (await rowOf(queue(RARELY_SLOW), LIGHT)).measures.clientLatency ?? assert.fail("no mean");
+  assert.ok(low < exact && exact < high, `${low} to ${high}`);
 });
 
 slow("short runs that miss a rare delay are not accepted", async () => {

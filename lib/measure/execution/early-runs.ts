@@ -2,7 +2,6 @@
 
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { precisionPlan } from "../../statistics/sequential.ts";
-import { wantsCapacity } from "../capacity/saturation.ts";
 import { exceedsCapacity, provenOverload } from "../diagnosis/demand.ts";
 import { diagnose } from "../diagnosis/diagnose.ts";
 import {
@@ -25,6 +24,7 @@ import { cyclesOf } from "../planning/cycles.ts";
 import { MIN_RUNS } from "../planning/options.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import { runOnlyOnce } from "./batched-run.ts";
+import { wantsCapacity } from "./capacities.ts";
 import type { PointOutcome, RunContext } from "./point-run.ts";
 import { refuseIdle, runRound, runsOf } from "./rounds.ts";
 import { checkPrecision, runsForTails } from "./stopping-interval.ts";

@@ -9,7 +9,6 @@ import { type SeedPurpose, seedOfRun } from "../../runs/seeds.ts";
 import { errorOf, type Outcome } from "../../runs/task.ts";
 import { mser5 } from "../../statistics/warm-up.ts";
 import { steadySystem, withoutStalls } from "../capacity/saturated-run.ts";
-import { capacityRunOf, wantsCapacity } from "../capacity/saturation.ts";
 import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import type { Runs } from "../diagnosis/state.ts";
 import { idealTransport } from "../diagnosis/transport.ts";
@@ -23,6 +22,7 @@ import { cyclesOf } from "../planning/cycles.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { type PointPlan, runTimeLimit, timesOf, withOperations } from "../planning/plan.ts";
 import { plannedLengths } from "../planning/run-lengths.ts";
+import { capacityRunOf, saturationOf, wantsCapacity } from "./capacities.ts";
 
 import type { RunContext } from "./point-run.ts";
 
@@ -256,7 +256,9 @@ export function runsOf(
     ...(duration && { duration: duration / batches }),
     ...(isSpread && { isSpread }),
   };
-  return { summaries, system, workload, ...lengths, measures, precision, level, canLengthen };
+  const isSaturated = summaries.length > 0 && wantsCapacity(measures, plan.protocol);
+  const capacity = isSaturated && { saturation: saturationOf(system, workload) };
+  return { summaries, system, workload, ...lengths, ...capacity, measures, precision, level, canLengthen };
 }
 
 /** Returns the mean number of requests that a point's runs measure. */

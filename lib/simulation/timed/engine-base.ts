@@ -36,9 +36,6 @@ import { Stalls } from "./stalls.ts";
 import { TimerTable } from "./timers.ts";
 import type { Tracer } from "./tracer.ts";
 
-/** Number of random words from which a run's draws are no longer counted. Most draws take two. */
-export const MANY_DRAWS = 2000;
-
 /**
  * Number of events between full invariant checks. If the cluster has more nodes than this number, the
  * interval is the number of nodes instead. Between full checks in such a cluster, `ChangedInvariants` checks
@@ -76,7 +73,6 @@ export abstract class EngineBase {
    */
   readonly lies: boolean = false;
   readonly random: RandomStream;
-  private readonly firstState: ReturnType<RandomStream["state"]>;
   /** The random stream that the `lots` method reseeds and returns on each call. */
   private readonly sharedStream = new RandomStream(1, 2, 3, 4);
   private readonly sharedStreamKey: number;
@@ -231,7 +227,6 @@ export abstract class EngineBase {
     this.settings = system.settings;
     this.headerBytes = Number(system.settings.headerBytes ?? 0);
     this.random = streams.stream("protocol");
-    this.firstState = this.random.state();
     this.sharedStreamKey = streams.stream("lots").nextInt32();
     this.cpu = streams.stream("cpu");
     this.network = networkOf(system, clients, streams, options);
@@ -361,15 +356,6 @@ export abstract class EngineBase {
   /** Whether the current handler's reply would have to wait for a disk write or a command. */
   holdsReply(_operation: Operation): boolean {
     return this.holding !== null;
-  }
-
-  /** Number of words that the protocol has taken from `random`, up to `MANY_DRAWS`. A replay spares each draw a counter. */
-  get draws(): number {
-    const [replay, last] = [new RandomStream(...this.firstState), this.random.state()];
-    let count = 0;
-    for (; count < MANY_DRAWS && replay.state().some((word, i) => word !== last[i]); count++)
-      replay.nextInt32();
-    return count;
   }
 
   /** The end time of the run, including any CPU time that was reserved beyond the last event. */

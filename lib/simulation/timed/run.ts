@@ -7,6 +7,7 @@
  */
 
 import { checkNames, checkNestedKeys, DomainError } from "../../core/errors.ts";
+import { drawsOf } from "../../core/random/count-draws.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
@@ -345,7 +346,8 @@ export function simulateWith(
   history?.flush();
   options.atEnd?.(clients?.openRows() ?? []);
   const audits = passedAudits(where, auditsOf(engine, protocol, system, clients));
-  const result = resultOf(protocol, engine, clients, history, audits, tracer);
+  const draws = protocol.isUserDefined && { draws: drawsOf(engine.random, streams.stream("protocol")) };
+  const result = { ...resultOf(protocol, engine, clients, history, audits, tracer), ...draws };
   const own = { ...(report ?? result).own, ...moments.times, ...afterFaults.times };
   return {
     ...result,
@@ -511,7 +513,6 @@ function resultOf(
     orderDelay: engine.network.heldSeconds / engine.network.flightSeconds || 0,
     ...(bypassedLoad > 0 && { bypassedLoad }),
     ...(engine.network.sparedSeconds > 0 && { sparedSeconds: engine.network.sparedSeconds }),
-    ...(protocol.isUserDefined && { draws: engine.draws }),
     ...(unserved.length > 0 && { unserved }),
     ...guardFindings(engine, clients),
   };

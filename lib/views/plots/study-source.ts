@@ -5,7 +5,6 @@ import { type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
 import { listed } from "../../core/words.ts";
 import { causeOf } from "../../formula/model-point.ts";
-import { withKnownCapacities } from "../../measure/capacity/saturation.ts";
 import type { ComparableModel } from "../../measure/comparison/comparison.ts";
 import {
   type CompareSpec,
@@ -18,6 +17,7 @@ import { freeResourceClauses } from "../../measure/diagnosis/free-resources.ts";
 import { noteConcerns, omissionsAbout, shownStatistics } from "../../measure/diagnosis/relevance.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
 import { sharesText } from "../../measure/estimation/requests.ts";
+import { withKnownCapacities } from "../../measure/execution/capacities.ts";
 import {
   hasQuantiles,
   isCountedShare,

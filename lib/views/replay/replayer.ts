@@ -1,11 +1,11 @@
 /** Repeats the runs of a row for the data that a result does not keep, and refuses any run that turns out differently. */
 import { DomainError } from "../../core/errors.ts";
 import { refuseLockedCode } from "../../core/stored-code.ts";
-import { capacityRunOf, wantsCapacity } from "../../measure/capacity/saturation.ts";
 import { protocolOf } from "../../measure/estimation/protocol-run.ts";
 import { DIGEST_LENGTH } from "../../measure/estimation/run-digest.ts";
 import { digestedRun, runOptions, runSeed } from "../../measure/estimation/single-run.ts";
 import type { RunSummary, StudyTask } from "../../measure/estimation/task.ts";
+import { capacityRunOf, wantsCapacity } from "../../measure/execution/capacities.ts";
 import { timeLimitOf } from "../../measure/execution/rounds.ts";
 import { horizonOf, timesOf } from "../../measure/planning/plan.ts";
 import { protocolIndex } from "../../protocols/index.ts";

@@ -1,4 +1,7 @@
-/** The law "capacity": the capacity found is the true one, 90% of it is stable, and 110% is not. */
+/**
+ * The law "capacity": the capacity found is the true one, 90% of it is stable, and 110% is not. In a system that sheds
+ * load, it is the highest sustained rate of successes.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario, simulation, study } from "protolab";
@@ -72,6 +75,87 @@ for (const visit of sized([0.1, 0.4], [0.01, 0.03, 0.1, 0.2, 0.4, 0.7, 1]))
       assert.deepEqual([await stateAt(0.9), await stateAt(1.1)], ["steady", "unstable"]);
     });
   }
+
+test("the capacity is within 5% if only 1% of the requests visit the bottleneck", async () => {
+  const rare = scenario(stages, { visit: 0.01, slots: 8, varies: false, rate: 10 });
+  const { estimate, low, high } = (
+    await study(rare).run({ ...QUIET, seed: 1, operations: 100, measure: "capacity" })
+  ).record();
+  assert.ok(Math.abs(estimate / 1000 - 1) < 0.05 && high - low < 150, `${low} to ${high}`);
+});
+
+/** Each way admits `most` requests per second. `size` is the burst of a bucket, or the number of slots. */
+const intake = simulation(
+  "intake",
+  { way: ["bucket", "throttle", "slots", "producer"], size: 10, most: 100, busy: 0.2 },
+  (sim) => {
+    const { way, size, most, busy } = sim.settings;
+    const tokens = sim.stock("tokens", size, { limit: size, refill: most });
+    const [server, slots] = [sim.resource("server"), sim.resource("slots", size, { limit: 0 })];
+    const jobs = sim.channel("jobs");
+    sim.spawn(function* () {
+      for (;;) {
+        yield* jobs.take();
+        yield* sim.sleep(1 / most);
+      }
+    });
+    sim.arrivals(function* () {
+      if (way === "producer") yield* jobs.put(1);
+      else if (way === "slots") (yield* slots.use(sim.random.exponential(size / most))) || sim.fail();
+      else {
+        if (way === "throttle") yield* tokens.take();
+        else if (!tokens.tryTake()) return sim.fail();
+        if (busy > 0) yield* server.use(sim.random.exponential(busy / most));
+      }
+    });
+  },
+);
+
+for (const [way, sizes] of [
+  ["bucket", sized([20, 1000], [5, 20, 1000, 20_000])],
+  ["throttle", sized([5000], [20, 1000, 5000])],
+  ["slots", sized([4, 10], [1, 4, 10, 17, 70, 300])],
+  ["producer", [1]],
+  ["station", sized([10], [4, 10, 30])],
+] as const)
+  for (const size of sizes)
+    test(`${way} of ${size}: the capacity is the highest rate of successes that a long run sustains`, async () => {
+      const pick = choices(size);
+      const [most, busy] = [pick.of([0.5, 100, 3000]), pick.of([0, 0.2, 0.7])];
+      const at = (rate: number) =>
+        (way === "station"
+          ? scenario("station", { servers: size, places: size, serviceTime: size / most, rate })
+          : scenario(intake, { way, size, most, busy, rate })) as ReturnType<typeof scenarioOf>;
+      const options = { ...QUIET, seed: size };
+      const found = await study(at(most / 100)).run({ ...options, operations: 100, measure: "capacity" });
+      const capacity = found.record({}, "capacity").estimate;
+      assert.ok(Math.abs(capacity / most - 1) < 0.05, `${capacity} for ${most}, busy ${busy}`);
+      assert.ok(!found.warnings.some(({ code }) => code === "unreached-capacity"));
+      const sheds = way !== "throttle" && way !== "producer";
+      // The warm-up also drains the queue that a full bucket leaves at the server.
+      const lengths = { operations: sheds ? 15_000 : 3000, warmUp: 1000 + (sheds ? 12 : 4) * size };
+      const overload = way === "bucket" || !sheds ? 3 : 20;
+      const over = await study(at(overload * capacity)).run({ ...options, ...lengths });
+      const served = over.record({}, "throughput").estimate;
+      if (sheds) assert.ok(Math.abs(served / capacity - 1) < 0.1, `${served} of ${capacity}`);
+      else assert.equal(over.rows[0].state, "unstable");
+    });
+
+test("a capacity that only waiting users reach keeps its value and its loads, with a warning and no verdict", async () => {
+  const links = { nodes: 3, payload: "8 kB", bandwidth: "77 Mbit/s", operations: 1000 };
+  const run = (settings: object) =>
+    study(scenario("dynamo-store", { ...links, ...settings })).run({ ...QUIET, seed: 1 });
+  const [found, loaded] = [await run({ measure: "capacity" }), await run({ load: 0.1 })];
+  const { estimate, verdict } = found.record({}, "capacity");
+  assert.ok(Math.abs(estimate / 596 - 1) < 0.01 && verdict === "undecided", `${estimate}, ${verdict}`);
+  assert.equal(loaded.rows[0].workload.load?.capacity.toPrecision(3), "596");
+  const codes = [found, loaded].map(({ warnings }) =>
+    warnings
+      .map(({ code }) => code)
+      .filter((code) => code === "unreached-capacity" || code === "inexact-load"),
+  );
+  assert.deepEqual(codes, [["unreached-capacity"], ["inexact-load"]]);
+});
 
 test("a bottleneck in the background loses the time of its pauses", async () => {
   const paused = scenario(stages, { way: "background", visit: 1, varies: false, pauses: 1.5, rate: 10 });

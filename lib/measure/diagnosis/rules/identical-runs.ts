@@ -1,9 +1,10 @@
 /** Finds runs of a user's system that agree exactly although they are random, so that they may all lack a rare event. */
+
+import { MANY_DRAWS } from "../../../core/random/count-draws.ts";
 import type { SystemSpec } from "../../../core/spec/system.ts";
 import { percent } from "../../../core/words.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { profileOf } from "../../../simulation/profile.ts";
-import { MANY_DRAWS } from "../../../simulation/timed/engine-base.ts";
 import { intervalOf } from "../../estimation/estimates.ts";
 import type { RunSummary } from "../../estimation/task.ts";
 import { referenceText } from "../../metrics/metrics.ts";

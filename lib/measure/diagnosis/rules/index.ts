@@ -8,6 +8,7 @@ import * as setup from "../setup.ts";
 import { silence } from "../silence.ts";
 import { clientWindow, packetLoss } from "../transport.ts";
 import * as batches from "./batches.ts";
+import { unconfirmedCapacity, unconfirmedLoad } from "./capacity.ts";
 import { freePayloads } from "./free-payloads.ts";
 import { hiddenTail, unseenHolds } from "./holds.ts";
 import { identicalRuns } from "./identical-runs.ts";
@@ -70,6 +71,8 @@ export const RULES: readonly Rule[] = [
   relaxation.rareWork,
   losses.partlyAnswered,
   // The runs may not be those that the user meant.
+  unconfirmedCapacity,
+  unconfirmedLoad,
   setup.singleKey,
   setup.restartedVariables,
   setup.unitlessNumbers,

@@ -128,27 +128,38 @@ export const growingQuantity: Rule = {
       }),
 };
 
-/** Growth that longer runs did not end has its own warning. */
+/** Lists the quantities that drift at a confidence level. Growth that longer runs did not end has its own warning. */
+export function driftingIn(e: Evidence, level = DRIFT_LEVEL): Reported[] {
+  const {
+    reported,
+    canLengthen,
+    precision,
+    system: { faults = [] },
+    slow,
+    seconds,
+  } = e;
+  // The halves are alike only if each has whole periods.
+  const areAlike =
+    faults.every(isPermanent) &&
+    (!slow?.isRegular || isWhole(seconds / slow.period / 2, NEGLIGIBLE * precision));
+  return (areAlike ? reported : [])
+    .filter(
+      (one) =>
+        (!one.isAutomatic || one.name.endsWith(".level")) && !one.part && (canLengthen || !isGrowing(one)),
+    )
+    .filter((one) =>
+      drifts(
+        { ...one, change: replicationInterval(one.changes, level) },
+        NEGLIGIBLE * precision * Math.abs(one.second),
+      ),
+    );
+}
+
 export const driftingQuantity: Rule = {
   code: "too-short",
   regimes: ["constant", "recurring", ...LOOPS],
   effect: "lengthen",
-  check: ({ reported, canLengthen, precision, system: { faults = [] }, slow, seconds }) =>
-    // The halves are alike only if each has whole periods.
-    faults.every(isPermanent) &&
-    (!slow?.isRegular || isWhole(seconds / slow.period / 2, NEGLIGIBLE * precision)) &&
-    reported
-      .filter(
-        (one) =>
-          (!one.isAutomatic || one.name.endsWith(".level")) && !one.part && (canLengthen || !isGrowing(one)),
-      )
-      .filter((one) =>
-        drifts(
-          { ...one, change: replicationInterval(one.changes, DRIFT_LEVEL) },
-          NEGLIGIBLE * precision * Math.abs(one.second),
-        ),
-      )
-      .map((one) => trendText(one, "moves")),
+  check: (e) => driftingIn(e).map((one) => trendText(one, "moves")),
 };
 
 const staysLevel = ({ first, second, isKnown }: Reported): boolean =>

@@ -3,17 +3,31 @@ import { Memo } from "../../core/collections/memo.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
-import { protocolNamed } from "../../protocols/index.ts";
+import { protocolIndex, protocolNamed } from "../../protocols/index.ts";
 import { currentCode } from "../../runs/code/protocol-code.ts";
+import { type Executor, runRetrying } from "../../runs/executor.ts";
+import { valueIn } from "../../runs/task.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
+import { overCycles, recurringSystem, type SaturatedRun, steadySystem } from "../capacity/saturated-run.ts";
+import {
+  type CapacityTask,
+  runCapacityTask,
+  type Saturation,
+  searchCapacity,
+} from "../capacity/saturation-search.ts";
+import { hasFixedDemand } from "../capacity/utilization-law.ts";
+import { runTask, studyRuns } from "../estimation/single-run.ts";
 import { type MeasureReference, ownMetricsOf } from "../metrics/metrics.ts";
 import { faultCycles } from "../planning/fault-cycles.ts";
-import { overCycles, recurringSystem, type SaturatedRun, steadySystem } from "./saturated-run.ts";
-import { type CapacityTask, type Saturation, searchCapacity } from "./saturation-search.ts";
-import { hasFixedDemand } from "./utilization-law.ts";
+import { confirming } from "./confirmed-capacity.ts";
 
 const known = new WeakMap<AnyProtocol, Memo<Saturation>>();
-let search = searchCapacity;
+let search = (task: CapacityTask): Saturation => {
+  const steps = confirming(task, searchCapacity(task));
+  let step = steps.next();
+  while (!step.done) step = steps.next(runTask(step.value));
+  return step.value;
+};
 
 /** Whether the metrics include the capacity. A protocol's own metric of that name takes precedence. */
 export const wantsCapacity = (measures: readonly MeasureReference[], protocol: string): boolean =>
@@ -38,6 +52,32 @@ export function withKnownCapacities<Result>(
   } finally {
     search = before;
   }
+}
+
+/** Returns the search that a function needs, if a worker can run it. The function's other errors pass through. */
+export function missingCapacity(build: () => unknown): CapacityTask | undefined {
+  const missing: CapacityTask[] = [];
+  try {
+    withKnownCapacities(build, (task) => missing.push(task));
+  } catch (error) {
+    if (missing.length === 0) throw error;
+  }
+  return missing.find(({ system }) => protocolIndex.has(system.protocol));
+}
+
+/** Finds and confirms a capacity on the workers of a study, and keeps it. */
+export async function measureCapacity(
+  task: CapacityTask,
+  executor: Executor,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const work = { ...studyRuns, name: "runCapacityTask", run: runCapacityTask };
+  const [found] = await runRetrying(executor, work, task, signal);
+  const steps = confirming(task, valueIn(found));
+  let step = steps.next();
+  while (!step.done) step = steps.next(await runRetrying(executor, studyRuns, step.value, signal));
+  const { value } = step;
+  keptCapacity(task, () => value);
 }
 
 /**
@@ -79,7 +119,7 @@ export function capacityRunOf(system: SystemSpec, workload: WorkloadSpec): Satur
 }
 
 /** Returns the known result of a search, or else keeps the one that `find` returns. */
-export function keptCapacity(task: CapacityTask, find: () => Saturation): Saturation {
+function keptCapacity(task: CapacityTask, find: () => Saturation): Saturation {
   const protocol = protocolNamed(task.system.protocol);
   const memo = known.get(protocol) ?? new Memo<Saturation>(4096);
   known.set(protocol, memo);

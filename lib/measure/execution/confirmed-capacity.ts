@@ -1,0 +1,160 @@
+/**
+ * Confirms the result of the search for a capacity with ordinary runs, which have Poisson arrivals and a diagnosis.
+ *
+ * The search's closed loops are short, so they can live on a reserve that runs out later. They also understate a system
+ * that sheds load, because a rejected user returns at once. Such a system has the capacity of its highest sustained rate
+ * of successes.
+ */
+
+import { LimitError, orElse } from "../../core/errors.ts";
+import { sum } from "../../core/math/sum.ts";
+import { errorOf } from "../../runs/task.ts";
+import { replicationInterval } from "../../statistics/interval.ts";
+import { capacityIn, runSaturated, type SaturatedRun, withoutStalls } from "../capacity/saturated-run.ts";
+import {
+  type CapacityTask,
+  isFull,
+  limitIn,
+  longer,
+  MAX_EVENTS,
+  MAX_OPERATIONS,
+  MIN_OPERATIONS,
+  refined,
+  type Saturation,
+} from "../capacity/saturation-search.ts";
+import { stateOf } from "../diagnosis/diagnose.ts";
+import { evidenceOf } from "../diagnosis/evidence.ts";
+import { lossesDrift } from "../diagnosis/rules/overload.ts";
+import { driftingIn } from "../diagnosis/rules/processes.ts";
+import { protocolOf } from "../estimation/protocol-run.ts";
+import type { RunSummary, StudyTask, TaskResult } from "../estimation/task.ts";
+import { runTimeLimit } from "../planning/plan.ts";
+
+/** The fraction of a capacity that the system must serve. */
+const SERVED = 0.9;
+/** The loads that are offered to a system that sheds load, as multiples of its best rate of successes so far. */
+const OVERLOADS = [2, 8, 32, 128];
+/** Relative difference between two throughputs that sampling noise does not explain. */
+const NOISE = 0.03;
+/** Fraction of a capacity below which open arrivals count as unable to reach it. */
+const REACHED = 0.8;
+/** Fraction of lost requests above which a system sheds load. */
+const NOTABLE_LOSS = 0.01;
+/** Number of mean latencies for which an overloaded system warms up. */
+const WARM_UP_LATENCIES = 5;
+/** Confidence level at which a drift lengthens the runs. It is low, because a false alarm costs only time. */
+const SUSPICION = 0.9;
+const SEEDS = [1, 2, 3];
+const DIAGNOSIS = { measures: [], precision: 0.05, level: 0.95, canLengthen: false };
+
+/** The ordinary runs at one rate. Their `capacity` is their rate of successes, or 0 if they do not sustain it. */
+interface Probe extends Saturation {
+  /** Whether they lose a notable fraction of their requests. */
+  readonly loses?: boolean;
+  /** Mean number of successful requests in the system. */
+  readonly inFlight?: number;
+}
+
+/** A computation that yields the runs it needs, so that either this thread or a worker can make them. */
+type Steps<Result> = Generator<StudyTask, Result, TaskResult>;
+
+/** Plans runs with Poisson arrivals that cover the same cycles as `like`. */
+function openRun({ system, workload: mix }: CapacityTask, like: SaturatedRun, rate: number): SaturatedRun {
+  const workload = { ...mix, arrivals: { process: "poisson", rate } } as const;
+  const { background: _, idleUntil: __, ...lengths } = like;
+  const limit = runTimeLimit({ system, workload, operations: like.operations }, like.warmUp);
+  return { ...lengths, workload, maxSeconds: Number(limit) + (like.warmUpUntil ?? 0) + (like.duration ?? 0) };
+}
+
+/** Diagnoses ordinary runs at a rate, and lengthens them while the system still uses up a reserve. */
+function* probe(task: CapacityTask, like: SaturatedRun, rate: number): Steps<Probe> {
+  const run = openRun(task, like, rate);
+  const { stalled, omits: _, ...lengths } = run;
+  const system = stalled ? withoutStalls(task.system) : task.system;
+  const plain = {
+    kind: "measure",
+    attribution: false,
+    histories: false,
+    maxEvents: 100 * MAX_EVENTS,
+  } as const;
+  const summaries: RunSummary[] = [];
+  for (const outcome of yield { ...task, ...lengths, ...plain, system, seeds: SEEDS }) {
+    if (outcome.is === "error") throw errorOf(outcome);
+    if (outcome.is === "limit") return { run, capacity: 0, limit: null };
+    summaries.push(outcome.value as RunSummary);
+  }
+  const e = evidenceOf({ ...lengths, ...DIAGNOSIS, system, summaries });
+  const { state } = stateOf(e);
+  if (state === "unstable" || state === "no answers") return { run, capacity: 0, limit: null };
+  const drifts = (level?: number): boolean => lossesDrift(e) || driftingIn(e, level).length > 0;
+  if (drifts(SUSPICION) && 4 * run.operations <= MAX_OPERATIONS && 4 * summaries[0].events <= MAX_EVENTS)
+    return yield* probe(task, { ...longer(run, 4), warmUp: 4 * run.operations + run.warmUp }, rate);
+  const { mean, halfWidth } = replicationInterval(
+    summaries.map(({ scalars }) => scalars.throughput),
+    DIAGNOSIS.level,
+  );
+  return {
+    ...{ run, capacity: mean * (1 - (stalled?.fraction ?? 0)), margin: halfWidth / mean },
+    limit: limitIn({ load: summaries[0].load ?? null }),
+    loses: sum(summaries.map(({ ok }) => ok)) < (1 - NOTABLE_LOSS) * e.counts.requests,
+    inFlight: mean * e.latency.mean,
+    ...(drifts() && { doubt: "drifts" }),
+  };
+}
+
+/**
+ * Offers more and more load while the system sheds it and its rate of successes grows. Returns the best runs.
+ *
+ * @param closed the capacity that closed loops sustain
+ */
+function* peakUnderOverload(task: CapacityTask, below: Probe, closed: number): Steps<Probe> {
+  let best = below;
+  for (const factor of OVERLOADS) {
+    const operations = Math.max(below.run.operations, factor * MIN_OPERATIONS);
+    const warmUp = Math.max(below.run.warmUp, Math.ceil(factor * WARM_UP_LATENCIES * (below.inFlight ?? 0)));
+    const next = yield* probe(
+      task,
+      { ...below.run, operations, warmUp },
+      factor * Math.max(best.capacity, closed),
+    );
+    const gain = next.capacity / best.capacity - 1;
+    if (!next.loses || gain < -NOISE) break;
+    best = next;
+    if (gain < NOISE) break;
+  }
+  return best;
+}
+
+/** Repeats the search's run after as many requests as some ordinary runs had. Returns null if that lowers it little. */
+function loweredBy(
+  task: CapacityTask,
+  found: Saturation,
+  { warmUp, operations }: SaturatedRun,
+): Saturation | null {
+  const subject = { ...task, protocol: protocolOf(task) };
+  const run = { ...found.run, warmUp: warmUp + operations, maxSeconds: 100 * found.run.maxSeconds };
+  const result = orElse([LimitError], null, () => runSaturated(subject.protocol, task.system, run, 0));
+  if (result === null || capacityIn(run, result) >= SERVED * found.capacity) return null;
+  const lower = { run, capacity: capacityIn(run, result), limit: limitIn(result) };
+  // Users that are rejected at once spend such a run on that, so it shows no capacity.
+  return result.operations.failed > result.operations.ok || lower.capacity === 0
+    ? { ...lower, capacity: 0 }
+    : refined(subject, lower);
+}
+
+/** Corrects the capacity that a search found if no long run sustains it, or if a long run exceeds it. */
+export function* confirming(task: CapacityTask, found: Saturation): Steps<Saturation> {
+  if (found.isByLaw) return found;
+  const operations = Math.max(MIN_OPERATIONS, Math.ceil(found.run.operations / SEEDS.length));
+  const below = yield* probe(task, { ...found.run, operations }, SERVED * found.capacity);
+  const isServed = below.capacity > 0 && !below.loses;
+  const lower = isServed ? null : loweredBy(task, found, below.run);
+  const closed = lower ?? found;
+  const mayGain = below.capacity > 0 && (lower !== null || !isFull(found));
+  const open = mayGain ? yield* peakUnderOverload(task, below, closed.capacity) : below;
+  if (open.capacity > (1 + NOISE) * closed.capacity) return open;
+  if (lower?.capacity) return lower;
+  const isReached = isServed || open.capacity > (mayGain ? REACHED * found.capacity : 0);
+  const doubt = isReached ? below.doubt : "collapses";
+  return { ...found, ...(doubt && { doubt }) };
+}
