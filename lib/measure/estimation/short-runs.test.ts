@@ -104,3 +104,9 @@ slow("only a requested quantile must reach the precision", async () => {
   assert.deepEqual(await lengthOf("clientLatency"), [1000, false]);
   assert.deepEqual(await lengthOf("clientLatency.p99"), [5000, true]);
 });
+
+test("a utilization that was not requested does not lengthen the runs", async () => {
+  const { operations, measures } = await rowOf(queue(ms(1)), workload.poisson(20), { precision: 0.015 });
+  const { mean, halfWidth } = measures.utilization ?? assert.fail("no utilization");
+  assert.deepEqual([operations, halfWidth / mean > 0.015], [1000, true]);
+});

@@ -9,6 +9,7 @@ import type { Parameter } from "../../core/settings/parameters.ts";
 import { protocolIndex } from "../../protocols/index.ts";
 import { criticalValue } from "../../statistics/critical-value.ts";
 import type { Interval } from "../../statistics/interval.ts";
+import { UTILIZATION } from "../metrics/load-metrics.ts";
 import { LATENCY_NAMES, type MeasureReference } from "../metrics/metrics.ts";
 import { hasFixedLength, type RunSettings } from "../planning/options.ts";
 import type { PointPlan } from "../planning/plan.ts";
@@ -150,5 +151,7 @@ export function coversRow(plan: PointPlan, runs: readonly RunSummary[], settings
     const needed = operationsForTails(plan, runs, [{ measure, statistic: "mean" }], shift, level, true);
     return needed <= runs.length * plan.operations;
   };
-  return [...LATENCY_NAMES, ...Object.keys(runs[0].own)].every(isPrecise) && LATENCY_NAMES.every(seesTails);
+  // Like the throughput, a utilization follows the arrivals, so it must be precise only if it was requested.
+  const own = Object.keys(runs[0].own).filter((name) => name !== UTILIZATION);
+  return [...LATENCY_NAMES, ...own].every(isPrecise) && LATENCY_NAMES.every(seesTails);
 }
