@@ -356,13 +356,10 @@ interface BenchFlags {
 
 function addCoverage(add: Add, choose: Choose): void {
   add("coverage", "measure how often confidence intervals contain the true value", "coverage --seeds 100")
-    .option(
-      "--seeds <count>",
-      "number of studies to run for each load or, with --counted, for each kind of event",
-      "400",
-    )
+    .option("--seeds <count>", "number of studies to run for each load, kind of event, or difference", "400")
     .option("--loads <list>", "utilizations of the M/M/1 queue", "0.5,0.9,0.95")
     .option("--counted", "check the intervals for event fractions and rates instead of latencies")
+    .option("--differences", "check the intervals for differences between two queues instead")
     .option("--out <file>", "write the table to this CSV file")
     .option(...ON_OPTION)
     .option(...WORKERS_OPTION)

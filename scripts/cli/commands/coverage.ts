@@ -9,6 +9,10 @@ import {
   measureCountedCoverage,
 } from "../../../lib/evidence/counted-coverage.ts";
 import {
+  differenceCoverageTable,
+  measureDifferenceCoverage,
+} from "../../../lib/evidence/difference-coverage.ts";
+import {
   type Coverage,
   type CoverageOptions,
   coverageTable,
@@ -29,6 +33,7 @@ export interface CoverageFlags {
   readonly seeds: string;
   readonly loads: string;
   readonly counted?: true;
+  readonly differences?: true;
   readonly out?: string;
   readonly on?: string;
   readonly workers?: string;
@@ -54,9 +59,11 @@ export async function coverage(terminal: Terminal, flags: CoverageFlags): Promis
     signal: terminal.signal,
     progress: (fraction: number, text: string) => progress.update(fraction, text),
   };
-  const measured = await (flags.counted
-    ? eventCoverage(options)
-    : latencyCoverage({ ...options, loads })
+  const measured = await (flags.differences
+    ? differenceCoverage({ ...options, on })
+    : flags.counted
+      ? eventCoverage(options)
+      : latencyCoverage({ ...options, loads })
   ).finally(() => {
     progress.end();
     return backend.close();
@@ -70,9 +77,13 @@ export async function coverage(terminal: Terminal, flags: CoverageFlags): Promis
   return 0;
 }
 
-function readLoads({ loads: text, counted }: CoverageFlags): number[] {
-  if (counted && text !== LOADS.join())
-    throw new UsageError(`coverage: --loads cannot be combined with --counted, got ${text}`);
+function readLoads({ loads: text, counted, differences }: CoverageFlags): number[] {
+  if (counted && differences)
+    throw new UsageError("coverage: --counted cannot be combined with --differences");
+  if ((counted || differences) && text !== LOADS.join())
+    throw new UsageError(
+      `coverage: --loads cannot be combined with --${counted ? "counted" : "differences"}, got ${text}`,
+    );
   return text.split(",").map((word) => {
     const known = LOADS.find((load) => String(load) === word.trim());
     if (known !== undefined) return known;
@@ -88,6 +99,30 @@ async function latencyCoverage(options: CoverageOptions): Promise<Measured> {
 async function eventCoverage(options: Omit<CoverageOptions, "loads">): Promise<Measured> {
   const rows = await measureCountedCoverage(options);
   return rows.length === 0 ? null : { lines: eventLines(rows), csv: countedCoverageTable(rows) };
+}
+
+async function differenceCoverage(
+  options: Parameters<typeof measureDifferenceCoverage>[0],
+): Promise<Measured> {
+  const rows = await measureDifferenceCoverage(options);
+  const lines = [
+    "Coverage of 95% confidence intervals for a change in M/M/1 response time, with default settings",
+    ...columns([
+      ["change", "load", "statistic", "studies", "covered", "too low", "too high"],
+      ...rows.map(({ change, load, statistic, intervals, covered, tooLow }) =>
+        [
+          change,
+          load,
+          statistic,
+          intervals,
+          percent(covered / intervals),
+          tooLow,
+          intervals - covered - tooLow,
+        ].map(String),
+      ),
+    ]),
+  ];
+  return rows.length === 0 ? null : { lines, csv: differenceCoverageTable(rows) };
 }
 
 const percent = (share: number): string => `${significant(100 * share, 3)}%`;

@@ -26,12 +26,25 @@ function pivotCoverage(file: string, down: string, across: string): string {
   );
 }
 
-/** Tabulates confidence interval coverage for latencies, by load and statistic. */
-export const coverageTable = (): string => pivotCoverage("data/golden/coverage.csv", "load", "statistic");
+/** Tabulates confidence interval coverage for latencies, by load and statistic, and then for their differences. */
+export const coverageTable = (): string =>
+  `${pivotCoverage("data/golden/coverage.csv", "load", "statistic")}\n\n${differenceCoverageTable()}`;
 
 /** Tabulates confidence interval coverage for event counts, by metric and event frequency. */
 export const countedCoverageTable = (): string =>
   pivotCoverage("data/golden/coverage-counted.csv", "measure", "level");
+
+/** Tabulates confidence interval coverage for differences, by the change to a queue. */
+const differenceCoverageTable = (): string =>
+  table(
+    ["change", ">load", "statistic", ">covered"],
+    readCells("data/golden/coverage-differences.csv").map(({ change, load, statistic, share }) => [
+      change,
+      load,
+      statistic,
+      percent(Number(share)),
+    ]),
+  );
 
 /** Tabulates the scores of the diagnosis by regime, with those of the last release in parentheses. */
 export function yardstickTable(): string {
