@@ -195,7 +195,11 @@ export async function shortForms(
   const { subject } = structure.screened;
   const limited = exactEquations(structure, await inFlightLimit(structure));
   const isCapacityConfirmed = confirmsCapacity(structure, limited, covered);
-  const exact = isCapacityConfirmed ? limited : exactEquations(structure, null);
+  // An unconfirmed limit may still shape the wait, but it must not declare a swept point overloaded.
+  const isOverloaded = (one: Covered): boolean =>
+    rateOf(one) >= expectedAt(structure, limited, one.point).capacity;
+  const exact =
+    isCapacityConfirmed || !covered.some(isOverloaded) ? limited : exactEquations(structure, null);
   const equations = await allEquations(structure, exact, around(structure, hasLatency ? covered : []));
   const whole = systemOf(structure, equations);
   const symbols = symbolsFor(subject);

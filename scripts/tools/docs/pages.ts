@@ -16,6 +16,7 @@ import {
   reproducedTables,
   reproducedTotals,
 } from "./accuracy.ts";
+import { closedFormsGrid } from "./closed-grid.ts";
 import { commandList, commandSections } from "./commands.ts";
 import { countedCoverageTable, coverageTable, yardstickTable } from "./coverage.ts";
 import { formulaFunctions } from "./formula-functions.ts";
@@ -56,6 +57,7 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   "reproduced misses": reproducedMisses,
   "default models": () => modelGrid("none"),
   "printed commands": printedGrid,
+  "closed forms": closedFormsGrid,
   "default models on lan": () => modelGrid("lan"),
   "default models on regions": () => modelGrid("regions"),
   "default models with execution": () => modelGrid("none", true),

@@ -1,0 +1,73 @@
+/** The grid on which the closed forms of every system are judged, and the table of their results in the manual. */
+import { DEFAULT_TOLERANCE } from "../../../lib/measure/comparison/comparison.ts";
+import { type Cells, readCells } from "./cells.ts";
+import { table } from "./markdown.ts";
+import { GRID_FILE } from "./model-grid.ts";
+
+export const CLOSED_FILE = "data/golden/closed-forms.csv";
+
+/** The rates, as fractions of the lowest capacity among a system's sizes and bandwidths. */
+const LOADS = [0.2, 0.6];
+
+/** Returns the axes of each system that takes a rate. Sizes, bandwidths, and capacities are those of the default models' grid. */
+export function closedGrid(): Map<string, Record<string, (string | number)[]>> {
+  const points = readCells(GRID_FILE).filter(
+    ({ testbed, cpuExecute, load, rate }) => testbed === "none" && !cpuExecute && load === "10%" && rate,
+  );
+  const axesOf = (own: readonly Cells[]): Record<string, (string | number)[]> => {
+    const values = (column: string): string[] =>
+      [...new Set(own.map((cells) => cells[column]))].filter(Boolean);
+    const capacity = 10 * Math.min(...values("rate").map(Number));
+    return {
+      [own[0].size.split("=")[0]]: values("size").map((size) => Number(size.split("=")[1])),
+      ...(own[0].bandwidth && { bandwidth: values("bandwidth") }),
+      rate: LOADS.map((load) => Number((load * capacity).toPrecision(2))),
+    };
+  };
+  const systems = [...new Set(points.map(({ system }) => system))].sort((a, b) => (a < b ? -1 : 1));
+  return new Map(systems.map((name) => [name, axesOf(points.filter(({ system }) => system === name))]));
+}
+
+/** Returns the largest error of a column's predictions, which is NaN if a point lacks a value. */
+export function largestError(points: readonly Cells[], column: string): number {
+  const errors = points.map(
+    (cells) => Number.parseFloat(cells.simulated) / Number.parseFloat(cells[column]) - 1,
+  );
+  return errors.reduce(
+    (a, b) => (Number.isNaN(b) || Math.abs(b) > Math.abs(a) ? b : a),
+    points.length > 0 ? 0 : Number.NaN,
+  );
+}
+
+const holds = (error: number): boolean => Math.abs(error) <= DEFAULT_TOLERANCE;
+
+function errorText(error: number): string {
+  if (!Number.isFinite(error)) return "none";
+  const size = Math.abs(100 * error).toFixed(0);
+  const text = `${size === "0" ? "" : error < 0 ? "−" : "+"}${size}%`;
+  return holds(error) ? text : `**${text}**`;
+}
+
+/** Tabulates the largest errors of each system's formulas. */
+export function closedFormsGrid(): string {
+  const points = readCells(CLOSED_FILE);
+  const scores = [...closedGrid().keys()].map((name) => {
+    const own = points.filter(({ system }) => system === name);
+    const [load, latency] = [true, false].map((isLoad) =>
+      own.filter(({ metric }) => (metric === "utilization") === isLoad),
+    );
+    const errors = [load, latency].flatMap((some) =>
+      ["default", "derived"].map((column) => largestError(some, column)),
+    );
+    return { name, errors, equations: latency[0]?.equations ?? "" };
+  });
+  const count = (from: number): number =>
+    scores.filter(({ errors }) => errors.slice(from, from + 2).some(holds)).length;
+  return [
+    `Of ${scores.length} systems, ${count(0)} have a load formula within 10% at every point, and ${count(2)} have a short latency formula within 10%.`,
+    table(
+      ["system", ">load, default", ">load, derived", ">latency, default", ">latency, derived", ">equations"],
+      scores.map(({ name, errors, equations }) => [`\`${name}\``, ...errors.map(errorText), equations]),
+    ),
+  ].join("\n\n");
+}
