@@ -22,7 +22,7 @@ const RUNS = {
     servers: 1,
     judged: 1,
     // These are the GPU kernel times plus 2 ms of overhead. Decode-only steps took 26 to 28 ms, of which the
-    // kernels took 25 ms.
+    // kernels took 25 ms. A larger `stepContext` would explain that gap equally well.
     steps: { stepBase: 13.2e-3, stepRequest: 20.4e-6, stepContext: 87.8e-9, promptToken: 40.5e-6 },
   },
   d: {

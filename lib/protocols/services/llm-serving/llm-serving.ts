@@ -86,7 +86,8 @@ const parameters = {
   prefixCaching: {
     kind: "boolean",
     default: true,
-    meaning: "whether servers keep shared prefixes in the KV cache and skip their prefill",
+    meaning:
+      "whether servers keep shared prefixes, and the tokens of preempted requests, in the KV cache and skip their prefill",
   },
   mostRunning: knownAs("maxBatchSize", {
     ...countSetting(
@@ -120,7 +121,11 @@ const parameters = {
     ),
     max: 1024,
   },
-  stepOverhead: stepTimeSetting("part of stepBase that the CPU takes, which more GPUs do not shorten", 0.002),
+  stepOverhead: timeSetting(
+    "part of stepBase that the CPU takes, which more GPUs do not shorten",
+    0.002,
+    "assumed: the gap between one run's steps and its kernel times, which a larger stepContext explains equally well",
+  ),
   layers: countSetting("number of the model's layers (num_hidden_layers); each needs two all-reduces", 32, 1),
   hiddenSize: countSetting("number of 16-bit values per token in an all-reduce (hidden_size)", 4096, 1),
   allReduceLatency: timeSetting("time of a small all-reduce between a server's GPUs", 12.7e-6, NCCL),
@@ -346,8 +351,7 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
     evictions: {
       dimension: "one",
       title: "preemptions per request",
-      meaning:
-        "mean number of times that a request was preempted and recomputed because the KV cache was full",
+      meaning: "mean number of times that a request was preempted because the KV cache was full",
       of: perOther("evicted", "prompts"),
     },
     prefixHits: {

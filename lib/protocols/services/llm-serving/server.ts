@@ -6,13 +6,22 @@
  * running requests are preempted, possibly including that request. A waiting request is admitted only if its
  * whole prompt fits (`scheduler_reserve_full_isl`), and never in a step that preempted a request.
  *
+ * Freed space is reused in the order in which it was freed, and a request frees its last tokens first. With prefix
+ * caching, a preempted request therefore keeps its first tokens until they are overwritten.
+ *
  * Source: Yu et al., OSDI 2022 (Orca), §4; Kwon et al., SOSP 2023 (vLLM), §4.5; vLLM,
- * v1/core/sched/scheduler.py.
+ * v1/core/sched/scheduler.py and v1/core/kv_cache_manager.py.
  */
 import type { Operation } from "../../../simulation/protocol.ts";
 import type { LlmContext, LlmSettings } from "./llm-serving.ts";
 import { PrefixMemory, type SharedPart } from "./prefix-memory.ts";
 import { stepCosts } from "./step-costs.ts";
+
+interface FreedTokens {
+  readonly tokens: number;
+  /** The value of the server's `written` at which all of them are overwritten. */
+  readonly goneAt: number;
+}
 
 /** A request and its progress at a server. */
 export interface LlmRequest {
@@ -32,8 +41,10 @@ export interface LlmRequest {
   now: number;
   /** The time at which the request's first output token was generated. */
   first: number;
-  /** True if the request was preempted and must recompute its tokens. */
+  /** True if the request was preempted. */
   wasEvicted?: boolean;
+  /** The unshared tokens that the request freed when it was preempted. Absent without prefix caching. */
+  freed?: FreedTokens;
 }
 
 /** The part of a node's context that a server uses. */
@@ -62,6 +73,8 @@ export class LlmServer {
   used = 0;
   /** KV cache tokens held by running requests, excluding shared prefixes. */
   private own = 0;
+  /** Number of tokens that were ever written to the KV cache. */
+  private written = 0;
   readonly prefixes = new PrefixMemory();
   private isBusy = false;
   readonly counts = { steps: 0, inSteps: 0, tokens: 0, evicted: 0, prompts: 0, hits: 0, busy: 0 };
@@ -114,6 +127,7 @@ export class LlmServer {
       budget -= request.now;
       this.used += request.now;
       this.own += growthOf(request, request.now);
+      this.written += request.now;
       if (request.read < request.shared) this.prefixes.reached(request.parts, request.read + request.now);
       if (lengthOf(request) - request.read > 1) prompts += request.now;
     };
@@ -121,7 +135,7 @@ export class LlmServer {
     for (let i = 0; i < this.running.length && budget > 0; i++) {
       const request = this.running[i];
       const needed = growthOf(request, chunkOf(request));
-      while (i < this.running.length && this.held + needed > settings.memory) this.evictNewest();
+      while (i < this.running.length && this.held + needed > settings.memory) this.evictNewest(settings);
       if (i < this.running.length) give(request);
     }
     if (this.counts.evicted === evicted) while (budget > 0 && this.canAdmit(settings)) give(this.admit());
@@ -146,11 +160,17 @@ export class LlmServer {
     return this.held + this.prefixes.needed(next.parts) + growthOf(next, lengthOf(next)) <= memory;
   }
 
-  /** Moves the first waiting request into the batch, skipping the cached part of its prefix. */
+  /** Moves the first waiting request into the batch, skipping its tokens that are still cached. */
   private admit(): LlmRequest {
     const next = this.waiting.shift() as LlmRequest;
     next.read = this.prefixes.found(next.parts);
     this.prefixes.use(next.parts);
+    // A cached token is found only through all the tokens before it.
+    if (next.freed !== undefined && next.read === next.shared) {
+      const kept = Math.max(0, Math.min(next.freed.tokens, next.freed.goneAt - this.written));
+      next.read += kept;
+      this.own += kept;
+    }
     this.used += next.read;
     this.running.push(next);
     if (!next.wasEvicted) {
@@ -160,9 +180,11 @@ export class LlmServer {
     return next;
   }
 
-  /** Preempts the newest running request. It loses its KV cache and goes to the front of the queue. */
-  private evictNewest(): void {
+  /** Preempts the newest running request. It frees its KV cache and goes to the front of the queue. */
+  private evictNewest({ memory, prefixCaching }: LlmSettings): void {
     const last = this.running.pop() as LlmRequest;
+    const tokens = Math.max(0, last.read - last.shared);
+    if (prefixCaching) last.freed = { tokens, goneAt: this.written + (memory - this.held) + tokens };
     this.leave(last);
     Object.assign(last, { read: 0, wasEvicted: true });
     this.waiting.unshift(last);
