@@ -1,6 +1,7 @@
 /** HotStuff as its authors measured it across five regions, without failures. The tables' headers list the caveats. */
 import { mean, shuffle } from "simple-statistics";
 import { randomStreams } from "../../core/random/random.ts";
+import { disk } from "../../core/spec/machines.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { hotstuff } from "../../protocols/ledger/hotstuff/hotstuff.ts";
 import { systemBuilder } from "../../protocols/system.ts";
@@ -12,13 +13,20 @@ import { Cases, eachOverRuns, type ReproduceContext, type Reproduction } from ".
 
 const BLOCK_TIME = "time to commit a block, simulated [ms]";
 const STORAGE_NOTE =
-  "measured times rise with load, probably because each batch is stored and read back before a vote. No storage rate is published, so storage is not simulated. Storage would not explain the erratic times with 50 nodes";
+  "not explained: most simulated times are too low. The disk's rate stands in for RocksDB, whose own costs are not simulated, and the measured times with 50 nodes are erratic";
 const SCATTER_NOTE =
   "the difference is not explained: the measured times at adjacent request rates differ by up to a quarter, while the simulated times barely differ";
 
 /** Size of a full batch in bytes, and the number of bursts that each client sends per second. */
 const BATCH = 500e3;
 const BURSTS = 20;
+
+/**
+ * The authors' nodes store each batch before they vote, without an fsync. Their script creates a gp2 volume of
+ * 200 GiB (asonnino/hotstuff@089beac, benchmark/benchmark/instance.py), which writes at most 250 MiB/s (Amazon
+ * EC2 User Guide, "General Purpose SSD volumes").
+ */
+const GP2 = disk.fsync(0, { bandwidth: "250 MiB/s" });
 
 type Kind = "leader" | "full batches" | "timed batches";
 
@@ -41,6 +49,7 @@ function latencies(
   const regions = inRegions(FIVE_REGIONS, nodes);
   const settings = {
     viewTimeout: 5,
+    disk: GP2,
     chain: kind === "timed batches" ? 2 : 3,
     ...(kind === "leader" ? {} : ({ spread: "everyone", noDelay: false } as const)),
     // A batch is sealed every 100 ms. The first burst of transactions for the batch arrives halfway through
