@@ -210,6 +210,8 @@ const OPTIONAL_FUNCTIONS = [
     "cachedEntries",
   ] as const),
 ] as const;
+/** Fields that list kinds of messages. */
+const KIND_LISTS = ["sentAfterExecution", "secondConnection"] as const;
 const TEXT_FIELDS = [
   "title",
   "source",
@@ -242,7 +244,7 @@ const KEYS = [
   "scans",
   "repliesWithRange",
   "executes",
-  "sentAfterExecution",
+  ...KIND_LISTS,
   "noWriteRetry",
   "asksOnce",
   "calls",
@@ -324,11 +326,13 @@ function checkDefinition(definition: AnyDefinition): void {
   for (const field of TEXT_FIELDS)
     if (definition[field] !== undefined && typeof definition[field] !== "string")
       throw new DomainError(`${name}: ${field} must be a string, got ${show(definition[field])}`);
-  const { sentAfterExecution: kinds = [], messages } = definition;
-  if (!Array.isArray(kinds))
-    throw new DomainError(`${name}: sentAfterExecution must be a list of message kinds, got ${show(kinds)}`);
-  const known = Object.keys({ ...messages, ...definition.client?.messages });
-  checkNames(`${name}: sentAfterExecution`, "message", kinds, known);
+  const known = Object.keys({ ...definition.messages, ...definition.client?.messages });
+  for (const field of KIND_LISTS) {
+    const { [field]: kinds = [] } = definition;
+    if (!Array.isArray(kinds))
+      throw new DomainError(`${name}: ${field} must be a list of message kinds, got ${show(kinds)}`);
+    checkNames(`${name}: ${field}`, "message", kinds, known);
+  }
   checkDeclarations(definition);
   checkConditions(definition);
 }

@@ -120,6 +120,11 @@ export interface Events<Settings, Node, Message extends MessageShape, Rules> {
    * previous partial packet to the same node is acknowledged. By default, all messages are sent immediately.
    */
   readonly nagle?: (settings: Settings) => readonly string[];
+  /**
+   * The message kinds that use a second connection to each peer, such as batches. It has its own order, TCP
+   * window, and Nagle buffer, so other messages can overtake these. Both connections share the node's link.
+   */
+  readonly secondConnection?: readonly string[];
 }
 
 /** The state that survives a crash. It is built solely from the records that the node persisted. */

@@ -2,6 +2,7 @@
 
 import { DomainError } from "../../core/errors.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
+import { ETHERNET } from "../../core/spec/tcp.ts";
 import { type Cluster, defineCycleModel, shareAt } from "../flow/cycle-model.ts";
 import { countInput, overClients, timeInput } from "../flow/flow-inputs.ts";
 import { replyTime } from "../flow/flow-load.ts";
@@ -87,6 +88,17 @@ const size = (tex: string, fallback: number, meaning: string) =>
   ({ tex, dimension: "size", min: 0, default: fallback, meaning }) as const;
 
 /**
+ * Returns the mean time for which Nagle's algorithm holds the tail of a batch, if batches leave every `interval`
+ * seconds. A connection sends one partial packet per round trip, so the wait for the next one is uniform. It ends
+ * early once later batches fill the packet.
+ */
+function heldTail(roundTrip: number, interval: number, bytes: number): number {
+  if (interval >= roundTrip) return 0;
+  const longest = Math.min(roundTrip, interval * Math.max(1, ETHERNET.payload / bytes / 2));
+  return longest - longest ** 2 / (2 * roundTrip);
+}
+
+/**
  * Predicts the request latency of Narwhal with Tusk or Bullshark. The ordering time is that of `certifiedRounds`.
  *
  * @example
@@ -101,6 +113,7 @@ export const narwhalLatency = defineCycleModel({
   assumes: [
     MEAN_DELAYS,
     "batches and headers are independent in time, and ordering takes only propagation delays",
+    "headers, votes, and certificates never wait behind batches, which have their own connections",
     "no certificate arrives too late for the next round, as those of a distant node can",
   ],
   own: {
@@ -109,6 +122,13 @@ export const narwhalLatency = defineCycleModel({
     batchDelay: timeInput("T_b", "time after which a batch is sent even if it is not full", 0.2),
     headerSize: size("S_h", 1000, "size of the batch digests that fill a header"),
     headerDelay: timeInput("h", "time after which a header is proposed even if it is not full", 0.2),
+    nagle: {
+      kind: "choice",
+      choices: ["off", "on"],
+      default: "off",
+      tex: "\\mathit{nagle}",
+      meaning: "whether Nagle's algorithm holds back the tail of a batch",
+    },
   },
   terms: {
     batchWait: span("W_b", "mean wait until the request's batch is sent"),
@@ -118,7 +138,7 @@ export const narwhalLatency = defineCycleModel({
   },
   latency: "batchWait + dissemination + headerWait + ordering",
   saturation: (cluster) => busiestNode(cluster),
-  solve(cluster, { rule, batchSize, batchDelay, headerSize, headerDelay }) {
+  solve(cluster, { rule, batchSize, batchDelay, headerSize, headerDelay, nagle }) {
     const { costs, delays, rate, clients } = cluster;
     const byteRate = (node: number): number => rate * shareAt(cluster, node) * costs.payload;
     const open = (node: number): number =>
@@ -140,9 +160,14 @@ export const narwhalLatency = defineCycleModel({
       batchWait: overClients(clients, ({ replica }) => untilSent(replica)),
       dissemination: overClients(clients, ({ replica }) => {
         const bytes = costs.headerBytes + byteRate(replica) * open(replica);
-        const acks = delays.map(
-          (row, node) => broadcastTime(cluster, replica, node, bytes) + row[replica].mean,
-        );
+        // After a timer has sealed a batch, the next one opens with the next request.
+        const interval =
+          open(replica) + (open(replica) < batchDelay ? 0 : 1 / (rate * shareAt(cluster, replica)));
+        const acks = delays.map((row, node) => {
+          const roundTrip = node === replica ? 0 : delays[replica][node].mean + row[replica].mean;
+          const held = nagle === "on" ? heldTail(roundTrip, interval, bytes) : 0;
+          return broadcastTime(cluster, replica, node, bytes) + held + row[replica].mean;
+        });
         return quorumTime(acks, replica, 0) + writeTime(cluster, bytes);
       }),
       headerWait: round / 2,
@@ -170,6 +195,7 @@ export const narwhalLatency = defineCycleModel({
       batchDelay: Number(batchDelay),
       headerSize: Number(headerSize),
       headerDelay: Number(headerDelay),
+      nagle: noDelay === true ? ("off" as const) : ("on" as const),
     };
   },
 });

@@ -4,7 +4,7 @@
  * The commands of one handler run one after another. Those of different handlers start in order, and may run on
  * several cores. Output is always released in the order of the commands.
  */
-import type { NodeId, SystemSpec } from "../../core/spec/system.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import type { Held } from "./disk.ts";
 import { executionTimes, nodeCores } from "./node-machines.ts";
 
@@ -34,8 +34,8 @@ export class CommandQueue {
   length = 0;
   seconds = 0;
   last: Command | null = null;
-  /** By receiver: the command that holds the last message to it. */
-  private readonly links = new Map<NodeId, Command>();
+  /** By connection: the command that holds its last message. */
+  private readonly links = new Map<number, Command>();
   /** The oldest command whose output has not been released. */
   private first: Command | null = null;
   /** The first command of the oldest handler whose commands have not started. */
@@ -71,10 +71,10 @@ export class CommandQueue {
     return command;
   }
 
-  /** Returns the command that holds a message to `to`, which waits for `awaited` and for the link's earlier messages. */
-  onLink(to: NodeId, awaited: Command | null): Command | null {
-    const command = laterOf(awaited, this.links.get(to) ?? null);
-    if (command !== null) this.links.set(to, command);
+  /** Returns the command that holds a message, which waits for `awaited` and for its connection's earlier messages. */
+  onLink(connection: number, awaited: Command | null): Command | null {
+    const command = laterOf(awaited, this.links.get(connection) ?? null);
+    if (command !== null) this.links.set(connection, command);
     return command;
   }
 

@@ -9,6 +9,7 @@
  * timestamps.
  */
 import { grown, MESSAGE, NO_INTS, NO_REALS, PASSED, TAKEN_IN } from "./event-slots.ts";
+import { connectionKey, type Lane } from "./network/lanes.ts";
 
 const FIRST_CAPACITY = 256;
 const NONE = -1;
@@ -24,6 +25,8 @@ export class Cores {
   begun = NO_REALS;
   /** When the job's receive processing ends or, for a `CORE_FREE` slot, when its sends end. */
   ends = NO_REALS;
+  /** By slot: the connection on which the message arrived, as a key of `last`. */
+  private link = NO_REALS;
   /** By slot: the previous and the next unhandled message on the same stream link. */
   private before = NO_INTS;
   private after = NO_INTS;
@@ -59,9 +62,10 @@ export class Cores {
   }
 
   /** Orders a message after the unhandled messages on the same stream link. */
-  inOrder(slot: number, from: number, to: number): void {
+  inOrder(slot: number, from: number, to: number, lane: Lane): void {
     if (this.perNode[to] === 1) return; // A single core already preserves order.
-    const link = from * this.nodes + to;
+    const link = connectionKey(from, lane) * this.nodes + to;
+    this.link[slot] = link;
     const previous = this.last.get(link) ?? NONE;
     this.last.set(link, slot);
     this.before[slot] = previous;
@@ -84,11 +88,11 @@ export class Cores {
    * Called when a message is handled. Returns the next message on the same link if that message was waiting
    * for this one, or -1 otherwise.
    */
-  released(slot: number, from: number, to: number): number {
+  released(slot: number, to: number): number {
     if (this.perNode[to] === 1) return NONE;
     const next = this.after[slot];
     if (next === NONE) {
-      const link = from * this.nodes + to;
+      const link = this.link[slot];
       if (this.last.get(link) === slot) this.last.delete(link);
       return NONE;
     }
@@ -162,6 +166,7 @@ export class Cores {
   private grow(slot: number): void {
     const size = Math.max(2 * this.type.length, slot + 1);
     this.type = grown(this.type, new Int32Array(size));
+    this.link = grown(this.link, new Float64Array(size));
     this.before = grown(this.before, new Int32Array(size));
     this.after = grown(this.after, new Int32Array(size));
     this.early = grown(this.early, new Int32Array(size));

@@ -22,6 +22,7 @@ import { EngineTimers } from "./engine-timers.ts";
 import * as slotColumns from "./event-slots.ts";
 import { OK } from "./history.ts";
 import { Departures } from "./network/departures.ts";
+import type { Lane } from "./network/lanes.ts";
 import type { Tracer } from "./tracer.ts";
 
 // Copy the imported constants into local ones. V8 constant-folds local constants, but reloads an imported
@@ -74,7 +75,7 @@ export abstract class EngineContext extends EngineTimers implements HandlerConte
     }
     const bytes = this.sized === true ? this.protocol.bytes(message, this.settings) : 0;
     if (this.sendCosts === true) this.chargeSend(bytes);
-    const arrival = this.network.send(this.self, to, bytes, this.clock);
+    const arrival = this.network.send(this.self, to, bytes, this.clock, 0, this.laneOf(message));
     this.sent++;
     this.scheduleArrival(
       to,
@@ -111,7 +112,12 @@ export abstract class EngineContext extends EngineTimers implements HandlerConte
 
   /** Returns the seconds by which Nagle's algorithm delays the message that was just sent. */
   protected nagleDelay(to: number, message: MessageShape, bytes: number): number {
-    return this.nagle?.holdBack(this.self, to, message, bytes, this.clock) ?? 0;
+    return this.nagle?.holdBack(this.self, to, message, bytes, this.clock, this.laneOf(message)) ?? 0;
+  }
+
+  /** Returns which connection to its receiver a message uses. */
+  protected laneOf(message: MessageShape): Lane {
+    return this.protocol.secondConnection?.includes(message.kind) ? 1 : 0;
   }
 
   protected setTrace(slot: number, trace: number): void {

@@ -7,7 +7,7 @@
  *
  * - Messages, disk writes, and ends of time measurements wait for the commands that their handler has queued. A
  *   message that a node sends to itself continues the handler.
- * - Later messages on the same link, and later disk writes, stay behind them.
+ * - Later messages on the same connection, and later disk writes, stay behind them.
  * - If the protocol declares `sentAfterExecution`, only those messages wait, and nothing stays behind them.
  * - A reply waits for all commands queued so far, because an earlier handler may have queued its command. That is
  *   impossible in the request's own handler, where a reply waits like a message.
@@ -18,6 +18,7 @@ import { type Command, type CommandQueue, laterOf } from "./command-queue.ts";
 import type { Disk, Held, HeldAction, Holder } from "./disk.ts";
 import type { TimedEngine } from "./engine.ts";
 import { EXECUTE, REQUEST, REQUEST_PASSED } from "./event-slots.ts";
+import { connectionKey } from "./network/lanes.ts";
 
 type Engine = typeof TimedEngine;
 type JobTimes = [arrived: number, passed: number, begun: number];
@@ -163,12 +164,13 @@ const withHeldOutput = (Base: Engine): Engine =>
       this.after(this.awaitedByMessage(to, message), () => super.send(to, message));
     }
 
-    private awaitedByMessage(to: NodeId, { kind }: MessageShape): Command | null {
+    private awaitedByMessage(to: NodeId, message: MessageShape): Command | null {
       const { awaited, holding, protocol } = this;
       if (to === this.self) return holding === null ? null : awaited;
-      if (protocol.sentAfterExecution) return protocol.sentAfterExecution.includes(kind) ? awaited : null;
+      if (protocol.sentAfterExecution)
+        return protocol.sentAfterExecution.includes(message.kind) ? awaited : null;
       if (holding !== null || this.releasing === "cpu") return awaited;
-      return this.commands?.[this.self]?.onLink(to, awaited) ?? null;
+      return this.commands?.[this.self]?.onLink(connectionKey(to, this.laneOf(message)), awaited) ?? null;
     }
 
     private awaitedByReply(operation: Operation): Command | null {

@@ -386,8 +386,10 @@ export class TimedEngine extends EngineClients {
     const cores = this.cores as Cores;
     const type = this.slots.type(slot);
     cores.note(slot, type, arrived, this.now);
-    if (this.network.ordered && (type === MESSAGE || type === PASSED))
-      cores.inOrder(slot, this.slots.ints[slot * INTS + FROM], node);
+    if (this.network.ordered && (type === MESSAGE || type === PASSED)) {
+      const lane = this.laneOf(this.slots.body[slot] as MessageShape);
+      cores.inOrder(slot, this.slots.ints[slot * INTS + FROM], node, lane);
+    }
     if (cores.take(node)) this.startJob(slot, node);
     else cores.wait(node, slot);
   }
@@ -411,7 +413,7 @@ export class TimedEngine extends EngineClients {
       return;
     }
     for (let job = slot; job >= 0; ) {
-      const next = cores.released(job, this.slots.ints[job * INTS + FROM], node);
+      const next = cores.released(job, node);
       // A message may have had to wait for an earlier message on the same link. Attribute that wait to CPU
       // queueing, as if the wait came before the service time.
       const begun = job === slot ? cores.begun[job] : this.clock - (cores.ends[job] - cores.begun[job]);

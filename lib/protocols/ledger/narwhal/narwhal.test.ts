@@ -122,3 +122,19 @@ slow("f Byzantine nodes out of 3f + 1 cannot cause conflicting orders, but f + 1
     assert.equal(found.schedules.violation?.name, "order");
   }
 });
+
+slow("a backlog of batches delays the first commit, but not the ordering of headers", () => {
+  // A connection carries 1 MB/s. Each node receives 0.2 MB/s or 1.2 MB/s.
+  const network = { ...networks.lan({ nodes: 4, rtt: ms(100) }), transport: "tcp", tcpWindow: 1e5 } as const;
+  const system = build({ network, noDelay: true });
+  const [light, heavy] = [1e4, 6e4].map((payload) => {
+    const load = workload.poisson(80, { clients: everywhere(4), payload });
+    return simulateRun(erased(narwhal), system, load, { seed: 1, warmUp: 80, operations: 1600 }).own;
+  });
+  assert.ok(Math.abs(heavy.orderTime / light.orderTime - 1) < 0.1, `${heavy.orderTime}, ${light.orderTime}`);
+  // A transaction waits 120 ms for its batch, 100 ms for the acknowledgments, and up to 200 ms for a header.
+  const before = light.firstCommitTime - light.orderTime;
+  assert.ok(before > 0.2 && before < 0.42, `${before} s`);
+  // The backlog grows by 0.2 s per second, for 20 s.
+  assert.ok(heavy.firstCommitTime > light.firstCommitTime + 1.5, `${heavy.firstCommitTime} s`);
+});

@@ -68,6 +68,7 @@ function sealBatch(node: Replica, context: Ctx): void {
 function addToBatch(node: Replica, operation: Operation, context: Ctx): void {
   const isKnown = node.ledger.has(operation);
   if (!node.ledger.ask(operation, context) || isKnown) return;
+  context.began?.("firstCommitTime", operation.id);
   node.unsent.push(operation);
   node.unsentBytes += DIGEST_BYTES + operation.bytes;
   if (node.unsentBytes >= context.settings.batchSize) sealBatch(node, context);
@@ -90,7 +91,7 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
     "with at most f Byzantine nodes out of 3f + 1, correct nodes order the same headers; operations are linearizable",
   assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
   leavesOut:
-    "HotStuff as the consensus protocol on top of Narwhal; TCP windows, which limited the measured Tusk to 6 to 8 MB/s per connection between regions; Tusk's common coin for choosing leaders; membership changes; clients that compare replies from several nodes; the size of state snapshots",
+    "HotStuff as the consensus protocol on top of Narwhal; several workers per validator; Tusk's common coin for choosing leaders; membership changes; clients that compare replies from several nodes; the size of state snapshots",
   parameters,
   nodeLimit: "groupNodes",
   ...bftDefaults,
@@ -142,7 +143,10 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
   },
   stay: ({ batchDelay, headerDelay }) => batchDelay + 5 * headerDelay,
   bytes: messageBytes,
-  nagle: ({ noDelay }) => (noDelay ? [] : ["header", "vote", "certificate"]),
+  nagle: ({ noDelay }) => (noDelay ? [] : ["header", "vote", "certificate", "batch"]),
+  // Workers and primaries have separate sockets. An acknowledgment returns on the socket that brought its batch,
+  // so it does not wait behind the batches of its own sender.
+  secondConnection: ["batch"],
   recordBytes: (record) => recordBytes(record as NarwhalRecord),
   always: {},
   sometimes: {
@@ -159,6 +163,11 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
     `in round ${round}, last leader of round ${leader}, ${ordered} headers ordered`,
   counts: ({ counts }) => ({ ...counts }),
   measures: {
+    firstCommitTime: observed({
+      title: "time to the first commit",
+      meaning:
+        "time from a transaction's arrival at a node until the first node commits it, which Narwhal's authors call end-to-end latency",
+    }),
     orderTime: observed({
       title: "time to order a batch",
       meaning: "time from the first header that includes a batch until the first node commits it",

@@ -132,7 +132,10 @@ export function onBatch(node: Replica, batch: Batch, context: Ctx): void {
   save(node, context);
   context.send(batch.by, { kind: "stored", batch });
   if (!node.wanted.delete(batch)) return;
-  for (const round of node.dag.rounds()) retryHeaders(node, round, context);
+  // A node behind a full connection buffers many headers, and few of them list this batch.
+  for (const round of node.dag.rounds())
+    if (node.dag.get(round)?.headers.some(({ batches }) => batches.includes(batch)))
+      retryHeaders(node, round, context);
 }
 
 // Durable state.

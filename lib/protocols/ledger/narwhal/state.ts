@@ -79,7 +79,7 @@ export const parameters = {
     kind: "boolean",
     default: false,
     meaning:
-      "whether headers, votes, and certificates are sent with TCP_NODELAY; if not, Nagle's algorithm holds back a small message until the previous message to the same node is acknowledged",
+      "whether messages are sent with TCP_NODELAY; if not, Nagle's algorithm holds back a header, vote, certificate, or the tail of a batch until the previous one on its connection is acknowledged",
     source: "facebookresearch/narwhal, network/src/reliable_sender.rs, sets no option",
   },
   ...signatureSettings,

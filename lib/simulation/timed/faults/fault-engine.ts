@@ -268,7 +268,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     let late = nemesis.sendDelay(self);
     for (const { links, extra } of nemesis.delayed)
       if (links.has(self, to)) late += (extra as Distribution).sample(this.faults);
-    let arrival = this.network.send(self, to, bytes, this.clock, late);
+    let arrival = this.network.send(self, to, bytes, this.clock, late, this.laneOf(message));
     const wait = this.nagleDelay(to, message, bytes);
     arrival += wait;
     // A duplicate leaves at the same time as the original, so it includes the Nagle delay.

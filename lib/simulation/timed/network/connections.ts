@@ -19,6 +19,7 @@ import {
   windowOf,
 } from "../../../core/spec/tcp.ts";
 import type { BandwidthChanges } from "./bandwidth-changes.ts";
+import { connectionKey, type Lane } from "./lanes.ts";
 import { SharedLink, type Transmission } from "./shared-link.ts";
 import type { Crossing, SiteLinks } from "./site-links.ts";
 import { TcpWindow } from "./tcp-window.ts";
@@ -81,7 +82,7 @@ export class Connections {
   private readonly unsplit: number;
   private readonly isPaced: boolean;
   private readonly isOrdered: boolean;
-  /** By sender and receiver. The rows are sparse. */
+  /** By sender, and by the `connectionKey` of the receiver. The rows are sparse. */
   private readonly byPair: Connection[][];
   private readonly spec: NetworkSpec;
   private readonly paths: Paths;
@@ -126,9 +127,11 @@ export class Connections {
     time: number,
     seconds: number,
     inTurn: number,
-    usual = seconds,
+    usual: number,
+    lane: Lane,
   ): number {
-    const connection = this.byPair[from][to] ?? this.connect(from, to);
+    const key = connectionKey(to, lane);
+    const connection = this.byPair[from][key] ?? this.connect(from, to, key);
     const perByte = this.paths.secondsPerByte(from);
     this.statelessBytes[from] = -1;
     this.current = connection;
@@ -152,9 +155,9 @@ export class Connections {
     const link = this.links[from];
     link.changes = this.paths.changes?.[from];
     let transmission: Transmission;
-    if (this.unsplit < 0 || link.isBusyAt(time)) transmission = link.start(to, usual, time);
+    if (this.unsplit < 0 || link.isBusyAt(time)) transmission = link.start(key, usual, time);
     // Sharing begins once the small messages that are already queued have left.
-    else if (bytes > this.unsplit) transmission = link.start(to, usual, inTurn - seconds);
+    else if (bytes > this.unsplit) transmission = link.start(key, usual, inTurn - seconds);
     else if (connection.pending > 0) transmission = { tag: 0, finishedAt: inTurn, next: null };
     else return Math.max(inTurn, heldUntil);
     this.latest = {
@@ -232,7 +235,7 @@ export class Connections {
     return this.isTcp && rtt > (canShrink ? 0 : windowOf(spec) * paths.secondsPerByte(from));
   }
 
-  private connect(from: number, to: number): Connection {
+  private connect(from: number, to: number, key: number): Connection {
     const rtt = to < this.paths.nodes ? this.paths.roundTrip(from, to) : 0;
     const window = this.needsWindow(from, rtt) ? new TcpWindow(this.spec, rtt, this.random) : null;
     const added: Connection = {
@@ -245,7 +248,7 @@ export class Connections {
       lastArrival: 0,
       pending: 0,
     };
-    this.byPair[from][to] = added;
+    this.byPair[from][key] = added;
     return added;
   }
 }

@@ -19,6 +19,7 @@ import { sharesLinks } from "../../../core/spec/tcp.ts";
 import { BandwidthChanges } from "./bandwidth-changes.ts";
 import { Connections } from "./connections.ts";
 import { IdleGaps } from "./idle-gaps.ts";
+import type { Lane } from "./lanes.ts";
 import { LinkOrder } from "./link-order.ts";
 import { SiteLinks } from "./site-links.ts";
 import { SlowDelays } from "./slow-delays.ts";
@@ -71,6 +72,8 @@ export class Network {
   readonly hasFixedTimeouts: boolean;
   /** Enforces FIFO order. Null if reordering is allowed or cannot happen. */
   readonly order: LinkOrder | null;
+  /** The order of the second connections. Null until one of them needs it. */
+  private secondOrder: LinkOrder | null = null;
   /** Null if every message draws its own delay. */
   readonly slow: SlowDelays | null;
   /** Total seconds that messages on ordered links spent propagating, and then waiting for earlier messages. */
@@ -227,7 +230,7 @@ export class Network {
    * @param extra additional link delay for this message, in seconds. On a stream link, it also delays the
    *   messages behind it.
    */
-  send(from: number, to: number, bytes: number, time: number, extra = 0): number {
+  send(from: number, to: number, bytes: number, time: number, extra = 0, lane: Lane = 0): number {
     if (this.traffic !== null)
       this.traffic.send(from, to, this.linkOf(from, to), bytes, this.wireBytes(bytes));
     let left = time;
@@ -250,11 +253,11 @@ export class Network {
     const { connections } = this;
     const isTracked = connections !== null && from < this.nodes && connections.tracks(from, bytes);
     if (isTracked) {
-      left = connections.send(from, to, bytes, time, transmission, left, usual);
+      left = connections.send(from, to, bytes, time, transmission, left, usual, lane);
       this.egressWait = Math.max(0, left - time - transmission);
     }
     if (this.siteLinks !== null) {
-      left = this.crossSites(this.siteLinks, from, to, bytes, time, left, transmission);
+      left = this.crossSites(this.siteLinks, from, to, bytes, time, left, transmission, lane);
       transmission = this.transmission;
     }
     const link = this.linkOf(from, to);
@@ -266,7 +269,7 @@ export class Network {
     if (this.software !== null && from < this.nodes && to < this.nodes)
       arrival += this.software.time.sample(this.software.random);
     if (this.order !== null) {
-      const inOrder = this.order.keep(from, to, arrival);
+      const inOrder = (lane === 0 ? this.order : this.orderOfSecond()).keep(from, to, arrival);
       this.flightSeconds += arrival - left;
       this.heldSeconds += inOrder - arrival;
       arrival = inOrder;
@@ -276,6 +279,11 @@ export class Network {
     this.propagation = arrival - left;
     this.firstBit = arrival - transmission;
     return arrival;
+  }
+
+  private orderOfSecond(): LinkOrder {
+    this.secondOrder ??= new LinkOrder(this.endpoints);
+    return this.secondOrder;
   }
 
   /**
@@ -292,6 +300,7 @@ export class Network {
     time: number,
     left: number,
     own: number,
+    lane: Lane,
   ): number {
     const perByte = links.secondsPerByte(from, to);
     const seconds = this.wireBytes(bytes) * perByte;
@@ -300,7 +309,7 @@ export class Network {
     const connections = from < this.nodes ? this.connections : null;
     // On a link that is shared fairly, the first bit does not wait for other connections.
     const start = own > 0 && !connections?.latest ? this.egressFree[from] - own : time;
-    const crossed = Math.max(left, links.send(from, to, start, seconds));
+    const crossed = Math.max(left, links.send(from, to, start, seconds, lane));
     connections?.crossSites(from, links.latest, crossed, this.transmission);
     this.longest = Math.max(this.longest, seconds);
     this.egressWait = Math.max(0, crossed - time - this.transmission);
@@ -310,6 +319,7 @@ export class Network {
   /** Declares that no future send is earlier than `now`. */
   pass(now: number): void {
     this.order?.pass(now);
+    this.secondOrder?.pass(now);
     for (const link of this.siteLinks?.links.values() ?? []) link.pass(now);
   }
 

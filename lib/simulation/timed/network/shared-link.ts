@@ -18,7 +18,7 @@ export interface Transmission {
 
 /** The unfinished messages of one connection, as a linked list. */
 interface Backlog {
-  readonly to: number;
+  readonly connection: number;
   first: Transmission;
   last: Transmission;
 }
@@ -35,12 +35,12 @@ export class SharedLink {
   private readonly backlogs: Backlog[] = [];
 
   /** Starts a message that would take `seconds` on an otherwise idle link without faults. */
-  start(to: number, seconds: number, time: number): Transmission {
+  start(connection: number, seconds: number, time: number): Transmission {
     this.advance(time);
-    const backlog = this.backlogs.find((one) => one.to === to);
+    const backlog = this.backlogs.find((one) => one.connection === connection);
     const tag = (backlog?.last.tag ?? this.virtualTime) + Math.max(SHORTEST, seconds);
     const added: Transmission = { tag, finishedAt: Number.NaN, next: null };
-    if (backlog === undefined) this.backlogs.push({ to, first: added, last: added });
+    if (backlog === undefined) this.backlogs.push({ connection, first: added, last: added });
     else {
       backlog.last.next = added;
       backlog.last = added;

@@ -6,6 +6,7 @@
  */
 import type { NetworkSpec, SiteLinksSpec } from "../../../core/spec/system.ts";
 import { sharesLinks } from "../../../core/spec/tcp.ts";
+import { connectionKey, type Lane } from "./lanes.ts";
 import { SharedLink, type Transmission } from "./shared-link.ts";
 
 /** A message on a link whose connections are interleaved. */
@@ -95,7 +96,7 @@ function firstAfter<Item>(items: readonly Item[], time: number, timeOf: (item: I
   return low;
 }
 
-/** The traffic from one endpoint to another. */
+/** The traffic of one connection. */
 interface Route {
   readonly link: SiteLink;
   /** When its latest message starts, and when that message would end if the link carried nothing else. */
@@ -137,8 +138,8 @@ export class SiteLinks {
   }
 
   /** Sends a message that takes `seconds` on an idle link. Returns when it leaves, or a lower bound (see `latest`). */
-  send(from: number, to: number, start: number, seconds: number): number {
-    const connection = from * this.rows.length + to;
+  send(from: number, to: number, start: number, seconds: number, lane: Lane): number {
+    const connection = connectionKey(from * this.rows.length + to, lane);
     const route = this.routes.get(connection) ?? { link: this.linkOf(from, to), start: 0, end: 0 };
     this.routes.set(connection, route);
     route.start = Math.max(route.start, start);

@@ -1,8 +1,8 @@
 /**
  * Nagle's algorithm (RFC 896), for connections that do not set TCP_NODELAY.
  *
- * Full packets are sent immediately. A partial packet is sent only if no earlier partial packet to the same
- * node is unacknowledged. Otherwise, it waits for that acknowledgment, which takes one round trip, or until
+ * Full packets are sent immediately. A partial packet is sent only if no earlier partial packet on the same
+ * connection is unacknowledged. Otherwise, it waits for that acknowledgment, which takes one round trip, or until
  * later messages fill it. This is Minshall's variant, as in Linux's `tcp_nagle_check`. Delayed ACKs are not
  * modeled, which is accurate if receivers reply to every message.
  */
@@ -24,6 +24,7 @@ import {
   TRACE,
 } from "../event-slots.ts";
 import type { Tracer } from "../tracer.ts";
+import { connectionKey, LANES, type Lane } from "./lanes.ts";
 import type { Network } from "./network.ts";
 
 /** TCP payload bytes per Ethernet packet. */
@@ -49,6 +50,8 @@ interface Engine {
 export class SmallMessages {
   private readonly kinds: readonly string[];
   private readonly engine: Engine;
+  /** Number of endpoints that run handlers. */
+  private readonly peers: number;
   /** When the last partial packet on each link is acknowledged. */
   private readonly acknowledged: Float64Array;
   /** Bytes buffered on each link while the link waits for its last partial packet to be acknowledged. */
@@ -57,8 +60,9 @@ export class SmallMessages {
   /** The link of the most recently sent message, or -1 if that message was not delayed. */
   private last = NO_LINK;
 
-  constructor(kinds: readonly string[], engine: Engine) {
-    const links = engine.network.nodes ** 2;
+  constructor(kinds: readonly string[], engine: Engine, peers: number) {
+    const links = LANES.length * peers ** 2;
+    this.peers = peers;
     this.kinds = kinds;
     this.engine = engine;
     this.acknowledged = new Float64Array(links).fill(-1);
@@ -66,9 +70,17 @@ export class SmallMessages {
   }
 
   /** Returns the seconds by which the message that was just sent is delayed. */
-  holdBack(from: number, to: number, { kind }: MessageShape, bytes: number, time: number): number {
-    const wait = this.kinds.includes(kind) ? this.wait(from, to, bytes, time) : 0;
-    this.last = wait > 0 ? from * this.engine.network.nodes + to : NO_LINK;
+  holdBack(
+    from: number,
+    to: number,
+    { kind }: MessageShape,
+    bytes: number,
+    time: number,
+    lane: Lane,
+  ): number {
+    const link = connectionKey(from * this.peers + to, lane);
+    const wait = this.kinds.includes(kind) ? this.wait(link, from, to, bytes, time) : 0;
+    this.last = wait > 0 ? link : NO_LINK;
     if (wait > 0) this.engine.network.holdBack(wait);
     return wait;
   }
@@ -87,15 +99,16 @@ export class SmallMessages {
 
   /** Records the final arrival time of a message that has left a shared link. */
   moved(slot: number, arrival: number): void {
-    const { slots, network } = this.engine;
-    const link = slots.ints[slot * INTS + FROM] * network.nodes + slots.ints[slot * INTS + TO];
-    for (const held of this.waiting[link] ?? []) if (held.slot === slot) held.arrival = arrival;
+    const { ints } = this.engine.slots;
+    const pair = ints[slot * INTS + FROM] * this.peers + ints[slot * INTS + TO];
+    for (const lane of LANES)
+      for (const held of this.waiting[connectionKey(pair, lane)] ?? [])
+        if (held.slot === slot) held.arrival = arrival;
   }
 
-  private wait(from: number, to: number, size: number, time: number): number {
+  private wait(link: number, from: number, to: number, size: number, time: number): number {
     const { acknowledged, bytes } = this;
     const { network } = this.engine;
-    const link = from * network.nodes + to;
     if (bytes[link] > 0 && acknowledged[link] <= time) {
       // The buffered bytes already left as one packet, when the previous packet was acknowledged.
       acknowledged[link] += network.roundTrip(from, to);
@@ -147,11 +160,12 @@ export class SmallMessages {
 
 /** Creates the Nagle model for a protocol. Returns null if all of its messages are sent immediately. */
 export function smallMessages(
-  { nagle }: AnyProtocol,
+  { nagle, clientMessages }: AnyProtocol,
   settings: ValuesOf<ParameterTable>,
   engine: Engine,
 ): SmallMessages | null {
   const kinds = nagle?.(settings) ?? [];
   if (kinds.length === 0) return null;
-  return new SmallMessages(kinds, engine);
+  const { nodes, endpoints } = engine.network;
+  return new SmallMessages(kinds, engine, clientMessages === undefined ? nodes : endpoints);
 }
