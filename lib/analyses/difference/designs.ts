@@ -12,6 +12,7 @@ import type { PointOutcome, PrecisionTarget } from "../../measure/execution/poin
 import { type MeasureReference, referenceText } from "../../measure/metrics/metrics.ts";
 import { factsSince, withResultOrigin } from "../../results/origin.ts";
 import type { Interval, PairedInterval } from "../../statistics/interval.ts";
+import { hasOneLatency } from "../sweep/default-metrics.ts";
 import { differenceOf, targetHalfWidthOf } from "./differences.ts";
 import { DesignComparison } from "./result.ts";
 import { type DifferenceOptions, readDifference, Session } from "./session.ts";
@@ -106,15 +107,16 @@ export async function comparePaired(
     );
   const found = await session.together(points, targetsOf).finally(() => session.close());
   const differences = differencesFrom(found, references, settings.level);
+  const cases = names.map((name) => ({ system: systems[name], workload }));
   const result = new DesignComparison({
     designs: found.map((point, i) => simulated(names[i], point, references, difference.level)),
     differences: differences.map(({ size: _, ...one }) => one),
     protocols: names.map((name) => systems[name].protocol),
+    isOneLatency: hasOneLatency(cases),
     level: difference.level,
     seed: settings.seed,
     unfair,
   });
-  const cases = names.map((name) => ({ system: systems[name], workload }));
   return withResultOrigin(result, {
     name: "difference",
     facts: factsSince(started, options),

@@ -9,6 +9,7 @@ import { spanText } from "../../measure/diagnosis/span-text.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
 import { mergeWarnings, warningSentences, withCaveats } from "../../measure/diagnosis/warning-text.ts";
 import {
+  type MeasureReference,
   metricInfo,
   metricTitle,
   readMetric,
@@ -20,12 +21,15 @@ import { BaseResult, plotEstimates, type Result } from "../../views/common.ts";
 import { notesOf } from "../../views/metric-table.ts";
 import type { FigureWords } from "../../views/plots/figure-text.ts";
 import { digits, headed, quantityInterval, TextTable, withTable } from "../../views/tables/text-table.ts";
+import { namedMetric } from "../sweep/default-metrics.ts";
 import type { DesignDifference, SimulatedDesign } from "./designs.ts";
 
 interface ComparisonData {
   readonly designs: readonly SimulatedDesign[];
   readonly differences: readonly DesignDifference[];
   readonly protocols: readonly string[];
+  /** Whether text calls the client latency by the name of the response time, which is the same. */
+  readonly isOneLatency?: boolean;
   readonly level: number;
   readonly seed: number;
   readonly unfair?: readonly Warning[];
@@ -47,12 +51,22 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
   readonly warnings: readonly Warning[];
   private readonly unfair: readonly Warning[];
   private readonly protocols: readonly string[];
+  private readonly isOneLatency: boolean;
 
-  constructor({ designs, differences, protocols, level, seed, unfair = [] }: ComparisonData) {
+  constructor({
+    designs,
+    differences,
+    protocols,
+    isOneLatency = false,
+    level,
+    seed,
+    unfair = [],
+  }: ComparisonData) {
     super();
     this.designs = designs;
     this.differences = differences;
     this.protocols = protocols;
+    this.isOneLatency = isOneLatency;
     this.level = level;
     this.seed = seed;
     this.unfair = unfair;
@@ -74,7 +88,7 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
    */
   plot(words?: FigureWords): Chart {
     const [{ measure }] = this.differences;
-    const reference = readMetric("compareDesigns", measure);
+    const reference = this.named(measure);
     const name = statisticTitle(reference, this.protocols);
     const metric = { name, dimension: metricInfo(reference.measure, this.protocols).dimension };
     const entries = this.designs.map(({ design, measures }) => [design, measures[measure]] as const);
@@ -82,6 +96,10 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
       { title: `Designs by ${name}`, name: "design", metric, entries, warnings: this.warnings },
       words,
     );
+  }
+
+  private named(measure: string): MeasureReference {
+    return namedMetric(readMetric("compareDesigns", measure), this.isOneLatency);
   }
 
   /** Returns one sentence per difference. */
@@ -119,11 +137,11 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
         ({ design: name, state }) => [design, than].includes(name) && !hasMeans(state),
       );
       if (unsteady === undefined)
-        return `${design} and ${than} cannot be compared: ${measure} was not measured.`;
+        return `${design} and ${than} cannot be compared: ${shownReference(this.named(measure), this.protocols)} was not measured.`;
       const other = unsteady.design === design ? than : design;
       return `${unsteady.design} cannot be compared with ${other}, because it has no steady state (${unsteady.reason}).`;
     }
-    const reference = readMetric("compareDesigns", measure);
+    const reference = this.named(measure);
     const { dimension } = metricInfo(reference.measure, this.protocols);
     const title = metricTitle(reference.measure, this.protocols);
     const statistic = reference.statistic === "mean" ? `mean ${title}` : `${reference.statistic} of ${title}`;
@@ -148,7 +166,7 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
     const rows = names.flatMap((measure) => this.designs.map((design) => ({ ...design, measure })));
     const isLossy = this.designs.some(({ lost }) => lost > 0);
     const cells = rows.map(({ design, measure, measures, state, lost }) => {
-      const reference = readMetric("compareDesigns", measure);
+      const reference = this.named(measure);
       const own = measures[measure];
       const { dimension } = metricInfo(reference.measure, this.protocols);
       const text = (interval: Interval): string => quantityInterval(interval, dimension);

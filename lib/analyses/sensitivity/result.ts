@@ -18,6 +18,7 @@ import type { VarianceShare } from "../../statistics/variance-shares.ts";
 import { BaseResult, type Result } from "../../views/common.ts";
 import { type FigureWords, parameterTitle, WORD_KEYS, warned } from "../../views/plots/figure-text.ts";
 import { columnUnit, digits, intervalText, TextTable, withTable } from "../../views/tables/text-table.ts";
+import { namedMetric } from "../sweep/default-metrics.ts";
 import type { ParameterEffect, RangeEnd } from "./effects.ts";
 import type { Corner, Corners } from "./interactions.ts";
 import type { UncertainParameter } from "./ranges.ts";
@@ -37,6 +38,8 @@ interface SensitivityData {
   readonly shares: readonly VarianceShare[] | string | null;
   readonly models: readonly string[];
   readonly protocol: string;
+  /** Whether text calls the client latency by the name of the response time, which is the same. */
+  readonly isOneLatency?: boolean;
   readonly level: number;
   readonly seed: number;
 }
@@ -164,7 +167,9 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
   }
 
   private shown(measure: string): string {
-    return shownReference(readMetric(WHERE, measure), [this.facts.protocol]);
+    return shownReference(namedMetric(readMetric(WHERE, measure), this.facts.isOneLatency), [
+      this.facts.protocol,
+    ]);
   }
 
   /** Returns a table with one row per parameter and metric. */
@@ -277,7 +282,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     const measure = y ?? measures[0];
     const found = this.facts.centres.find(([name]) => name === measure);
     if (found === undefined) throw unknownName(where, "metric", measure, measures);
-    const reference = readMetric(where, measure);
+    const reference = namedMetric(readMetric(where, measure), this.facts.isOneLatency);
     const { dimension } = metricInfo(reference.measure, [this.facts.protocol]);
     const title = metricTitle(reference.measure, [this.facts.protocol]);
     const name = reference.statistic === "mean" ? title : `${reference.statistic} of ${title}`;

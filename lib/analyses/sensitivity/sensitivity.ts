@@ -21,6 +21,7 @@ import {
   readDifference,
   Session,
 } from "../difference/session.ts";
+import { hasOneLatency } from "../sweep/default-metrics.ts";
 import { modelEvaluator } from "./by-model.ts";
 import { simulationEvaluator } from "./by-simulation.ts";
 import { effectsOf, pointsOf, swingOf, warningsOf } from "./effects.ts";
@@ -105,6 +106,7 @@ export async function findSensitivity(
       : await cornersOf(evaluator, uncertain, effects.slice(0, parameters.length), precision);
     const wantsIndices = interactions && corners !== null;
     const overload = corners?.highest.reason ?? corners?.lowest.reason ?? null;
+    const cases = [{ system: from.systemAt(centre), workload: from.workloadAt(centre) }];
     const result = new SensitivityAnswer({
       ...uncertain,
       effects,
@@ -116,10 +118,10 @@ export async function findSensitivity(
       centres: references.map((reference, i) => [referenceText(reference), outcomes[i].value(0)] as const),
       models: evaluator.models,
       protocol: from.systemAt(centre).protocol,
+      isOneLatency: hasOneLatency(cases),
       level,
       seed: settings.seed,
     });
-    const cases = [{ system: from.systemAt(centre), workload: from.workloadAt(centre) }];
     return withResultOrigin(result, { name: "sensitivity", facts: factsSince(started, options), cases });
   } finally {
     await evaluator.close();

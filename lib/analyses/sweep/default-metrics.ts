@@ -141,6 +141,23 @@ export function withClientLatencies(
   return isRemote || differs ? [CLIENT, ...measures] : measures;
 }
 
+/**
+ * Returns whether all systems are simulations whose client latency is their response time. Distant clients, faults,
+ * and retries make the two differ.
+ */
+export const hasOneLatency = (cases: Parameters<typeof withClientLatencies>[1]): boolean =>
+  cases.every(
+    (one) =>
+      findProtocol(one.system.protocol)?.processes !== undefined &&
+      !withClientLatencies([COMMIT], [one], true).includes(CLIENT),
+  );
+
+/** Returns the metric under whose name text shows a result. Its key in JSON stays `reference`. */
+export const namedMetric = (reference: MeasureReference, isOneLatency = false): MeasureReference =>
+  isOneLatency && reference.measure === CLIENT.measure
+    ? { ...reference, measure: COMMIT.measure }
+    : reference;
+
 /** Returns false for an unknown client location. The run reports that error later, along with the point. */
 function planHasRemoteClients({
   system,
