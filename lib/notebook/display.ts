@@ -13,7 +13,14 @@ import {
   terminalLine,
   throttledLine,
 } from "../measure/progress/progress-line.ts";
-import { asMimeBundle, figureBundle, type MimeBundle, type PlotlyFigure, PROGRESS_MIME } from "./mime.ts";
+import {
+  asMimeBundle,
+  figureBundle,
+  type MimeBundle,
+  type PlotlyFigure,
+  PROGRESS_MIME,
+  withNarrowLayout,
+} from "./mime.ts";
 
 type WriteDisplay = (
   display: {
@@ -101,7 +108,7 @@ export function displayFigure(
   figure: PlotlyFigure,
   pictures: { svg?: string; html?: string } = {},
 ): MimeBundle {
-  return displayBundle(figureBundle(figure, pictures));
+  return displayBundle(withNarrowLayout(figure, figureBundle(figure, pictures)));
 }
 
 /** A progress line that updates in place. */

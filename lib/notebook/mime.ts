@@ -2,14 +2,18 @@
 
 import { withFootnote } from "../charts/caption.ts";
 import { RICH_DISPLAY } from "../charts/display-symbols.ts";
+import { isAsBuilt, REDRAW } from "../charts/drawing.ts";
 import { figureBundle as chartBundle } from "../charts/export/mime.ts";
 import type { Figure } from "../charts/figure.ts";
 import { laidOut } from "../charts/figures/plain-plotly.ts";
+import { isNarrow } from "../charts/narrow.ts";
+import { staticSvg } from "../charts/svg/svg.ts";
 import { orElse, REJECTIONS } from "../core/errors.ts";
 import { escapeHtml } from "../core/html-text.ts";
 import { isRows, type Row } from "../views/rows/columns.ts";
 import { rowTable } from "../views/rows/row-table.ts";
 import { derivativeBundle, isModel, modelBundle } from "./main-equation.ts";
+import { NARROW_MIME } from "./summary-outputs.ts";
 
 /** One output in several formats, keyed by MIME type. A viewer shows the richest format that it supports. */
 export type MimeBundle = Readonly<Record<string, unknown>>;
@@ -65,7 +69,7 @@ export function asMimeBundle(value: unknown): MimeBundle | Promise<MimeBundle> |
   const rich = value as Partial<RichValue>;
   if (typeof rich[RICH_DISPLAY] === "function") return rich[RICH_DISPLAY]();
   if (value instanceof Promise) return { "text/plain": "Promise: put await before it to get its value" };
-  if (isPlotlyFigure(value)) return figureBundle(value);
+  if (isPlotlyFigure(value)) return withNarrowLayout(value, figureBundle(value));
   return rowsBundle(value) ?? derivativeBundle(value) ?? mathjsBundle(value);
 }
 
@@ -119,7 +123,7 @@ function ifDrawable<Result>(draw: () => Result): Result | undefined {
 }
 
 /** Lays out plain Plotly bars or lines for the static renderer. Returns undefined for any other figure. */
-export const plainFigure = ({ data, layout }: PlotlyFigure, size = {}): Figure | undefined =>
+const plainFigure = ({ data, layout }: PlotlyFigure, size = {}): Figure | undefined =>
   ifDrawable(() => laidOut(data, layout, size));
 
 /** Returns a bundle with a static image, or undefined if the static renderer cannot draw the figure. */
@@ -142,4 +146,36 @@ export function figureBundle(
     ...(pictures.html === undefined ? {} : { "text/html": pictures.html }),
     ...(pictures.svg === undefined ? {} : { "image/svg+xml": pictures.svg }),
   };
+}
+
+/** Returns the function that redraws a chart, unless it is Plotly JSON that was written or edited. */
+export function redrawOf(
+  chart: PlotlyFigure,
+): ((text: { title?: string; width?: number }) => Figure) | undefined {
+  return REDRAW in chart && isAsBuilt(chart as unknown as Figure) ? (chart[REDRAW] as never) : undefined;
+}
+
+/** Width of a chart on a phone or in a list of notebooks, in pixels. */
+const NARROW_WIDTH = 420;
+/** Length of the largest SVG whose chart is drawn a second time in case it is a key chart. */
+const MAX_REDRAWN = 200_000;
+
+/** Redraws a chart for phones and thumbnails. Returns undefined if only Plotly can draw the chart. */
+export function narrowSvg(chart: PlotlyFigure): string | undefined {
+  const size = { width: NARROW_WIDTH };
+  return ifDrawable(() => {
+    const narrow = redrawOf(chart)?.(size) ?? plainFigure(chart, size);
+    return narrow && staticSvg(narrow);
+  });
+}
+
+/**
+ * Adds the narrow layout to the bundle of a wide chart. A stored chart cannot be laid out again, and the kernel does not
+ * know which cell has the key chart.
+ */
+export function withNarrowLayout(chart: PlotlyFigure, bundle: MimeBundle): MimeBundle {
+  const wide = bundle["image/svg+xml"];
+  const { width } = (chart.layout ?? {}) as { readonly width?: number };
+  const svg = typeof wide === "string" && wide.length <= MAX_REDRAWN && !isNarrow(width) && narrowSvg(chart);
+  return svg ? { ...bundle, [NARROW_MIME]: { svg } } : bundle;
 }

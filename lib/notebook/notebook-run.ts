@@ -33,7 +33,7 @@ import {
 import { injectParameters, type ParameterValue, resultNames } from "./notebook-parameters.ts";
 import { type FileUse, withFiles, withMark } from "./out-of-date.ts";
 import { projectRoot } from "./project-root.ts";
-import { FALSE_CLAIM } from "./summary-outputs.ts";
+import { FALSE_CLAIM, withoutSpareLayouts } from "./summary-outputs.ts";
 
 export interface NotebookProgress {
   /** 1-based index among the non-empty code cells, as in `In [1]`. */
@@ -317,7 +317,7 @@ class Run {
       const outputs = this.#done.get(cell.id)?.outputs.outputs ?? [];
       const execution_count = this.#counts.get(cell.id) ?? null;
       const ran = withFiles(withMark(cell, false), this.#files.get(cell.id));
-      return { ...ran, outputs: withoutProgress(outputs), execution_count };
+      return { ...ran, outputs: withoutSpareLayouts(cell, withoutProgress(outputs)), execution_count };
     });
     const { metadata } = this.#notebook;
     const own = { ...(metadata["protolab"] as object | undefined), format: FILE_FORMATS.notebook };

@@ -1,11 +1,18 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { cdfFigure } from "../charts/figures/cdf.ts";
 import { formula } from "../scenario/formula.ts";
 import { slow } from "../slow.fixture.ts";
 import { asMimeBundle, type MimeBundle } from "./mime.ts";
 import type { Cell, Notebook, Output } from "./notebook-file.ts";
 import { notebookReport } from "./report/report.ts";
-import { findingsOf, keyChartOf, liftedSummary } from "./summary-outputs.ts";
+import {
+  findingsOf,
+  keyChartOf,
+  liftedSummary,
+  NARROW_MIME,
+  withoutSpareLayouts,
+} from "./summary-outputs.ts";
 
 const shown = (data: MimeBundle): Output => ({ output_type: "display_data", metadata: {}, data });
 const chart = (name: string): Output => shown({ "image/svg+xml": `<svg id="${name}"/>`, "text/plain": name });
@@ -58,4 +65,19 @@ test("without a displayed formula, the summary has the last equation of the pros
   const cells = [prose("$$a = 1$$ and $$b = 2$$"), code([chart("key")], ["key-chart"]), prose("$$c = 3$$")];
   const equation = liftedSummary({ cells }).at(-1);
   assert.equal(equation && "data" in equation && equation.data["text/markdown"], "$$b = 2$$");
+});
+
+test("a key chart keeps its width under its cell, and has a narrow layout for lists and phones", () => {
+  const wide = cdfFigure({ x: { name: "latency" }, series: [{ name: "a", samples: [1, 2] }] });
+  const [bundle, narrow] = [wide, wide.withLayout({ width: 400 })].map(
+    (one) => asMimeBundle(one) as MimeBundle,
+  );
+  const outputs = [shown(bundle)];
+  const key = code(outputs, ["key-chart"]);
+  assert.match(String(bundle["image/svg+xml"]), /^<svg [^>]*width="860"/);
+  assert.match(keyChartOf({ ...notebookWith([]), cells: [key] }) ?? "", /^<svg [^>]*width="420"/);
+  assert.ok(!(NARROW_MIME in narrow));
+  const { [NARROW_MIME]: _, ...others } = bundle;
+  assert.deepEqual(withoutSpareLayouts(key, outputs), outputs);
+  assert.deepEqual(withoutSpareLayouts(code([]), outputs), [shown(others)]);
 });

@@ -1,13 +1,16 @@
 /** Reads a notebook's summary from its stored outputs: those of `summaryDisplay`, or those of a tagged cell. */
 
 import { escapeHtml } from "../core/html-text.ts";
-import { joined, type MultilineText, type Notebook, type Output } from "./notebook-file.ts";
+import { type Cell, joined, type MultilineText, type Notebook, type Output } from "./notebook-file.ts";
 
 /** The MIME type that marks an output as part of the summary. Other viewers ignore it. */
 export const SUMMARY_MIME = "application/vnd.protolab.summary+json";
 
 /** The MIME type that marks an output as a typeset formula. */
 export const FORMULA_MIME = "application/vnd.protolab.formula+json";
+
+/** The MIME type of a chart's second layout, `{ svg }`, for phones and thumbnails. Other viewers ignore it. */
+export const NARROW_MIME = "application/vnd.protolab.narrow+json";
 
 /** The tag of the cell whose chart a report lifts to its first screen. */
 export const KEY_CHART_TAG = "key-chart";
@@ -82,8 +85,9 @@ export function liftedSummary({ cells }: Pick<Notebook, "cells">): Output[] {
   const chart = at < 0 ? undefined : last(at, "image/svg+xml", "image/png", "application/vnd.plotly.v1+json");
   if (chart === undefined) return [];
   const findings = claimsOf(cells);
+  const { svg: narrow } = (chart[NARROW_MIME] ?? {}) as { readonly svg?: unknown };
   const parts: [SummaryPart, Readonly<Record<string, unknown>> | undefined][] = [
-    [{ part: "chart" }, chart],
+    [{ part: "chart", ...(typeof narrow === "string" && { narrow }) }, chart],
     [{ part: "findings", findings }, findings.length > 0 ? findingsBundle(findings) : undefined],
     [{ part: "equation" }, last(0, FORMULA_MIME) ?? lastEquationOf(cells.slice(0, at))],
   ];
@@ -92,6 +96,16 @@ export function liftedSummary({ cells }: Pick<Notebook, "cells">): Output[] {
       ? { output_type: "display_data" as const, metadata: {}, data: { ...data, [SUMMARY_MIME]: part } }
       : [],
   );
+}
+
+/** Returns a cell's outputs without the narrow layouts of its charts, unless it has the key chart. */
+export function withoutSpareLayouts({ metadata }: Pick<Cell, "metadata">, outputs: Output[]): Output[] {
+  if (metadata.tags?.includes(KEY_CHART_TAG)) return outputs;
+  return outputs.map((output) => {
+    if (!("data" in output)) return output;
+    const { [NARROW_MIME]: _, ...data } = output.data;
+    return { ...output, data };
+  });
 }
 
 const outputOf = (notebook: Notebook, part: SummaryPart["part"]): Output | undefined =>

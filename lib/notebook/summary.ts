@@ -5,15 +5,19 @@
  * later cell fills them in with Jupyter's `update_display_data` message.
  */
 
-import { isAsBuilt, REDRAW } from "../charts/drawing.ts";
-import type { Figure } from "../charts/figure.ts";
 import { titleOf } from "../charts/figures/plain-plotly.ts";
-import { staticSvg } from "../charts/svg/svg.ts";
 import { checkKeys, DomainError, show } from "../core/errors.ts";
 import { watchClaims } from "./claim.ts";
 import { updatableDisplay } from "./display.ts";
 import { type EquationSource, mainEquation } from "./main-equation.ts";
-import { figureBundle, isPlotlyFigure, type MimeBundle, type PlotlyFigure, plainFigure } from "./mime.ts";
+import {
+  figureBundle,
+  isPlotlyFigure,
+  type MimeBundle,
+  narrowSvg,
+  type PlotlyFigure,
+  redrawOf,
+} from "./mime.ts";
 import { CAUTION, findingsBundle, NO_LONGER, SUMMARY_MIME, type SummaryPart } from "./summary-outputs.ts";
 
 /** The contents of a notebook's summary. */
@@ -37,8 +41,6 @@ export interface SummaryDisplay {
   mark<Shown extends PlotlyFigure>(chart: Shown): Shown;
 }
 
-/** Width of the key chart on a phone, in pixels. */
-const NARROW_WIDTH = 420;
 const PENDING = "The summary appears here when the notebook has run.";
 
 const asPart = (part: SummaryPart, bundle: MimeBundle): MimeBundle => ({ ...bundle, [SUMMARY_MIME]: part });
@@ -78,17 +80,13 @@ export function summaryDisplay(): SummaryDisplay {
       const { findings, equation } = summary;
       const chart = mark(summary.chart);
       const typeset = equation === undefined ? { "text/plain": "" } : mainEquation(equation);
-      showChart(asPart({ part: "chart", ...narrowChart(chart) }, figureBundle(chart)));
+      const narrow = narrowSvg(chart);
+      showChart(asPart({ part: "chart", ...(narrow && { narrow }) }, figureBundle(chart)));
       showEquation(asPart({ part: "equation" }, typeset));
       stated = findings;
       listFindings();
     },
   };
-}
-
-/** Returns the function that redraws a chart, unless it is Plotly JSON that was written or edited. */
-function redrawOf(chart: PlotlyFigure): ((text: { title?: string; width?: number }) => Figure) | undefined {
-  return REDRAW in chart && isAsBuilt(chart as unknown as Figure) ? (chart[REDRAW] as never) : undefined;
 }
 
 /** Marks a chart's title, which states a finding that a false claim may contradict. */
@@ -99,13 +97,6 @@ function unconfirmed(chart: PlotlyFigure): PlotlyFigure {
   const { title } = (chart.layout ?? {}) as { readonly title?: object | string };
   const marked = { ...(typeof title === "object" && title), text: `Unconfirmed: ${text}` };
   return { ...chart, layout: { ...chart.layout, title: marked } };
-}
-
-/** Redraws a chart for phones and thumbnails. Returns no field if only Plotly can draw the chart. */
-function narrowChart(chart: PlotlyFigure): Pick<SummaryPart, "narrow"> {
-  const size = { width: NARROW_WIDTH };
-  const narrow = redrawOf(chart)?.(size) ?? plainFigure(chart, size);
-  return narrow === undefined ? {} : { narrow: staticSvg(narrow) };
 }
 
 function checkSummary(summary: Summary): void {

@@ -55,6 +55,7 @@ for (const file of notebookFiles())
       ["chart", "findings", "equation"],
     );
     assert.ok(keyChartOf(notebook), "the key chart has a static image");
+    assert.doesNotMatch(codeOf(notebook), /\bwidth: [1-5]\d\d\b/, "charts fill their column");
     assert.match(
       shownBy({ ...first, cell_type: "code", outputs: summary } as Cell)[2],
       /\S/,

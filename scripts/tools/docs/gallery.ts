@@ -45,7 +45,7 @@ export function gallery(): string {
   return sections.join("\n\n");
 }
 
-/** Shows a chart for a paper's column at the width of the gallery's cards. */
+/** Shows a chart's narrow layout at the width of the gallery's cards. */
 const enlarged = (svg: string): string =>
   svg.replace(
     / width="([\d.]+)" height="([\d.]+)"/,
