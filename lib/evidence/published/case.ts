@@ -61,6 +61,12 @@ export interface ReproduceContext {
   progress(fraction: number): void;
 }
 
+/** The name of a case, and its offered load in requests per second. */
+export interface LoadedCase {
+  readonly name: string;
+  readonly offered: number;
+}
+
 /** The reproduction of one published table. */
 export interface Reproduction {
   readonly table: string;
@@ -71,6 +77,8 @@ export interface Reproduction {
    * mentions simulation.
    */
   readonly onlySimulated?: true;
+  /** Returns the name and the offered load of a row's cases, for the baseline "more load is slower." */
+  caseOf?(row: PublishedTable["rows"][number]): LoadedCase;
   run(context: ReproduceContext): Promise<ReproducedCase[]>;
 }
 

@@ -78,8 +78,14 @@ function latencies(
 const isBelowSaturation = (row: Readonly<Record<string, string | number>>): boolean =>
   Number(row.consensus_tx_s) > 0.75 * Number(row.offered_tx_s) && Number(row.end_to_end_ms) < 2100;
 
+const caseOf: NonNullable<Reproduction["caseOf"]> = (row) => ({
+  name: `${row.protocol}, ${row.nodes} nodes, ${row.offered_tx_s}/s`,
+  offered: Number(row.offered_tx_s),
+});
+
 export const bftWanHotstuff: Reproduction = {
   table: "bft_wan_hotstuff",
+  caseOf,
   tried:
     "block commit time and client latency below saturation, simulated with the RTTs in the table wan_rtt_aws14; the time to fill a 500 kB batch is not simulated",
   async run(context) {
@@ -88,8 +94,8 @@ export const bftWanHotstuff: Reproduction = {
     const rows = cases.table.rows.filter(isBelowSaturation);
     for (const [i, row] of rows.entries()) {
       const kind = KINDS[row.protocol];
-      const [block, client] = await latencies(kind, Number(row.nodes), Number(row.offered_tx_s), context);
-      const name = `${row.protocol}, ${row.nodes} nodes, ${row.offered_tx_s}/s`;
+      const { name, offered } = caseOf(row);
+      const [block, client] = await latencies(kind, Number(row.nodes), offered, context);
       const note = kind === "leader" ? SCATTER_NOTE : STORAGE_NOTE;
       cases.simulated(name, BLOCK_TIME, Number(row.consensus_ms), block, tolerance, note);
       if (kind !== "full batches")

@@ -7,7 +7,16 @@ import { slow } from "../../slow.fixture.ts";
 import type { ReproducedCase } from "./case.ts";
 import { type Evidence, evidenceOf } from "./evidence.ts";
 import { readReproducedTable, withTablesReplaced } from "./reproduced-table.ts";
-import { type ClassifiedCase, classify, GROUPS, skillOf, tally } from "./tally.ts";
+import {
+  type ClassifiedCase,
+  classify,
+  directionScore,
+  errorsOf,
+  GROUPS,
+  loadBaseline,
+  skillOf,
+  tally,
+} from "./tally.ts";
 
 const stored = readReproducedTable(projectFile("data/golden/reproduced.csv"));
 const all = classify(stored);
@@ -108,9 +117,8 @@ test("compared, excluded, and omitted rows add up to the table", () => {
   }
 });
 
-test("one constant per metric matches all 66 numbers of Tusk", () => {
-  const tusk = of("bft_wan_narwhal", "bft_wan_workers");
-  assert.equal(tusk.filter(({ constantAgrees }) => constantAgrees).length, 66);
+test("one constant per metric matches all 40 numbers of Tusk with four nodes", () => {
+  assert.equal(tally(of("bft_wan_workers")).constant, 40);
   assert.equal(tally(of("retries_measured")).constant, 5);
 });
 
@@ -157,4 +165,29 @@ test("only counted values of one series are ranked, and only if they clearly dif
   assert.deepEqual(rest, { error: 0.25, pairs: 2, ranked: 0.5, flat: 1 });
   assert.equal(constantError, (200 / 105 - 1) / 2);
   assert.equal(skillOf([one(1, 5), one(2, 6)]).ranked, 1);
+  // Protolab predicts that 125 < 250 < 300. Only the last two are in the wrong order, and they are 20% apart.
+  assert.deepEqual(directionScore(cases), { pairs: 3, ranked: 2 / 3 });
+  assert.deepEqual(directionScore(cases, 0.5), { pairs: 2, ranked: 1 });
+});
+
+test("the baseline of load orders cases by their offered load, if the table has one", () => {
+  const blockTimes = (...names: string[]): ClassifiedCase[] =>
+    names.map((name) => of("bft_wan_hotstuff").find((one) => one.case.endsWith(name)) as ClassifiedCase);
+  // The measured times are 845, 950, and 1150 ms, and then 984, 704, and 721 ms.
+  const rising = blockTimes("10 nodes, 10000/s", "10 nodes, 80000/s", "10 nodes, 100000/s");
+  assert.deepEqual(loadBaseline(rising), { pairs: 3, ranked: 1 });
+  const falling = blockTimes("10 nodes, 50000/s", "10 nodes, 60000/s", "10 nodes, 70000/s");
+  assert.deepEqual(loadBaseline(falling), { pairs: 2, ranked: 0 });
+  assert.equal(loadBaseline(of("retries_measured")), null);
+});
+
+test("HotStuff ranks at least 75% of its 287 pairs correctly", () => {
+  const { pairs, ranked } = skillOf(of("bft_wan_hotstuff"));
+  assert.ok(pairs === 287 && Number(ranked) >= 0.75, `${ranked} of ${pairs}`);
+});
+
+test("Tusk with ten nodes is within 10% around saturation, and those values count", () => {
+  const names = [120_000, 130_000, 150_000].map((rate) => `Tusk, 10 nodes, ${rate}/s`);
+  const errors = errorsOf(of("bft_wan_narwhal").filter((one) => names.includes(one.case)));
+  assert.ok(errors.length === 6 && Math.max(...errors) < 0.1, errors.join());
 });

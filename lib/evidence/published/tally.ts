@@ -116,15 +116,18 @@ export function tally(cases: readonly ClassifiedCase[]): Tally {
   };
 }
 
-/** Scores that do not depend on a tolerance. */
-export interface Skill {
-  /** Median relative errors of Protolab and of the baseline. Reference values of 0 are left out. */
+/** A score on pairs of counted values from one table and metric. */
+export interface PairScore {
+  readonly pairs: number;
+  /** Fraction of the pairs in the right order, or null if there are none. Ties count half, so a constant gets 0.5. */
+  readonly ranked: number | null;
+}
+
+/** Scores that do not depend on a tolerance. The pairs are those whose reference values differ by over `DISTINCT`. */
+export interface Skill extends PairScore {
+  /** Median relative errors of Protolab and of the baseline. */
   readonly error: number;
   readonly constantError: number;
-  /** Number of pairs of one table and metric whose reference values differ by more than `DISTINCT`. */
-  readonly pairs: number;
-  /** Fraction of these pairs in the right order, or null if there are none. Ties count half, so a constant gets 0.5. */
-  readonly ranked: number | null;
   /** Number of values in series that are so flat or short that the baseline matches all of them. */
   readonly flat: number;
 }
@@ -132,28 +135,62 @@ export interface Skill {
 /** Relative difference below which the order of two measurements may be noise. */
 export const DISTINCT = 0.1;
 
-export function skillOf(cases: readonly ClassifiedCase[]): Skill {
-  const counted = cases.filter(({ role }) => role === "counted");
-  const errorOf = (field: "ours" | "constant"): number =>
-    median(
-      counted
-        .filter(({ published }) => published !== 0)
-        .map((one) => Math.abs(one[field] / one.published - 1)),
-    );
-  const series = grouped(counted, ({ table, measure }) => `${table} ${measure}`);
-  const scores = series.flatMap((all) =>
+type ValueOf = (one: ClassifiedCase) => number;
+const measured: ValueOf = ({ published }) => published;
+const predicted: ValueOf = ({ ours }) => ours;
+
+const seriesOf = (cases: readonly ClassifiedCase[]): ClassifiedCase[][] =>
+  grouped(
+    cases.filter(({ role }) => role === "counted"),
+    ({ table, measure }) => `${table} ${measure}`,
+  );
+
+/** Returns the absolute relative errors of the counted values. Reference values of 0 are left out. */
+export const errorsOf = (cases: readonly ClassifiedCase[], guess = predicted): number[] =>
+  cases
+    .filter(({ role, published }) => role === "counted" && published !== 0)
+    .map((one) => Math.abs(guess(one) / one.published - 1));
+
+/** Selects the pairs whose `selecting` values differ by over `gap`, and scores whether `other` has the same order. */
+function pairScore(
+  cases: readonly ClassifiedCase[],
+  selecting: ValueOf,
+  other: ValueOf,
+  gap: number,
+): PairScore {
+  const scores = seriesOf(cases).flatMap((all) =>
     all.flatMap((low) =>
       all
-        .filter((high) => high.published - low.published > DISTINCT * Math.abs(low.published))
-        .map((high) => (1 + Math.sign(high.ours - low.ours)) / 2),
+        .filter((high) => selecting(high) - selecting(low) > gap * Math.abs(selecting(low)))
+        .map((high) => (1 + Math.sign(other(high) - other(low))) / 2),
     ),
   );
+  return { pairs: scores.length, ranked: scores.length === 0 ? null : mean(scores) };
+}
+
+/** Scores the direction of predicted differences above `gap`. Unlike a measured difference, a user knows these. */
+export const directionScore = (cases: readonly ClassifiedCase[], gap = DISTINCT): PairScore =>
+  pairScore(cases, predicted, measured, gap);
+
+/** Scores the baseline "more load is slower" on the pairs of `skillOf`. Returns null unless every load is known. */
+export function loadBaseline(cases: readonly ClassifiedCase[]): PairScore | null {
+  const loads = new Map<string, number>();
+  for (const { table, caseOf } of reproductionsOf([...new Set(cases.map((one) => one.table))])) {
+    if (caseOf === undefined) return null;
+    for (const { name, offered } of publishedTable(table).rows.map(caseOf))
+      loads.set(`${table} ${name}`, offered);
+  }
+  return pairScore(cases, measured, (one) => loads.get(`${one.table} ${one.case}`) as number, DISTINCT);
+}
+
+export function skillOf(cases: readonly ClassifiedCase[]): Skill {
   return {
-    error: errorOf("ours"),
-    constantError: errorOf("constant"),
-    pairs: scores.length,
-    ranked: scores.length === 0 ? null : mean(scores),
-    flat: series.filter((all) => all.every(({ constantAgrees }) => constantAgrees)).flat().length,
+    error: median(errorsOf(cases)),
+    constantError: median(errorsOf(cases, ({ constant }) => constant)),
+    ...pairScore(cases, measured, predicted, DISTINCT),
+    flat: seriesOf(cases)
+      .filter((all) => all.every(({ constantAgrees }) => constantAgrees))
+      .flat().length,
   };
 }
 

@@ -1,12 +1,18 @@
 /** Generates the manual's accuracy figures from `data/golden/reproduced.csv` and the tables' headers. */
 
+import { mean, quantile } from "simple-statistics";
 import { CAVEAT_KINDS, type Evidence, evidenceOf } from "../../../lib/evidence/published/evidence.ts";
 import { readReproducedTable } from "../../../lib/evidence/published/reproduced-table.ts";
 import {
   type ClassifiedCase,
   classify,
+  DISTINCT,
+  directionScore,
+  errorsOf,
   GROUPS,
   grouped,
+  loadBaseline,
+  type PairScore,
   skillOf,
   tally,
 } from "../../../lib/evidence/published/tally.ts";
@@ -14,7 +20,7 @@ import { publishedNames, publishedTable } from "../../../lib/input/published-tab
 import { modelIndex } from "../../../lib/models/index.ts";
 import { sources } from "../../tests/conventions/sources.ts";
 import { code, plain, table } from "./markdown.ts";
-import { REAL_SYSTEMS } from "./real-systems.ts";
+import { FRANKEN_PAXOS, REAL_SYSTEMS, SCORED_APART } from "./real-systems.ts";
 
 type Cases = readonly ClassifiedCase[];
 
@@ -30,7 +36,7 @@ const isReal = (all: Cases): boolean => !["theory", "computed"].includes(headerO
 const predictions = (): Cases => cases().filter(GROUPS["simulations against published measurements"]);
 const ownMeasurements = (): Cases =>
   cases().filter(GROUPS["simulations against Protolab's own measurements"]);
-export const percent = (fraction: number | null): string =>
+const percent = (fraction: number | null): string =>
   fraction === null ? "" : `${Number((100 * fraction).toPrecision(2))}%`;
 
 function score(all: Cases, field: "agree" | "constant" = "agree"): string {
@@ -38,48 +44,63 @@ function score(all: Cases, field: "agree" | "constant" = "agree"): string {
   return counts.counted === 0 ? "" : `${counts[field]}/${counts.counted}`;
 }
 
-/**
- * Summarizes how well simulations predict real systems, compared with a baseline that predicts one constant
- * per table and metric.
- */
-export function accuracyFigures() {
+const ninetieth = (all: Cases): string => percent(quantile(errorsOf(all), 0.9));
+const pairText = ({ ranked, pairs }: PairScore): string =>
+  ranked === null ? "" : `${percent(ranked)} of ${pairs.toLocaleString("en-US")}`;
+
+/** States how far simulations are from real systems, in the sentences that the README and the manual share. */
+export function accuracySummary(): string {
+  const [published, own] = [predictions(), ownMeasurements()];
+  const { name, values, error } = FRANKEN_PAXOS;
+  return [
+    `Against ${tally(published).counted} published values, mostly below saturation, half of the simulated values are within ${percent(skillOf(published).error)}, and nine in ten within ${ninetieth(published)}.`,
+    `For ${tally(own).counted} values that we measured, these figures are ${percent(skillOf(own).error)} and ${ninetieth(own)}, but ${values} more from ${name} have median errors of ${error}.`,
+    `Where Protolab predicts a difference of over ${percent(DISTINCT)}, the published values confirm its direction in ${percent(directionScore(published).ranked)} of cases.`,
+    "Many inputs were fitted or chosen in hindsight.",
+  ].join(" ");
+}
+
+/** Tabulates how often two configurations are put in the right order. */
+export function directions(): string {
+  const groups = [predictions(), ownMeasurements()];
+  const row = (title: string, of: (all: Cases) => PairScore): string[] => [
+    title,
+    ...groups.map((all) => pairText(of(all))),
+  ];
+  const scores = byTable(predictions())
+    .map((all) => directionScore(all))
+    .filter(({ pairs }) => pairs > 0);
+  const [first, second] = scores.map(({ pairs }) => pairs).sort((a, b) => b - a);
+  return [
+    table(
+      ["pairs with a", ">published values", ">our own values"],
+      [
+        ...[DISTINCT, 0.5].map((gap) =>
+          row(`predicted difference of over ${percent(gap)}`, (all) => directionScore(all, gap)),
+        ),
+        row(`measured difference of over ${percent(DISTINCT)}`, skillOf),
+      ],
+    ),
+    `Pairs share values, so they are not independent. Two tables give ${first + second} of the first ${directionScore(predictions()).pairs}. ` +
+      `If each of the ${scores.length} tables with such pairs has the same weight, ${percent(mean(scores.map(({ ranked }) => ranked as number)))} are right.`,
+  ].join("\n\n");
+}
+
+/** States the verdicts on published values, with the baseline, the blind tests, and the exclusions. */
+function verdictSummary(): string {
   const { agree, counted, constant, tolerance } = tally(predictions());
-  const excluded = byTable(predictions()).reduce((sum, all) => sum + headerOf(all).excludedRows, 0);
-  const notBlind = byTable(predictions()).filter((all) =>
-    headerOf(all).caveats.some(({ kind }) => kind === "hindsight" || kind === "late tolerance"),
-  );
-  const own = tally(ownMeasurements());
-  const blind = agree - tally(notBlind.flat()).agree;
-  return {
-    agree,
-    counted,
-    constant,
-    tolerance: percent(tolerance),
-    blind,
-    excluded,
-    own,
-    ...skillOf(predictions()),
-  };
-}
-
-/** States the scores that do not depend on a tolerance. */
-function skillHeadline(): string {
-  const { counted, error, constantError, ranked } = accuracyFigures();
-  return (
-    `On ${counted} published measurements of real systems, simulations have a median error of ${percent(error)} and rank ${percent(ranked)} of the pairs of configurations correctly. ` +
-    `Guessing one constant per table and metric gives ${percent(constantError)} and 50%.`
-  );
-}
-
-function accuracyHeadline(): string {
-  const { agree, counted, constant, tolerance, blind, excluded, own, flat } = accuracyFigures();
-  return (
-    `${skillHeadline()}\n\nSimulations agree with ${agree} of the ${counted} measurements, at a median tolerance of ` +
-    `${tolerance}. A trivial baseline, one constant per table and metric, agrees with ${constant}, of which ${flat} lie in series where it cannot miss. ` +
-    `Only ${blind} of the ${agree} are from tables whose model, data, and tolerance were all fixed in advance. ` +
-    `Another ${excluded} table rows were excluded because of their results. ` +
-    `Simulations also agree with ${own.agree} of ${own.counted} of Protolab's own measurements.`
-  );
+  const { constantError, flat } = skillOf(predictions());
+  const tables = byTable(predictions());
+  const excluded = tables.reduce((sum, all) => sum + headerOf(all).excludedRows, 0);
+  const isBlind = (all: Cases): boolean =>
+    headerOf(all).caveats.every(({ kind }) => kind !== "hindsight" && kind !== "late tolerance");
+  const blind = tally(tables.filter(isBlind).flat());
+  return [
+    `- Simulations agree with ${agree} of the ${counted} published values, at a median tolerance of ${percent(tolerance)}.`,
+    `- Only ${blind.counted} values were blind tests, whose model, data, and tolerance were all fixed in advance. Of those, ${blind.agree} agree.`,
+    `- Another ${excluded} table rows were excluded because of their results.`,
+    `- The baseline of one constant per table and metric has a median error of ${percent(constantError)}. It agrees with ${constant} values, of which ${flat} lie in series where it cannot miss.`,
+  ].join("\n");
 }
 
 /** Generates the accuracy summary and a table of counts for each kind of evidence. */
@@ -91,26 +112,11 @@ export function reproducedTotals(): string {
   });
   const { fitted, repeated } = tally(cases());
   return [
-    accuracyHeadline(),
+    verdictSummary(),
     table(["comparison", ">agree", ">differ", ">undecided", ">baseline agrees", ">median tolerance"], rows),
     `The table leaves out ${fitted} values that were used to fit inputs, and ${repeated} that are already counted. The baseline misses ${hard.counted} ` +
-      `of the published measurements in the first row, and simulations agree with ${hard.agree} of those.`,
+      `of the published values in the first row, and simulations agree with ${hard.agree} of those.`,
   ].join("\n\n");
-}
-
-/** The tables of the systems whose configurations are ranked worst. They were chosen after seeing the results. */
-const POORLY_RANKED = /^bft_wan_(hotstuff|narwhal|workers)/;
-
-/** Returns the fraction of correctly ranked pairs for those systems, for the other published ones, and for our own. */
-export function rankings(): Record<"poor" | "others" | "own", string> {
-  const isPoor = ({ table }: ClassifiedCase): boolean => POORLY_RANKED.test(table);
-  const text = (all: Cases): string =>
-    `${percent(skillOf(all).ranked)} of ${skillOf(all).pairs.toLocaleString("en-US")} pairs`;
-  return {
-    poor: text(predictions().filter(isPoor)),
-    others: text(predictions().filter((one) => !isPoor(one))),
-    own: text(ownMeasurements()),
-  };
 }
 
 /** Tabulates the error of simulations for each real system. Every counted measurement must belong to one. */
@@ -123,34 +129,36 @@ export function realSystems(): string {
   };
   const rows = REAL_SYSTEMS.map(([name, , limits]) => {
     const all = counted.filter((one) => systemOf(one) === name);
-    const errors = all
-      .filter((one) => one.published !== 0)
-      .map((one) => Math.abs(one.ours / one.published - 1));
-    const { error, constantError, ranked, pairs } = skillOf(all);
+    const { error, constantError, ...order } = skillOf(all);
+    const byLoad = loadBaseline(all);
     const label = all[0].evidence === "self-measured" ? `${name} †` : name;
     return [
       label,
       `${percent(error)} (${percent(constantError)})`,
-      percent(Math.max(...errors)),
-      ranked === null ? "" : `${percent(ranked)} of ${pairs}`,
+      percent(Math.max(...errorsOf(all))),
+      pairText(order) + (byLoad === null ? "" : ` (${percent(byLoad.ranked)})`),
       percent(tally(all).tolerance),
       `${score(all)} (${tally(all).constant})`,
       `${tally(all).undecided || ""}`,
       limits,
     ];
   });
+  const apart = SCORED_APART.map(({ name, link, values, agree, tolerance, limits, ...scores }) => {
+    const { error = "", largest = "", pairs = "" } = scores;
+    return [`[${name}](${link}) ‡`, error, largest, pairs, tolerance, `${agree}/${values}`, "", limits];
+  });
   return table(
     [
       "system",
       ">median error (baseline)",
       ">largest error",
-      ">pairs ranked correctly",
+      ">pairs ranked correctly (by load)",
       ">tolerance",
       ">agree (baseline)",
       ">undecided",
       "limits",
     ],
-    rows,
+    [...rows, ...apart],
   );
 }
 

@@ -1,5 +1,5 @@
 /**
- * Generates the tables in `docs/accuracy.md` that show how often confidence intervals contain the true value.
+ * Generates the tables in `docs/reference/coverage.md` that show how often confidence intervals contain the true value.
  */
 import { percent } from "../../../lib/core/words.ts";
 import { readCells } from "./cells.ts";

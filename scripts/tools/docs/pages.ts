@@ -9,6 +9,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { codePath } from "../../../lib/files/package-paths.ts";
 import { LOAD_METRICS } from "../../../lib/measure/metrics/load-metrics.ts";
 import {
+  accuracySummary,
+  directions,
   measuredTables,
   randomSystems,
   realSystems,
@@ -36,6 +38,8 @@ import { warningTables } from "./warnings.ts";
 
 const GENERATORS: Readonly<Record<string, () => string>> = {
   headlines,
+  "accuracy summary": accuracySummary,
+  directions,
   gallery,
   stories: storyTable,
   "protocol list": protocolList,

@@ -17,8 +17,12 @@ export const REAL_SYSTEMS: readonly (readonly [name: string, cases: RegExp, limi
   ["Redis Sentinel", /^redis/, "Failovers only"],
   ["Kafka", /^kafka/, "One producer's throughput only; no latency or failover"],
   ["Spanner", /^spanner/, "Means only; commit path revised after a miss"],
-  ["HotStuff", /^bft_wan_hotstuff/, "Too optimistic under load; 25 slow rows excluded; revised in hindsight"],
-  ["Narwhal and Tusk", /^bft_wan_(narwhal|workers)/, "22 slow rows excluded; revised after a miss"],
+  [
+    "HotStuff",
+    /^bft_wan_hotstuff/,
+    "Too optimistic under load; 25 slow rows excluded; disk assumed in hindsight",
+  ],
+  ["Narwhal and Tusk", /^bft_wan_(narwhal|workers)/, "TCP window fitted in hindsight; 17 slow rows excluded"],
   ["Mysticeti", /^bft_wan_mysticeti/, "Misses the rise with load; one stall left out in hindsight"],
   ["PBFT", /^pbft/, "One write latency"],
   ["CometBFT (Tendermint)", /^tendermint/, "Misses the saturation point; 10 validators instead of 175"],
@@ -29,4 +33,49 @@ export const REAL_SYSTEMS: readonly (readonly [name: string, cases: RegExp, limi
   ["GFS", /^gfs/, "Too optimistic for many writers"],
   ["HDFS", /^hdfs/, "One rough recovery time; simulated on an idle cluster"],
   ["MapReduce", /^mapreduce/, "Errors are relative to slowdowns and phase times in one paper"],
+];
+
+/** A score that `reproduced.csv` does not hold value by value. `link` leads from `docs/` to its source. */
+interface ScoreApart {
+  readonly name: string;
+  readonly link: string;
+  readonly values: number;
+  readonly agree: number;
+  readonly tolerance: string;
+  readonly error?: string;
+  readonly largest?: string;
+  readonly pairs?: string;
+  readonly limits: string;
+}
+
+export const FRANKEN_PAXOS = {
+  name: "FrankenPaxos",
+  link: "reference/comparisons.md#frankenpaxos",
+  values: 68,
+  agree: 24,
+  tolerance: "20%",
+  error: "27% to 28%",
+  pairs: "74% of 42",
+  limits: "Includes CPU saturation; one cost fitted per suite",
+} as const satisfies ScoreApart;
+
+export const SCORED_APART: readonly ScoreApart[] = [
+  FRANKEN_PAXOS,
+  {
+    name: "The EPaxos authors' code",
+    link: "reference/comparisons.md#the-epaxos-authors-code",
+    values: 21,
+    agree: 18,
+    tolerance: "10%",
+    largest: "19%",
+    limits: "On a virtual clock, without CPU time; one mode written after a miss",
+  },
+  {
+    name: "etcd",
+    link: "../notebooks/consensus/predict-a-real-cluster.ipynb",
+    values: 36,
+    agree: 24,
+    tolerance: "10%",
+    limits: "Measured for Protolab; 10 of the 18 p99s are too low",
+  },
 ];
