@@ -155,8 +155,8 @@ export function redrawOf(
   return REDRAW in chart && isAsBuilt(chart as unknown as Figure) ? (chart[REDRAW] as never) : undefined;
 }
 
-/** Width of a chart on a phone or in a list of notebooks, in pixels. */
-const NARROW_WIDTH = 420;
+/** Width of a chart on a phone or in a list of notebooks, in pixels. Its text is also legible in a printed column. */
+const NARROW_WIDTH = 400;
 /** Length of the largest SVG whose chart is drawn a second time in case it is a key chart. */
 const MAX_REDRAWN = 200_000;
 

@@ -75,7 +75,7 @@ test("a key chart keeps its width under its cell, and has a narrow layout for li
   const outputs = [shown(bundle)];
   const key = code(outputs, ["key-chart"]);
   assert.match(String(bundle["image/svg+xml"]), /^<svg [^>]*width="860"/);
-  assert.match(keyChartOf({ ...notebookWith([]), cells: [key] }) ?? "", /^<svg [^>]*width="420"/);
+  assert.match(keyChartOf({ ...notebookWith([]), cells: [key] }) ?? "", /^<svg [^>]*width="400"/);
   assert.ok(!(NARROW_MIME in narrow));
   const { [NARROW_MIME]: _, ...others } = bundle;
   assert.deepEqual(withoutSpareLayouts(key, outputs), outputs);

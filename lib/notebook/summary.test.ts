@@ -62,7 +62,7 @@ test("the report opens on the latest summary, without progress lines", () => {
       }),
   );
   assert.deepEqual(findingsOf(notebook), ["`a` < b.", "Second."]);
-  assert.match(keyChartOf(notebook) ?? "", /^<svg [^>]*width="420"/);
+  assert.match(keyChartOf(notebook) ?? "", /^<svg [^>]*width="400"/);
   const html = notebookReport(notebook);
   const opening = /<header class="opening">([\s\S]*?)<\/header>/.exec(html)?.[1] ?? "";
   assert.match(
@@ -114,7 +114,7 @@ test("a plain Plotly chart is also redrawn for phones, and marked after a false 
     summary.show({ chart: bars, findings: ["Round."] });
   });
   const { narrow = "" } = (cells[1].cell_type === "code" && summaryPartOf(cells[1].outputs[0])) || {};
-  assert.match(narrow, /^<svg[^>]* width="420".*Unconfirmed: Round bars/s);
+  assert.match(narrow, /^<svg[^>]* width="400".*Unconfirmed: Round bars/s);
 });
 
 test("a chart to be saved is marked once, and only after a false claim", (t) => {
