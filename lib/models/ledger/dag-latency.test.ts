@@ -5,14 +5,16 @@ import { narwhalLatency } from "./dag-latency.ts";
 const ROUND_TRIP = 0.04;
 
 /** Returns the time that Nagle's algorithm adds to the model, if full batches leave every `interval` seconds. */
-function modeled(interval: number): number {
+function modeled(interval: number, batchSize = 500_000): number {
   const [on, off] = (["on", "off"] as const).map(
     (nagle) =>
       narwhalLatency({
         oneWay: Array(4).fill(Array(4).fill(ROUND_TRIP / 2)),
         clients: [{ replica: 0, share: 1, roundTrip: null }],
         arrivalRate: 10 / interval,
-        payload: 50_000,
+        payload: batchSize / 10,
+        batchSize,
+        headerBytes: 0,
         nagle,
       }).dissemination,
   );
@@ -31,4 +33,10 @@ test("Nagle's algorithm holds a batch only if the previous one is less than a ro
   for (const interval of [0.003, 0.01, 0.025].map((time) => time * Math.SQRT2))
     assert.ok(Math.abs(modeled(interval) / enumerated(interval) - 1) < 0.01, `${modeled(interval)} s`);
   assert.equal(modeled(1.1 * ROUND_TRIP), 0);
+});
+
+test("a small batch waits for the batches that fill its packet, which is half empty on average", () => {
+  const [interval, bytes] = [1e-5, 20];
+  const expected = (interval * 1448) / 2 / bytes;
+  assert.ok(Math.abs(modeled(interval, bytes) / expected - 1) < 0.01, `${modeled(interval, bytes)} s`);
 });
