@@ -240,8 +240,10 @@ export function generatedText(
   const others = notes.filter((note) => !isCaveat(note));
   const briefOf = (note: Note | string): string =>
     typeof note === "string" ? note : (note.brief ?? BRIEFS[note.code] ?? "");
+  // The panels of latency and load must state the same settings, so the load's own note does not count.
   const isLong =
     others
+      .filter((note) => asNote(note).code !== "busiest")
       .flatMap((note) => briefOf(note) || [])
       .join(" ")
       .split(" ").length > MAX_NOTE_WORDS;
