@@ -83,7 +83,7 @@ export function panels(
     throw new DomainError(`panels: titles must be a list of ${charts.length} strings, got ${show(titles)}`);
   const parts = redraws.map((redraw) => captionParts(redraw(asPanel({}))));
   const [note, method] = (["note", "method"] as const).map((key) =>
-    sentences(byPanel(parts.map((part) => part[key].split(/(?<=\w\w\.) (?=[A-Z])/)))),
+    sentences(byPanel(parts.map((part) => part[key].split(/(?<=\.) (?=[A-Z])/)))),
   );
   const input = withOverrides<PanelsInput>({ note, method, charts: redraws }, options);
   return chart("panels", ["charts", "columns", "titles", "colors"], input, draw);

@@ -227,3 +227,12 @@ slow(
       assert.equal(await predicted("crdt", { measure }), null);
   },
 );
+
+slow("the records of single runs have the metrics of load, and their mean is the row's", async () => {
+  const measure = ["dataRate", "replicaLag"];
+  const result = await study(scenario("primary-backup", { mode: "asynchronous" })).run({ ...RUN, measure });
+  for (const metrics of measure) {
+    const total = result.records({ runs: true, metrics }).reduce((all, { value }) => all + Number(value), 0);
+    assertNear(total / RUN.runs, result.record({}, metrics).estimate, 1e-9);
+  }
+});

@@ -7,6 +7,7 @@ import { digestedRun, runOptions, runSeed } from "../../measure/estimation/singl
 import type { RunSummary, StudyTask } from "../../measure/estimation/task.ts";
 import { capacityRunOf, wantsCapacity } from "../../measure/execution/capacities.ts";
 import { timeLimitOf } from "../../measure/execution/rounds.ts";
+import { loadAmong } from "../../measure/metrics/metrics.ts";
 import { horizonOf, timesOf } from "../../measure/planning/plan.ts";
 import { protocolIndex } from "../../protocols/index.ts";
 import { definedProtocol, withProtocols } from "../../protocols/registry.ts";
@@ -77,6 +78,8 @@ export class Replayer {
     const { operations, maxSeconds, moments } = kept ?? this.within(() => inferredLengths(result, row));
     const { maxEvents, histories } = result.facts.settings;
     const code = this.own?.code;
+    const measured = Object.keys(row.measures).map((measure) => ({ measure, statistic: "mean" }) as const);
+    const load = loadAmong(measured, system.protocol);
     this.task = {
       ...{
         kind: "measure",
@@ -90,6 +93,7 @@ export class Replayer {
       },
       ...{ warmUp, operations, maxSeconds, moments, maxEvents, ...timesOf(row) },
       ...(batches && { batches: batches / replications }),
+      ...(load.length > 0 && { load }),
       ...(code && "text" in code && { code: code.text }),
     };
     this.doubts = kept?.digests || replications === 0 ? [] : this.compareWithRow();
