@@ -75,13 +75,8 @@ export function questionDefaults(
     const own = { precision: ifStated(precision, "precision"), duration: ifStated(duration, "duration") };
     return defined({ ...shared, ...own, warmUp, measure });
   }
-  const paired = defined({
-    ...shared,
-    precision,
-    duration,
-    warmUp: ifStated(warmUp, "warmUp"),
-    measure: input.measure,
-  });
+  const lengths = { duration, warmUp: ifStated(warmUp, "warmUp") };
+  const paired = defined({ ...shared, precision, ...lengths, measure: input.measure });
   if (method === "difference") return paired;
   const own = productIndex.get(systems[0])?.settings ?? {};
   // If a setting is varied over a FROM:TO range, its usual default is not the baseline. The baseline is the

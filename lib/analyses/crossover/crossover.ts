@@ -120,13 +120,8 @@ export async function findCrossover(
   const { fineness, margin, reference, sides, models, points } = prepare(from, given, options);
   const pointsAt = (value: number): PointShape[] => pointsOf(sides, given.name, value);
   const bases = sides.map(({ point }) => point);
-  const settings = settingsOf(
-    WHERE,
-    options,
-    reference ?? readMetric(WHERE, "clientLatency"),
-    MIN_RUNS,
-    from.systemAt(points[0]),
-  );
+  const measured = reference ?? readMetric(WHERE, "clientLatency");
+  const settings = settingsOf(WHERE, options, measured, MIN_RUNS, from.systemAt(points[0]));
   return withSimulator({ where: WHERE, from, points, settings, options }, async (on) => {
     const span = given.values.length === 0 ? await upToCapacity(on, from, given, bases) : given;
     const [axis, fine] = [fineness, MODEL_FINENESS].map((one) => axisAt(WHERE, from, bases, span, one));

@@ -349,14 +349,8 @@ export function simulateWith(
   const draws = protocol.isUserDefined && { draws: drawsOf(engine.random, streams.stream("protocol")) };
   const result = { ...resultOf(protocol, engine, clients, history, audits, tracer), ...draws };
   const own = { ...(report ?? result).own, ...moments.times, ...afterFaults.times };
-  return {
-    ...result,
-    trace: trace(),
-    ...measuredLoad(result.throughput),
-    ...report,
-    ...(slowWait && { slowWait }),
-    own,
-  };
+  const observed = { trace: trace(), ...measuredLoad(result.throughput) };
+  return { ...result, ...observed, ...report, ...(slowWait && { slowWait }), own };
 }
 
 function passedAudits(where: string, audits: readonly Audit[]): readonly Audit[] {
