@@ -23,7 +23,9 @@ function within(own: readonly Case[], all: readonly Case[]): (point: PointShape)
   const [members, swept] = [own, all].map((cases) => new Set(cases.map(({ point }) => pointKey(point))));
   const tests = keysIn(own, "point").map((name) => {
     const values = new Set(own.map(({ point }) => point[name]));
-    const numbers = [...values].filter((value) => typeof value === "number").sort((a, b) => a - b);
+    const numbers = [...values]
+      .filter((value): value is number => typeof value === "number")
+      .sort((a, b) => a - b);
     return ({ [name]: value }: PointShape): boolean =>
       values.has(value) || (Number(value) > numbers[0] && Number(value) < numbers[numbers.length - 1]);
   });

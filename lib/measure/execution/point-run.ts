@@ -201,7 +201,8 @@ async function runAsPlanned(plans: readonly PointPlan[], context: RunContext): P
     // A slow event takes one more step, because the first only shows its period.
     isCovering = needs.some((one) => Number(one?.operations) <= CHEAP_REQUESTS);
     current = current.map((plan, i) => {
-      if (needs.some(Boolean)) return needs[i] ? covered(plan, needs[i], settings) : plan;
+      const need = needs[i];
+      if (needs.some(Boolean)) return need ? covered(plan, need, settings) : plan;
       const warmUp =
         settings.warmUp === null && plan.warmUp !== null ? longerWarmUp(plan, plan.warmUp) : plan.warmUp;
       return { ...lengthened(plan, plan.batches ? LENGTHEN_BATCHES : LENGTHEN), warmUp };

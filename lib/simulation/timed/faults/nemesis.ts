@@ -94,7 +94,7 @@ function fixedTargets(spec: FaultSpec, nodes: number): readonly NodeId[] {
 }
 
 /** Yields the starts and ends of a fault, in turn. A random time is drawn only when it is read. */
-function* switchTimes({ when }: FaultSpec, random: RandomStream): Generator<number> {
+function* switchTimes({ when }: FaultSpec, random: RandomStream): Generator<number, void, undefined> {
   const last = when.until ?? Number.POSITIVE_INFINITY;
   if (when.times === "scheduled") {
     for (let start = when.at; start < last; start += when.every ?? Number.POSITIVE_INFINITY)

@@ -180,8 +180,8 @@ export class Network {
    */
   scaleBandwidth(node: number, factor: number, times: Iterable<number>, now: number): void {
     this.changes ??= [];
-    this.changes[node] ??= new BandwidthChanges();
-    const changes = this.changes[node];
+    const changes = this.changes[node] ?? new BandwidthChanges();
+    this.changes[node] = changes;
     const links = [
       [this.egressFree, this.egressBusy],
       [this.ingressFree, this.ingressBusy],
