@@ -10,10 +10,42 @@ function assertNear(actual: number | undefined, expected: number, tolerance = 0.
   assert.ok(Math.abs(Number(actual) / expected - 1) <= tolerance, `${actual} is not near ${expected}`);
 }
 
-test("each half of a run chooses the resource that is measured in the other, unless it has handed over its work", () => {
-  assert.deepEqual(crossFitted([10, 9, 1], [8, 11, 1]), [9, 8]);
-  assert.deepEqual(crossFitted([10, 1], [0, 12]), [10, 12]);
-  assert.deepEqual(crossFitted([], []), [0, 0]);
+test("each half of a run chooses the resource that is measured in the other", () => {
+  assert.deepEqual(crossFitted([10, 9, 1], [8, 11, 1], 1000), [9, 8]);
+  assert.deepEqual(crossFitted([10, 6], [6, 10], 100), [6, 6]);
+  assert.deepEqual(crossFitted([], [], 0), [0, 0]);
+});
+
+test("if the work moves by more than sampling noise, the resource with the highest total is measured", () => {
+  assert.deepEqual(crossFitted([10, 1], [0, 12], 0), [1, 12]);
+  assert.deepEqual(crossFitted([10, 5, 5], [5, 7.5, 5], 2000), [10, 5]);
+  assert.deepEqual(crossFitted([10, 9, 1], [8, 11, 1], 10_000), [9, 11]);
+});
+
+slow("after a change of leader, the busiest node is one node", async () => {
+  const nodes = [0, 1, 2].map((node) => `sentDataRate(node=${node})`);
+  for (const at of ["4s", "8s"]) {
+    const raft = scenario("raft", { rate: 200, timeout: "1 s" }, [`crash node=leader at=${at}`]);
+    const metrics = ["sentDataRate", ...nodes];
+    const result = await study(raft).run({
+      ...{ ...RUN, operations: 2000 },
+      measure: metrics,
+    });
+    const [busiest, ...each] = metrics.map((name) =>
+      result.records({ runs: true, metrics: name }).map(({ value }) => Number(value)),
+    );
+    assert.equal(busiest.length, RUN.runs);
+    for (const [run, value] of busiest.entries())
+      assertNear(value, Math.max(...each.map((one) => one[run])), 1e-9);
+  }
+});
+
+slow("a formula for bytes that differs is said to omit the packet headers", async () => {
+  const { rows } = await study(scenario("primary-backup", { payload: "100 B", transport: "tcp" }))
+    .compareWith("dataRate = rate * (nodes - 1) * (payload + 2 * headerBytes)")
+    .run(RUN);
+  assert.equal(rows[0].comparisons[0].verdict, "differs");
+  assert.ok(rows[0].predictions[0].notRepresented.includes("framing"));
 });
 
 slow("a write is copied to each follower, and once more if a follower forwards it", async () => {

@@ -28,7 +28,8 @@ function amountOf(
   if (scope === "total" || scope === "site") return sum(parts.map(sum));
   if (node !== undefined) return node < nodes ? sum(parts.map((part) => part[node])) : Number.NaN;
   const [first, second] = parts.map((part) => part.slice(0, nodes));
-  return second === undefined ? largest(first) : sum(crossFitted(first, second));
+  const requests = sum(halves.map((half) => half.requests));
+  return second === undefined ? largest(first) : sum(crossFitted(first, second, requests));
 }
 
 function trafficOf({ traffic = [], utilisation }: Run, metric: TrafficMetric): number {

@@ -117,23 +117,35 @@ function poolOf(utilizations: readonly number[]): Pick<ResourceUse, "pool"> {
   return size >= MIN_POOL ? { pool: { size, utilization: Math.min(1, squares / total) } } : {};
 }
 
+/** Number of standard deviations by which two halves must disagree for work to count as moved. */
+const MOVED = 5;
+
 /**
  * Returns the load of the busiest resource in each half of a period. Each half chooses the resource that is measured in
  * the other. The plain maximum over many equal resources would mostly reflect sampling noise.
+ *
+ * If the halves disagree by more than that noise, as after a change of leader, the highest total decides.
+ *
+ * @param requests the number of requests in the period, or 0 if it is unknown
  */
-export function crossFitted(first: readonly number[], second: readonly number[]): [number, number] {
+export function crossFitted(
+  first: readonly number[],
+  second: readonly number[],
+  requests: number,
+): [number, number] {
+  if (first.length === 0) return [0, 0];
   const top = (values: readonly number[]): number =>
     values.reduce((best, value, i) => (value > values[best] ? i : best), 0);
-  // A resource that is idle in one half, such as a crashed leader, has handed its work to another.
-  const measured = (own: readonly number[], other: readonly number[]): number => {
-    const [chosen = 0, most = 0] = [own[top(other)], own[top(own)]];
-    return chosen < most / 2 ? most : chosen;
-  };
-  return [measured(first, second), measured(second, first)];
+  const totals = first.map((value, i) => value + second[i]);
+  const [early, late, whole] = [first, second, totals].map(top);
+  const rivals = totals.filter((total) => total >= totals[whole] / 2).length;
+  const kept = Math.max(0.5, 1 - MOVED * Math.sqrt((2 * rivals) / requests));
+  const hasMoved = first[late] < kept * first[early] || second[early] < kept * second[late];
+  return hasMoved ? [first[whole], second[whole]] : [first[late], second[early]];
 }
 
 /** Returns the utilization of the busiest resource over the period of three samples. */
-function busiestOver(first: LoadSample, middle: LoadSample, last: LoadSample): number {
+function busiestOver(first: LoadSample, middle: LoadSample, last: LoadSample, requests: number): number {
   const [atFirst, atMiddle, atLast] = [first, middle, last].map(finderIn);
   const all = [...middle.readings, ...last.readings.filter((one, i) => atMiddle(one, i) === undefined)];
   const between = (seconds: number, from?: Reading, to?: Reading): number =>
@@ -145,6 +157,7 @@ function busiestOver(first: LoadSample, middle: LoadSample, last: LoadSample): n
   const [early, late] = crossFitted(
     all.map((one, i) => between(lengths[0], atFirst(one, i), atMiddle(one, i))),
     all.map((one, i) => between(lengths[1], atMiddle(one, i), atLast(one, i))),
+    requests,
   );
   return (early * lengths[0] + late * lengths[1]) / (lengths[0] + lengths[1]) || 0;
 }
@@ -154,11 +167,14 @@ function busiestOver(first: LoadSample, middle: LoadSample, last: LoadSample): n
  *
  * The busiest node is chosen from the first half of the run and measured in the second half. Otherwise, the
  * maximum over many identical nodes would mostly reflect sampling noise.
+ *
+ * @param requests the number of measured requests, if it is known
  */
 export function profileOf(
   samples: readonly LoadSample[],
   byArrival: ArrivalParts,
   roleOf: (node: NodeId) => string | null,
+  requests = 0,
 ): LoadProfile {
   const [first, middle, late, last] = samples;
   const [atFirst, atLate, atLast] = [first, late, last].map(finderIn);
@@ -217,7 +233,7 @@ export function profileOf(
     to: last.time,
     byArrival,
     resources: resources.slice(0, MAX_RESOURCES),
-    busiest: busiestOver(first, middle, last),
+    busiest: busiestOver(first, middle, last, requests),
     open: Object.fromEntries(open),
   };
 }

@@ -55,7 +55,8 @@ export function watchLoad(
     const serial = clients.serial?.utilization(clients.measuredSeconds);
     const profile = (first: number, count: number, byArrival: ArrivalParts): LoadProfile => {
       const own = batches === 1 ? samples : SAMPLED_AT.map((part) => samples[4 * (first + part * count)]);
-      return { ...profileOf(own, byArrival, roleOf), ...(serial && { serial }) };
+      const requests = (clients.measured * count) / batches;
+      return { ...profileOf(own, byArrival, roleOf, requests), ...(serial && { serial }) };
     };
     return {
       whole: profile(0, batches, clients.byArrival),

@@ -67,7 +67,8 @@ export abstract class Measuring {
   protected nextMilestone: number;
   private readonly warmUpUntil: number;
   protected readonly parts: MeasuredParts;
-  protected measured: number;
+  /** Number of measured requests. With a duration, it is known only once that has passed. */
+  measured: number;
   /** Seconds for which requests are measured, or null if their number is given. */
   readonly duration: number | null;
   /** When the clients began to send, and when a timed window ended. */
