@@ -247,7 +247,7 @@ function predictAt(spec: CompareSpec, stated: Case, tolerated: readonly string[]
   let added: Feature | undefined;
   const ignoredAt = (busiest?: number): Feature[] =>
     hasInferredCoverage(spec)
-      ? unreadFeatures(spec.closedLoop ? [...names, "users", "think"] : names, system, workload)
+      ? unreadFeatures(spec, spec.closedLoop ? [...names, "users", "think"] : names, system, workload)
       : unrepresented(declared, system, workload, busiest).filter((feature) => feature !== added);
   const notRepresented = ignoredAt();
   const empty = { model: model.id, outputs: null, unstable: null, inapplicable: null, notRepresented };

@@ -2,6 +2,7 @@
 import { type Feature, isActive } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { unrepresented } from "../../protocols/declarations.ts";
+import { loadInfo, trafficMetric } from "../metrics/load-metrics.ts";
 import { GENERAL_NAMES } from "../metrics/metrics.ts";
 import { settingOfInput } from "./bound-inputs.ts";
 import type { ComparableModel, CompareSpec } from "./comparison.ts";
@@ -14,6 +15,7 @@ const CLOSED_LOOP = [
   "users in step at several disks",
 ] as const;
 const LINK = ["egress bandwidth", "ingress bandwidth"] as const;
+const SIZES = ["payload size", "headers", "framing"] as const;
 const RANDOM_DELAY = ["jitter", "overtaken appends"] as const;
 
 /** The features that a formula is taken to cover if it reads a setting, or has an input of this name. */
@@ -47,7 +49,9 @@ const COVERED_BY: Readonly<Record<string, readonly Feature[]>> = {
 export const hasInferredCoverage = ({ model, map }: CompareSpec): boolean =>
   (model.covers ?? model.ignores ?? model.fromSystem) === undefined &&
   !("represents" in model) &&
-  map.some(({ reference }) => [...GENERAL_NAMES, "capacity"].includes(reference.measure));
+  map.some(
+    ({ reference: { measure } }) => [...GENERAL_NAMES, "capacity"].includes(measure) || loadInfo(measure),
+  );
 
 /** Returns the verb for a model's omissions. A formula that declares none may cover them by its own constants. */
 export const omissionVerb = ({ covers, ignores, fromSystem }: ComparableModel): string =>
@@ -55,6 +59,7 @@ export const omissionVerb = ({ covers, ignores, fromSystem }: ComparableModel): 
 
 /** Returns the active features for which a formula reads no setting. */
 export function unreadFeatures(
+  { map }: CompareSpec,
   names: readonly string[],
   system: SystemSpec,
   workload: WorkloadSpec,
@@ -63,6 +68,10 @@ export function unreadFeatures(
     ...(COVERED_BY[name] ?? []),
     ...(COVERED_BY[settingOfInput(name)] ?? []),
   ]);
+  // In a count of bytes, sizes matter whatever the bandwidth is.
+  const sizes = map.some(({ reference }) => trafficMetric(reference.measure)?.unit === "bytes")
+    ? SIZES.filter((one) => !covers.includes(one) && isActive(one, system, workload))
+    : [];
   // Sizes cost nothing on unlimited links.
   if (
     system.cpu.perByte === 0 &&
@@ -76,5 +85,5 @@ export function unreadFeatures(
   // Order statistics of `rtt` model its spread, which the names alone do not show. The order of a link then matters.
   const order = omitted(["jitter"]).filter((feature) => feature === "in-order links");
   const queueing = !covers.includes("queueing") && isActive("queueing", system, workload);
-  return [...new Set([...(queueing ? (["queueing"] as const) : []), ...omitted([]), ...order])];
+  return [...new Set([...(queueing ? (["queueing"] as const) : []), ...sizes, ...omitted([]), ...order])];
 }
