@@ -1,18 +1,38 @@
 /** Completes the exact equations with the parts that need simulation under load. */
-import { median } from "simple-statistics";
+import { mean, median, standardDeviation } from "simple-statistics";
 import { randomStreams } from "../core/random/random.ts";
 import { type Equations, exactEquations, mixed, mixesReads } from "./equations.ts";
 import { expectedAt, valuesAt } from "./evaluation.ts";
 import { FormWriter, sum } from "./expressions.ts";
+import { evenGaps, probe, succeeded } from "./probe.ts";
 import { COST_SPREAD, pointNear } from "./samples.ts";
+import { numberSettings, type Screened } from "./screening.ts";
 import type { Structure } from "./structure.ts";
 import type { Point } from "./subject.ts";
 import { evaluated } from "./terms.ts";
-import { capacityOf, type Expected, meanLatency } from "./under-load.ts";
+import { CYCLE_REQUESTS, capacityOf, type Expected, meanLatency } from "./under-load.ts";
 import { fittedWait, type Price, type WaitSample, waitEquations, waitTerms } from "./waits.ts";
 
 /** A measured capacity below this fraction of the resources' capacity shows a limit in the protocol. */
 const SHORTFALL = 0.85;
+
+/** Number of standard errors within which a measured limit counts as equal to a stated one. */
+const WITHIN_ERRORS = 2.5;
+/** Number of idle requests that show how much the latency varies. */
+const IDLE_REQUESTS = 40;
+
+/**
+ * Rounds a measured limit. One that is within sampling noise of 1 or of an integer setting, such as a number of servers,
+ * takes that value: near saturation, an error of 1% in the capacity is one of 20% in the wait.
+ */
+function rounded({ subject, typical, latency, spacing, behavior }: Screened, limit: number): number {
+  const plan = { gaps: evenGaps(IDLE_REQUESTS, 4 * spacing * latency), latency };
+  const idle = behavior === "mixed" ? succeeded(subject, probe(subject, typical, plan).latencies) : [1];
+  const error = standardDeviation(idle) / mean(idle) / Math.sqrt(CYCLE_REQUESTS);
+  const stated = numberSettings(subject).flatMap(([, value, { integer }]) => (integer ? [value] : []));
+  const [nearest] = [1, ...stated].sort((a, b) => Math.abs(a - limit) - Math.abs(b - limit));
+  return Math.abs(nearest / limit - 1) <= WITHIN_ERRORS * error ? nearest : Number(limit.toPrecision(3));
+}
 
 /**
  * Looks for a limit on the requests in flight, such as a window, a lock, or a block size.
@@ -39,9 +59,9 @@ export async function inFlightLimit(structure: Structure): Promise<number | null
   // Such a limit is the same at every delay. Any other shortfall is not explained, and the validation reports it.
   const isSteady =
     behavior === "timed" || (limits.length > 1 && Math.max(...limits) < 1.4 * Math.min(...limits));
-  if (limits.length > 0 && isSteady) return Number(median(limits).toPrecision(3));
+  if (limits.length > 0 && isSteady) return rounded(structure.screened, median(limits));
   // A lock serves one request at a time. The next request overlaps with it, and more so at longer delays.
-  return limits.length > 1 && Math.max(...limits) < 2 ? Number(limits[0].toPrecision(3)) : null;
+  return limits.length > 1 && Math.max(...limits) < 2 ? rounded(structure.screened, limits[0]) : null;
 }
 
 /** The most messages in one run under load. A point that needs more is simulated at a lower rate. */

@@ -1,3 +1,4 @@
+import { mean } from "simple-statistics";
 import { mapValues } from "../core/collections/records.ts";
 import { randomStreams } from "../core/random/random.ts";
 import { atomsOf, atomValue, type Cost } from "./costs.ts";
@@ -92,6 +93,14 @@ interface Target {
   readonly small: Point;
   readonly latency: Measured;
   readonly weight: number;
+}
+
+/** Returns the length of each path at a point, relative to the idle latency that a probe measures there. */
+export function ratiosAt({ screened, finder }: Shapes, paths: readonly Form[], point: Point): number[] {
+  const { subject } = screened;
+  const small = shrunk(subject, point);
+  const latency = mean(succeeded(subject, alone(screened)(small, quietGap(subject, small), 0)));
+  return paths.map((path) => formAt(subject, finder, path, small) / latency);
 }
 
 export function targetsFor({ screened, sampled }: Shapes, observe: Observer, reads: number): Target[] {

@@ -96,6 +96,6 @@ export function succeeded({ protocol }: Subject, values: readonly number[]): num
   const known = values.filter(Number.isFinite);
   if (known.length > 0) return known;
   throw new DomainError(
-    `derive ${protocol.name}: requests to an idle system must succeed, got no reply to any of ${values.length}`,
+    `derive ${protocol.name}: requests to an idle system must succeed, but none of ${values.length} did at one of the probed sizes and costs`,
   );
 }

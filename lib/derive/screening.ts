@@ -84,7 +84,9 @@ export function pace(subject: Subject, point: Point): { readonly latency: number
     : { latency, spacing: 4 * GOLDEN_RATIO };
 }
 
-function sampler(subject: Subject, point: Point): (subject: Subject, point: Point) => Sample {
+type Sampler = (subject: Subject, point: Point) => Sample;
+
+function sampler(subject: Subject, point: Point): Sampler {
   const { latency, spacing } = pace(subject, point);
   const gap = spacing * latency;
   const plan = { gaps: evenGaps(REQUESTS, gap), readAt: [(REQUESTS + 1) * gap], latency };
@@ -163,27 +165,42 @@ const leastVariable = ({ protocol }: Subject, setting: string): number =>
     ? 2
     : 1;
 
-/** Changes each setting once, and keeps those that matter. */
-export function screen(given: Subject): Screened {
-  const start = typicalPoint(given);
-  const sample = sampler(given, start);
-  const base = sample(given, start);
-  const machines = {
-    ...given,
-    costs: machineCostsOf(given.system, base.syncs > 0),
-    header: headerOf(given, start),
-  };
-  const times = numberSettings(given).flatMap(([setting, value, { dimension }]): Cost[] => {
+/** Lists the protocol's time settings that change the requests at a point. */
+function timesAt(machines: Subject, start: Point, sample: Sampler, base: Sample): string[] {
+  return numberSettings(machines).flatMap(([setting, value, { dimension }]) => {
     if (dimension !== "time" || value <= 0) return [];
-    const cost = { name: inputName(setting), perByte: false, setting };
-    const [own, point] = withCosts(machines, start, [cost]);
+    const [own, point] = withCosts(machines, start, [costOf(setting)]);
     const changed = ifAllowed(() =>
-      sample(own, { ...point, costs: { ...point.costs, [cost.name]: value * 1.25 } }),
+      sample(own, { ...point, costs: { ...point.costs, [inputName(setting)]: value * 1.25 } }),
     );
     if (changed === null) return [];
     const shift = typicalChange(base.latencies, changed.latencies);
-    return shift > value / 400 || changed.busy - base.busy > value / 40 ? [cost] : [];
+    return shift > value / 400 || changed.busy - base.busy > value / 40 ? [setting] : [];
   });
+}
+
+const costOf = (setting: string): Cost => ({ name: inputName(setting), perByte: false, setting });
+
+/** Changes each setting once, and keeps those that matter. */
+export function screen(given: Subject): Screened {
+  const start = typicalPoint(given);
+  const sampled = (point: Point): [Point, Sampler, Sample] => {
+    const own = sampler(given, point);
+    return [point, own, own(given, point)];
+  };
+  const mix = sampled(start);
+  const [, sample, base] = mix;
+  // Writes are derived however rare they are, and they may have costs that reads do not.
+  const hasReads = start.reads > 0 && given.workload.semantics === undefined;
+  const writes = hasReads ? ifAllowed(() => sampled({ ...start, reads: 0 })) : null;
+  const kinds = writes === null ? [mix] : [mix, writes];
+  const persists = kinds.some(([, , { syncs }]) => syncs > 0);
+  const machines = {
+    ...given,
+    costs: machineCostsOf(given.system, persists),
+    header: headerOf(given, start),
+  };
+  const times = [...new Set(kinds.flatMap((kind) => timesAt(machines, ...kind)))].map(costOf);
   const latency = mean(succeeded(given, base.latencies));
   const [subject, typical] = withHandlerCost(...withCosts(machines, start, times), latency);
   const variables = numberSettings(given).flatMap(([name, value, { integer, dimension }]) => {

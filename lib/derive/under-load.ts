@@ -160,6 +160,9 @@ export function meanLatency(
   return interval;
 }
 
+/** The fewest requests in a run that measures a capacity. */
+export const CYCLE_REQUESTS = 600;
+
 /** Returns the mean client latency of `users` closed-loop users, counting only the requests that succeed. */
 function cycleTime(subject: Subject, point: Point, users: number): number {
   const arrivals = {
@@ -175,7 +178,7 @@ function cycleTime(subject: Subject, point: Point, users: number): number {
     {
       seed: subject.seed,
       warmUp: 2 * users,
-      operations: users * Math.max(3, Math.ceil(600 / users)),
+      operations: users * Math.max(3, Math.ceil(CYCLE_REQUESTS / users)),
       history: "off",
       maxEvents: 2e7,
       completion(_commit, client, _isRead, outcome) {

@@ -98,6 +98,33 @@ test("a sweep in which every point is overloaded keeps the terms of the idle lat
   assert.match(closedForms[0].text, /commitLatency = rtt \+/);
 });
 
+test("a path that overstates the idle latency at a swept point is dropped", async () => {
+  const { rows } = await study(scenario("raft", { rate: 50, fsync: "2 ms" }))
+    .sweep({ rtt: ["0.2 ms", "20 ms"] })
+    .compareWith("derived")
+    .run({ ...RUN, operations: 200 });
+  assertNear(predictions(rows, "commitLatency"), [0.0023, 0.0221], 0.08);
+});
+
+test("a sweep that includes only reads has formulas for its writes too", async () => {
+  const { rows } = await study(scenario("chain", { nodes: 4, rate: 50 }))
+    .sweep({ readShare: [0, 0.5, 1] })
+    .compareWith("derived")
+    .run({ ...RUN, operations: 200 });
+  const simulated = rows.map(({ measures }) => Number(measures.commitLatency?.mean));
+  assertNear(predictions(rows, "commitLatency"), simulated, 0.1);
+});
+
+test("servers with random service times are counted whole", async () => {
+  for (const servers of [1, 10]) {
+    const { closedForms } = await study(scenario("station", { serviceTime: "1 ms", servers }))
+      .sweep({ rate: [300 * servers, 950 * servers] })
+      .compareWith("derived")
+      .run({ ...RUN, operations: 100 });
+    assert.match(closedForms[0].text, new RegExp(`capacity = (${servers}|servers) / serviceTime`));
+  }
+});
+
 test("a pool of servers is a load, although no CPU or link is busy", async () => {
   const { rows } = await study(scenario("station", { serviceTime: "1 ms" }))
     .sweep({ rate: [200, 600] })

@@ -13,8 +13,10 @@ import {
   type WaitPlan,
   type WaitProbe,
 } from "../fitting.ts";
-import { formAt } from "../forms.ts";
+import { type Form, formAt } from "../forms.ts";
 import { inputsAt, type Values } from "../inputs.ts";
+import { ratiosAt } from "../paths.ts";
+import { ifAllowed } from "../screening.ts";
 import type { RequestKind, Structure } from "../structure.ts";
 import type { Point, Subject } from "../subject.ts";
 import { capacityOf, utilizationAt } from "../under-load.ts";
@@ -131,24 +133,37 @@ function confirmsCapacity(structure: Structure, equations: Equations, covered: r
   });
 }
 
-/** Drops the paths that are critical at no swept point, so that the others are written as one sum. */
+/**
+ * Drops the paths that are critical at no swept point, so that the others are written as one sum. An approximate path
+ * can also exceed the idle latency far from where it was found, so a probe checks each where it leads the most.
+ */
 function withCriticalPaths(structure: Structure, covered: readonly Covered[]): Structure {
   const { screened, finder, write, read } = structure;
-  const trimmed = (kind: RequestKind): RequestKind => {
-    const lengths = covered.map(({ point }) =>
-      kind.paths.map((path) => formAt(screened.subject, finder, path, point)),
-    );
-    const kept = kind.paths.map((_, i) => i);
-    for (const i of [...kept].reverse()) {
-      const others = kept.filter((j) => j !== i);
-      const isSpare = lengths.every((own) =>
-        others.some((j) => own[j] >= (1 - SPARE_PATH) * Math.max(...own)),
-      );
-      if (isSpare) kept.splice(kept.indexOf(i), 1);
-    }
-    return { ...kind, paths: kept.map((i) => kind.paths[i]) };
+  const { subject } = screened;
+  const trimmed = (kind: RequestKind, reads: number): RequestKind => {
+    const isNeeded = (path: Form, others: readonly Form[]): boolean => {
+      const leads = covered.map(({ point }) => {
+        const [own, ...rest] = [path, ...others].map((one) => formAt(subject, finder, one, point));
+        return 1 - Math.max(...rest) / own || 0;
+      });
+      const most = leads.reduce((best, lead, i) => (lead > leads[best] ? i : best), 0);
+      if (leads[most] <= SPARE_PATH) return false;
+      const point = { ...covered[most].point, payload: Math.round(covered[most].point.payload), reads };
+      const [own, ...rest] = ifAllowed(() => ratiosAt(structure, [path, ...others], point)) ?? [1];
+      return own - 1 <= Math.abs(1 - Math.max(...rest));
+    };
+    const paths = kind.paths.reduceRight((kept, path) => {
+      const others = kept.filter((one) => one !== path);
+      return others.length === 0 || isNeeded(path, others) ? kept : others;
+    }, kind.paths);
+    return { ...kind, paths };
   };
-  return { ...structure, write: trimmed(write), read: read && trimmed(read) };
+  const isPlain = subject.workload.semantics === undefined;
+  return {
+    ...structure,
+    write: trimmed(write, isPlain ? 0 : subject.at.reads),
+    read: read && trimmed(read, 1),
+  };
 }
 
 /**
@@ -190,7 +205,11 @@ export async function shortForms(
   hasLatency: boolean,
 ): Promise<ShortForms> {
   const trimmed = withCriticalPaths(given, covered);
-  const moved = covered.map((one) => movedTo(trimmed, one));
+  // The equations have terms for reads only if their operating point has reads.
+  const hasReads = covered.some(({ point }) => point.reads > 0);
+  const moved = covered
+    .filter(({ point }) => point.reads > 0 === hasReads)
+    .map((one) => movedTo(trimmed, one));
   const structure = moved.find((one) => !staysUnbatched(one)) ?? moved[0];
   const { subject } = structure.screened;
   const limited = exactEquations(structure, await inFlightLimit(structure));
