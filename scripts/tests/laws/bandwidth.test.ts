@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { protocolNamed, scenario, simulation, study } from "protolab";
 import { cases } from "../../../lib/cases.fixture.ts";
+import { sum } from "../../../lib/core/math/sum.ts";
 import { simulateRun } from "../../../lib/simulation/timed/run.ts";
 import { slow } from "../../../lib/slow.fixture.ts";
 import { choices } from "./laws.fixture.ts";
@@ -17,8 +18,9 @@ function transfer(
   settings: { linkSharing: string },
   faults: readonly string[],
   seed: number,
+  ingress = SPEED,
 ) {
-  const own = { nodes: 3, bandwidth: "100 Mbit/s", duration: "2000 s" };
+  const own = { nodes: 4, bandwidth: "100 Mbit/s", duration: "2000 s" };
   const copies = simulation("copies", own, (sim) => {
     for (const [i, [from, to, start, bytes]] of list.entries())
       sim.onNode(from, function* () {
@@ -30,7 +32,8 @@ function transfer(
         yield* sim.call(to, arrive(), { bytes });
       });
   });
-  const system = study(scenario(copies, settings, faults)).systemAt({});
+  const usual = study(scenario(copies, settings, faults)).systemAt({});
+  const system = { ...usual, network: { ...usual.network, ingress: 8 * ingress } };
   const run = simulateRun(protocolNamed(system.protocol), system, null, {
     seed,
     operations: 1,
@@ -39,6 +42,13 @@ function transfer(
   const ends = list.map((one, i) => [run.own[`end${i}`], one[3]]).sort((a, b) => a[0] - b[0]);
   return { ends, spans: run.faults?.spans ?? [] };
 }
+
+/** Returns the seconds that a link would normally need for the bytes that it can carry until a time. */
+const carriedBy = (time: number, spans: ReturnType<typeof transfer>["spans"], factor: number): number =>
+  spans.reduce(
+    (sum, { from, to }) => sum + (factor - 1) * Math.max(0, Math.min(time, to ?? time) - from),
+    time,
+  );
 
 test("the bytes that have crossed a link are at most its integral, and a backlog uses all of it", () => {
   for (let seed = 0; seed < cases(600); seed++) {
@@ -53,12 +63,7 @@ test("the bytes that have crossed a link are at most its integral, and a backlog
     ]);
     const fault = `bandwidth node=0 factor=${factor} ${when}`;
     const { ends, spans } = transfer(list, { linkSharing }, [fault], seed);
-    const integral = (time: number): number =>
-      SPEED *
-      spans.reduce(
-        (sum, { from, to }) => sum + (factor - 1) * Math.max(0, Math.min(time, to ?? time) - from),
-        time,
-      );
+    const integral = (time: number): number => SPEED * carriedBy(time, spans, factor);
     const text = `${fault}, ${linkSharing}: ${JSON.stringify(list)}`;
     let carried = 0;
     for (const [time, bytes] of ends) {
@@ -67,6 +72,46 @@ test("the bytes that have crossed a link are at most its integral, and a backlog
     }
     // Above a factor of 1, the other nodes' links are the slower ones.
     if (isOutgoing && factor < 1) assert.ok(carried > 0.99 * integral(ends[ends.length - 1][0]), text);
+  }
+});
+
+test("an incoming link carries no byte before it arrives, and none later than its backlog requires", () => {
+  for (let seed = 0; seed < cases(600); seed++) {
+    const pick = choices(seed);
+    const [ingress, factor] = [SPEED * pick.of([0.5, 2, 10]), pick.of([0.02, 0.15, 0.5, 3])];
+    const when = pick.of(["at=4s", "at=0.5s lasts=2s", "at=1s lasts=1s every=2s", "mttf=1s mttr=1s"]);
+    const linkSharing = pick.of(["fifo", "fair"]);
+    const [bytes, isTogether] = [pick.of([5e6, 20e6, 60e6]), pick.of([true, false])];
+    // Each sender has one message, so its bytes arrive at a known rate.
+    const list = Array.from({ length: 1 + pick.below(3) }, (_, i) =>
+      isTogether ? [i + 1, 0, 0, bytes] : [i + 1, 0, pick.of([0, 0.3, 3.5]), pick.of([1e5, 20e6, 40e6])],
+    );
+    const fault = `bandwidth node=0 factor=${factor} ${when}`;
+    const { ends, spans } = transfer(list, { linkSharing }, [fault], seed, ingress);
+    const [end] = ends[ends.length - 1];
+    const dueAfter = (time: number): number =>
+      sum(list.map(([, , start, size]) => Math.min(size, Math.max(0, size - SPEED * (time - start)))));
+    const switches = [0, ...spans.flatMap(({ from, to }) => [from, to ?? end])].filter(dueAfter);
+    const spare = (until: number): number[] =>
+      switches.map(
+        (time) =>
+          ingress * (carriedBy(until, spans, factor) - carriedBy(time, spans, factor)) - dueAfter(time),
+      );
+    const text = `${end} s under ${fault}, ${linkSharing}, ${ingress} B/s: ${JSON.stringify(list)}`;
+    assert.ok(Math.min(...spare(end)) > -1, `too early: ${text}`);
+    const early = 0.99 * end - 0.01;
+    if (isTogether) assert.ok(dueAfter(early) > 0 || Math.min(...spare(early)) < 0, `too late: ${text}`);
+  }
+});
+
+test("a copy of 100 MB at 100 Mbit/s is slowed from the time at which the receiver drops to 10 Mbit/s", () => {
+  for (const [at, expected] of [
+    [4, 44],
+    [0.5, 75.5],
+  ]) {
+    const faults = [`bandwidth node=1 factor=0.01 at=${at}s`];
+    const [[end]] = transfer([[0, 1, 0, 100e6]], { linkSharing: "fifo" }, faults, 1, 10 * SPEED).ends;
+    assert.ok(Math.abs(end - expected) < 0.01, String(end));
   }
 });
 

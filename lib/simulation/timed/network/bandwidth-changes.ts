@@ -57,7 +57,7 @@ export class BandwidthChanges {
     return this.changes.reduce((first, one) => Math.min(first, one.nextSwitch(time)), Infinity);
   }
 
-  private speedAt(time: number): number {
+  speedAt(time: number): number {
     return this.changes.reduce((speed, one) => (one.switchesBy(time) % 2 ? speed * one.factor : speed), 1);
   }
 

@@ -397,15 +397,12 @@ export class Network {
     if (this.traffic !== null && to < this.nodes) this.traffic.receive(to, bytes, this.wireBytes(bytes));
     const perByte = this.perNode === null ? this.ingressPerByte : this.perNode.ingress[to];
     if (perByte === 0 || to >= this.nodes) return lastBit;
-    const usual = this.wireBytes(bytes) * perByte;
+    const time = this.wireBytes(bytes) * perByte;
+    const changes = this.changes?.[to];
+    if (changes !== undefined) return this.receiveAtChangingSpeed(to, time, firstBit, lastBit, changes);
     const free = this.ingressFree[to];
     const start = free > firstBit ? free : firstBit;
-    const changes = this.changes?.[to];
-    const time = changes === undefined ? usual : changes.stretch(start, usual);
-    // A gap at another speed holds another number of bytes.
-    const mayFill =
-      free > firstBit && (changes === undefined || changes.steadyUntil(firstBit) >= start + time);
-    const rest = mayFill ? this.gaps[to].fill(firstBit, time) : time;
+    const rest = free > firstBit ? this.gaps[to].fill(firstBit, time) : time;
     const passed = start + rest;
     const horizon = lastBit - this.longest;
     // A slower sender leaves part of the link idle. A message that waited for a paused process does not.
@@ -416,6 +413,40 @@ export class Network {
     this.ingressFree[to] = done;
     this.ingressBusy[to] += time;
     return done;
+  }
+
+  /**
+   * Implements `receive` under a bandwidth fault. The bytes arrive at an even rate. Each period of constant speed
+   * carries only those that have arrived by its end, and leaves its backlog to the next.
+   *
+   * @param usual the seconds that the link would normally need for the message
+   */
+  private receiveAtChangingSpeed(
+    to: number,
+    usual: number,
+    firstBit: number,
+    lastBit: number,
+    changes: BandwidthChanges,
+  ): number {
+    const [gaps, horizon] = [this.gaps[to], lastBit - this.longest];
+    // A message that waited for a paused process had arrived before `lastBit`.
+    const lasts = Math.min(lastBit - firstBit, this.longest);
+    let [from, free, left] = [firstBit, this.ingressFree[to], usual];
+    do {
+      const [speed, until] = [changes.speedAt(from), Math.min(lastBit, changes.steadyUntil(from))];
+      const notArrived = until < firstBit + lasts - ROUNDING ? usual * (1 - (until - firstBit) / lasts) : 0;
+      const needed = Math.max(0, left - notArrived) / speed;
+      const rest = gaps.fillBetween(from, until, needed);
+      const atEnd = Math.min(rest, Math.max(0, until - Math.max(free, from)));
+      if (until - atEnd > Math.max(free, horizon)) gaps.add(free, until - atEnd, horizon);
+      const busy = needed - rest + atEnd;
+      this.ingressBusy[to] += busy;
+      [from, free, left] = [until, Math.max(free, until), left - busy * speed];
+    } while (from < lastBit);
+    const backlog = changes.stretch(free, Math.max(0, left));
+    this.ingressBusy[to] += backlog;
+    this.ingressFree[to] = free + backlog;
+    return free + backlog;
   }
 }
 
