@@ -3,11 +3,8 @@ import { hasFixedDemand } from "../capacity/utilization-law.ts";
 import { diagnose } from "../diagnosis/diagnose.ts";
 import { areCorrelated } from "../diagnosis/rules/batches.ts";
 import type { Runs } from "../diagnosis/state.ts";
-import { BRIEF_PRECISION_FACTOR } from "../estimation/brief-runs.ts";
-import { intervalOf } from "../estimation/estimates.ts";
-import { hasOpenLengths, relativeWidth, widestOf } from "../estimation/short-runs.ts";
+import { hasOpenLengths, widestOf } from "../estimation/short-runs.ts";
 import type { RunSummary } from "../estimation/task.ts";
-import { locksDisks } from "../planning/batches.ts";
 import { BATCHES, MIN_RUNS, type RunSettings } from "../planning/options.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import { batchedLengths, MIN_WARM_UP } from "../planning/run-lengths.ts";
@@ -57,43 +54,4 @@ export function singleRunPlan(plan: PointPlan, settings: RunSettings): PointPlan
   if (!isOpen || workload.arrivals.process !== "poisson" || (warmUp ?? 0) <= MIN_WARM_UP) return null;
   if (!hasFixedDemand(system, workload)) return null;
   return { ...plan, ...batchedLengths(system, workload, settings.quantiles, BATCHES), batches: BATCHES };
-}
-
-/** Utilization up to which runs as short as two batches show that a system keeps up. */
-const CLEARLY_STABLE = 0.95;
-
-/** Divides the length of one long run among independent runs. Returns null if they leave any doubt. */
-async function runDivided(
-  { batches: _, ...single }: PointPlan,
-  context: RunContext,
-): Promise<PointOutcome | null> {
-  const { precision, level } = context.settings;
-  const plan = { ...single, operations: Math.ceil(single.operations / MIN_RUNS) };
-  const [warmUp, summaries] = [plan.warmUp ?? 0, [] as RunSummary[]];
-  context.begins?.(plan, MIN_RUNS);
-  const limit = await runRound(plan, context, { first: 0, count: MIN_RUNS, warmUp }, summaries);
-  const diagnosis = diagnose(runsOf(plan, context, summaries, warmUp, false), limit);
-  const busy = diagnosis.bottleneck?.utilization?.high ?? 1;
-  const isShort = diagnosis.warnings.some(({ code }) => code === "few-busy-periods");
-  if (diagnosis.state !== "steady" || busy > CLEARLY_STABLE || isShort) return null;
-  // The last replies of so short a run come from the farthest sites, so its parts differ although the runs agree.
-  const relative = Math.max(
-    ...context.measures.map((one) => relativeWidth(intervalOf(summaries, one, level))),
-  );
-  if (relative > BRIEF_PRECISION_FACTOR * precision) return null;
-  await refuseIdle(plan, context, summaries);
-  context.looked(plan, relative, MIN_RUNS);
-  return { plan, warmUp, summaries, diagnosis, precisionReached: true, control: null };
-}
-
-/** Tries to finish a point with the requests of one long run. Returns null if they leave any doubt. */
-export async function runOnlyOnce(plan: PointPlan, context: RunContext): Promise<PointOutcome | null> {
-  const single = singleRunPlan(plan, context.settings);
-  if (single === null) return null;
-  if (locksDisks(plan)) return runDivided(single, context);
-  const { isCorrelated, relative, ...outcome } = await runInBatches(single, context, 1, true);
-  const isPrecise = relative <= BRIEF_PRECISION_FACTOR * context.settings.precision;
-  if (outcome.diagnosis.state !== "unstable" && (isCorrelated || !isPrecise)) return null;
-  context.looked(single, isPrecise ? relative : 0, 1);
-  return outcome;
 }

@@ -1,7 +1,6 @@
 /** Finishes a lone point with fewer or shorter runs than usual, where those leave no doubt. */
 
 import { hasClients } from "../../core/spec/no-clients.ts";
-import { precisionPlan } from "../../statistics/sequential.ts";
 import { exceedsCapacity, provenOverload } from "../diagnosis/demand.ts";
 import { diagnose } from "../diagnosis/diagnose.ts";
 import {
@@ -10,20 +9,22 @@ import {
   canBeBrief,
   cautiousInterval,
 } from "../estimation/brief-runs.ts";
+import { intervalOf } from "../estimation/estimates.ts";
 import {
   coversRow,
   hasOpenLengths,
   isCalm,
   mayBePrecise,
-  type ShortPlan,
+  relativeWidth,
   shortPlan,
   widestOf,
 } from "../estimation/short-runs.ts";
 import type { RunSummary } from "../estimation/task.ts";
+import { locksDisks } from "../planning/batches.ts";
 import { cyclesOf } from "../planning/cycles.ts";
 import { MIN_RUNS } from "../planning/options.ts";
 import type { PointPlan } from "../planning/plan.ts";
-import { runOnlyOnce } from "./batched-run.ts";
+import { runInBatches, singleRunPlan } from "./batched-run.ts";
 import { wantsCapacity } from "./capacities.ts";
 import type { PointOutcome, RunContext } from "./point-run.ts";
 import { refuseIdle, runRound, runsOf } from "./rounds.ts";
@@ -48,17 +49,29 @@ export async function runEarly(
   );
 }
 
+/** Diagnoses a point's runs so far. `limit` is the message of the limit that stopped one, if any. */
+export function outcomeOf(
+  plan: PointPlan,
+  context: RunContext,
+  summaries: readonly RunSummary[],
+  canLengthen: boolean,
+  limit: string | null = null,
+): PointOutcome {
+  const warmUp = plan.warmUp ?? 0;
+  const diagnosis = diagnose(runsOf(plan, context, summaries, warmUp, canLengthen), limit);
+  return { plan, warmUp, summaries, diagnosis, precisionReached: false, control: null };
+}
+
 /** Adds runs until there are `count` of them, and diagnoses them. */
 async function runUpTo(
   count: number,
-  plan: ShortPlan,
+  plan: PointPlan,
   context: RunContext,
-  summaries: RunSummary[],
+  runs: RunSummary[],
+  canLengthen = true,
 ): Promise<PointOutcome> {
-  const [{ warmUp }, first] = [plan, summaries.length];
-  const limit = await runRound(plan, context, { first, count: count - first, warmUp }, summaries);
-  const diagnosis = diagnose(runsOf(plan, context, summaries, warmUp, true), limit);
-  return { plan, warmUp, summaries, diagnosis, precisionReached: false, control: null };
+  const round = { first: runs.length, count: count - runs.length, warmUp: plan.warmUp ?? 0 };
+  return outcomeOf(plan, context, runs, canLengthen, await runRound(plan, context, round, runs));
 }
 
 /**
@@ -80,6 +93,44 @@ async function runShort(plan: PointPlan, context: RunContext): Promise<PointOutc
   if (context.isDecided?.(outcome) === false) return null;
   context.looked(short, relative, minReplications);
   await refuseIdle(plan, context, runs);
+  return outcome;
+}
+
+/** Utilization up to which runs as short as two batches show that a system keeps up. */
+const CLEARLY_STABLE = 0.95;
+
+/** Divides the length of one long run among independent runs. Returns null if they leave any doubt. */
+async function runDivided(
+  { batches: _, ...single }: PointPlan,
+  context: RunContext,
+): Promise<PointOutcome | null> {
+  const { precision, level } = context.settings;
+  const plan = { ...single, operations: Math.ceil(single.operations / MIN_RUNS) };
+  context.begins?.(plan, MIN_RUNS);
+  const outcome = await runUpTo(MIN_RUNS, plan, context, [], false);
+  const { diagnosis, summaries } = outcome;
+  const busy = diagnosis.bottleneck?.utilization?.high ?? 1;
+  const isShort = diagnosis.warnings.some(({ code }) => code === "few-busy-periods");
+  if (diagnosis.state !== "steady" || busy > CLEARLY_STABLE || isShort) return null;
+  // The last replies of so short a run come from the farthest sites, so its parts differ although the runs agree.
+  const relative = Math.max(
+    ...context.measures.map((one) => relativeWidth(intervalOf(summaries, one, level))),
+  );
+  if (relative > BRIEF_PRECISION_FACTOR * precision) return null;
+  await refuseIdle(plan, context, summaries);
+  context.looked(plan, relative, MIN_RUNS);
+  return { ...outcome, precisionReached: true };
+}
+
+/** Tries to finish a point with the requests of one long run. Returns null if they leave any doubt. */
+async function runOnlyOnce(plan: PointPlan, context: RunContext): Promise<PointOutcome | null> {
+  const single = singleRunPlan(plan, context.settings);
+  if (single === null) return null;
+  if (locksDisks(plan)) return runDivided(single, context);
+  const { isCorrelated, relative, ...outcome } = await runInBatches(single, context, 1, true);
+  const isPrecise = relative <= BRIEF_PRECISION_FACTOR * context.settings.precision;
+  if (outcome.diagnosis.state !== "unstable" && (isCorrelated || !isPrecise)) return null;
+  context.looked(single, isPrecise ? relative : 0, 1);
   return outcome;
 }
 
@@ -105,12 +156,10 @@ async function runOverloaded(
   const limit = await runRound(plan, context, { first: 0, count: OVERLOAD_RUNS, warmUp }, runs);
   const isProven = provenOverload(system, workload) !== null;
   if (limit === null && !isProven && !runs.every((run) => exceedsCapacity(run, rate))) return null;
-  const diagnosis = diagnose(runsOf(plan, context, runs, warmUp, true), limit);
-  const isClear = (): boolean =>
-    diagnosis.state === "unstable" &&
-    widestOf(runs, [{ measure: "throughput", statistic: "mean" }], level) <= precision;
-  if (limit === null && !isClear()) return null;
-  return { plan, warmUp, summaries: runs, diagnosis, precisionReached: false, control: null };
+  const outcome = outcomeOf(plan, context, runs, true, limit);
+  if (limit !== null) return outcome;
+  if (outcome.diagnosis.state !== "unstable") return null;
+  return widestOf(runs, [{ measure: "throughput", statistic: "mean" }], level) <= precision ? outcome : null;
 }
 
 /**
@@ -130,16 +179,8 @@ async function runBriefly(plan: PointPlan, context: RunContext): Promise<PointOu
   const outcome = await runUpTo(minReplications, brief, context, summaries);
   if (outcome.diagnosis.state !== "steady") return null;
   if (runsForTails(brief, context, summaries) > minReplications) return null;
-  const stop = precisionPlan({
-    precision: precision * BRIEF_PRECISION_FACTOR,
-    level,
-    minReplications,
-    maxReplications: minReplications,
-  });
-  const check = checkPrecision(
-    stop,
-    measures.map((measure) => cautiousInterval(summaries, measure, level)),
-  );
+  const intervals = measures.map((measure) => cautiousInterval(summaries, measure, level));
+  const check = checkPrecision(intervals, precision * BRIEF_PRECISION_FACTOR, settings, minReplications);
   context.looked(plan, check.relative, minReplications);
   if (!check.reached) return null;
   await refuseIdle(plan, context, summaries);

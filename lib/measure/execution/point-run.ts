@@ -15,9 +15,8 @@ import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
 import type { Executor } from "../../runs/executor.ts";
 import type { Work } from "../../runs/task.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import { precisionPlan } from "../../statistics/sequential.ts";
 import { floodOf } from "../diagnosis/demand.ts";
-import { type Diagnosis, diagnose, diagnosisOf, findingsOf, withMissedTails } from "../diagnosis/diagnose.ts";
+import { type Diagnosis, diagnosisOf, findingsOf, withMissedTails } from "../diagnosis/diagnose.ts";
 import { type Evidence, evidenceOf } from "../diagnosis/evidence.ts";
 import { heavyQueues, unseenHolds } from "../diagnosis/rules/holds.ts";
 import { identicalRuns } from "../diagnosis/rules/identical-runs.ts";
@@ -33,7 +32,7 @@ import { hasFixedLength, type RunSettings } from "../planning/options.ts";
 import { built, lengthened, type PointPlan } from "../planning/plan.ts";
 import { queuesOf } from "../planning/run-lengths.ts";
 import { runInBatches } from "./batched-run.ts";
-import { runEarly } from "./early-runs.ts";
+import { outcomeOf, runEarly } from "./early-runs.ts";
 import { findWarmUp, refuseIdle, runRound, runsOf, seedOf, withMeasuredRate, withTrials } from "./rounds.ts";
 import { affordableRuns, asRough } from "./run-budget.ts";
 import { checkPrecision, runsForTails, stoppingFactor, stoppingInterval } from "./stopping-interval.ts";
@@ -143,7 +142,10 @@ export async function runPoint(planned: PointPlan, context: RunContext): Promise
 export async function runGroup(planned: readonly PointPlan[], context: RunContext): Promise<PointOutcome[]> {
   const { targetsOf } = context;
   const plans = await Promise.all(planned.map((plan) => withMeasuredRate(built(plan), context)));
-  const floods = plans.map((plan) => flooded(plan, context));
+  // A load that is too high to simulate is diagnosed without runs.
+  const floods = plans.map((plan) =>
+    floodOf(plan.system, plan.workload) === null ? null : outcomeOf(plan, context, [], false),
+  );
   const withFloods = ([...ran]: readonly PointOutcome[]): PointOutcome[] =>
     floods.map((flood) => flood ?? (ran.shift() as PointOutcome));
   const open = plans.filter((_, i) => floods[i] === null);
@@ -152,14 +154,6 @@ export async function runGroup(planned: readonly PointPlan[], context: RunContex
     : context;
   const ran = open.length === 0 ? [] : await runAsPlanned(alike(open), own);
   return Promise.all(withFloods(ran).map((outcome) => withTrials(outcome, context)));
-}
-
-/** Returns the outcome of a point whose load is too high to simulate, or else null. */
-function flooded(plan: PointPlan, context: RunContext): PointOutcome | null {
-  if (floodOf(plan.system, plan.workload) === null) return null;
-  const warmUp = plan.warmUp ?? 0;
-  const diagnosis = diagnose(runsOf(plan, context, [], warmUp, false));
-  return { plan, warmUp, diagnosis, summaries: [], precisionReached: false, control: null };
 }
 
 const highest = <Item>(items: readonly Item[], of: (item: Item, i: number) => number): number =>
@@ -193,10 +187,10 @@ async function runAsPlanned(plans: readonly PointPlan[], context: RunContext): P
       1,
       Math.floor(highest(current, (one, i) => one.operations / plans[i].operations)),
     );
-    const { points, isTooShort } = await (first.batches
-      ? runBatchesAtLength(current[0], context, longer > 0, canLengthen)
-      : runAtLength(current, context, factor, canLengthen, begun.splice(0)));
-    if (!isTooShort) return points;
+    const points = first.batches
+      ? [await runInBatches(current[0], context, settings.minReplications, canLengthen)]
+      : await runAtLength(current, context, factor, canLengthen, begun.splice(0));
+    if (!canLengthen || !points.some((point) => isTooShort(point, longer > 0))) return points;
     const needs = points.map(({ diagnosis }) => diagnosis.needs);
     // A slow event takes one more step, because the first only shows its period.
     isCovering = needs.some((one) => Number(one?.operations) <= CHEAP_REQUESTS);
@@ -210,11 +204,15 @@ async function runAsPlanned(plans: readonly PointPlan[], context: RunContext): P
   }
 }
 
-/** The points of a group after their runs at one length. */
-interface Attempt {
-  readonly points: PointOutcome[];
-  /** Whether the runs are too short for some point, and may be lengthened. */
-  readonly isTooShort: boolean;
+/**
+ * Whether longer runs could improve a point. One that already needed them has rare episodes of congestion. Its
+ * batches can agree by chance, so they must also reach the precision.
+ */
+function isTooShort({ plan, diagnosis, precisionReached }: PointOutcome, isLengthened: boolean): boolean {
+  const { state, isFinal } = diagnosis;
+  if (precisionReached) return false;
+  if (!plan.batches) return state === "unsettled" && !isFinal;
+  return state === "unsettled" || (state === "steady" && isLengthened);
 }
 
 /** Gives a plan the lengths that cover a slow event. A warm-up that the user has set stays. */
@@ -227,23 +225,6 @@ const covered = (
   ...lengths,
   ...(settings.warmUp === null && { warmUpUntil: Math.max(warmUpUntil, plan.warmUpUntil ?? 0) }),
 });
-
-/**
- * Like `runAtLength`, for a fixed number of runs with batches. A point that needed longer runs has rare episodes of
- * congestion. Its batches can agree by chance, so they must also reach the precision.
- */
-async function runBatchesAtLength(
-  plan: PointPlan,
-  context: RunContext,
-  isLengthened: boolean,
-  canLengthen: boolean,
-): Promise<Attempt> {
-  const outcome = await runInBatches(plan, context, context.settings.minReplications, canLengthen);
-  const { state } = outcome.diagnosis;
-  const isTooShort =
-    state === "unsettled" || (state === "steady" && isLengthened && !outcome.precisionReached);
-  return { points: [outcome], isTooShort: isTooShort && canLengthen };
-}
 
 /**
  * A repeating schedule starts without a warm-up, and then gets one period. A run with batches warms up only once, so it
@@ -337,6 +318,14 @@ class Sample {
     const { plan, warmUp, summaries, control } = this;
     return { plan, warmUp, summaries, diagnosis, precisionReached: precisionReached && this.isOpen, control };
   }
+
+  /** Returns the last outcome. `isOverBudget` says whether the budget of events allowed no more runs. */
+  finish(isPrecise: boolean, isOverBudget: boolean): PointOutcome {
+    const { isWhole, diagnosis, evidence, summaries } = this;
+    if (!this.isOpen || (isPrecise && isWhole)) return this.outcome(true);
+    const last = isWhole ? diagnosis : withMissedTails(diagnosis, evidence);
+    return this.outcome(false, isOverBudget ? asRough(last, summaries.length) : last);
+  }
 }
 
 /**
@@ -350,9 +339,9 @@ async function runAtLength(
   factor: number,
   canLengthen: boolean,
   begun: readonly RunSummary[],
-): Promise<Attempt> {
+): Promise<PointOutcome[]> {
   const { settings, isSettled, targetsOf } = context;
-  const { minReplications, maxReplications, level } = settings;
+  const { minReplications, maxReplications } = settings;
   const precision = isSettled === undefined ? settings.precision : UNREACHABLE_PRECISION;
   const fewest = factor === 1 ? minReplications : Math.max(minReplications, MIN_LENGTHENED_RUNS);
   // When runs are longer, allow fewer of them, so that the maximum total number of operations stays the same.
@@ -370,12 +359,11 @@ async function runAtLength(
       ),
     );
     if (all[0].isOpen && isSettled?.({ ...all[0].outcome(true), canLengthen }, all[0].isWhole))
-      return { points: soFar(true), isTooShort: false };
+      return soFar(true);
     for (const one of open) one.isOpen &&= !(canLengthen && one.diagnosis.isFinal);
     open = open.filter(({ isOpen }) => isOpen);
-    if (open.length === 0) return { points: soFar(false), isTooShort: false };
-    if (canLengthen && open.some(({ diagnosis }) => diagnosis.state === "unsettled"))
-      return { points: soFar(false), isTooShort: true };
+    const isUnsettled = open.some(({ diagnosis }) => diagnosis.state === "unsettled");
+    if (open.length === 0 || (canLengthen && isUnsettled)) return soFar(false);
     const affordable = isSettled || targetsOf ? most : affordableRuns(settings, open[0].summaries, warmUp);
     const allowed = Math.min(most, Math.max(fewest, affordable));
     // With a heavy tail of unknown law, any earlier stop would favor the samples that lack its rare events.
@@ -387,23 +375,10 @@ async function runAtLength(
       count = least;
       continue;
     }
-    const check = checkPrecision(
-      precisionPlan({ precision, level, minReplications, maxReplications: allowed }),
-      intervalsOf(open, targetsOf?.(soFar(false)), context, allowed),
-    );
+    const intervals = intervalsOf(open, targetsOf?.(soFar(false)), context, allowed);
+    const check = checkPrecision(intervals, precision, settings, allowed);
     for (const { plan } of open) context.looked(plan, check.relative, count + check.next, allowed);
-    if (check.done) {
-      const points = all.map((one) => {
-        if (!one.isOpen) return one.outcome(false);
-        const isReached = check.reached && one.isWhole;
-        const last = one.isWhole ? one.diagnosis : withMissedTails(one.diagnosis, one.evidence);
-        return one.outcome(
-          isReached,
-          !isReached && allowed < most && count >= allowed ? asRough(last, count) : last,
-        );
-      });
-      return { points, isTooShort: false };
-    }
+    if (check.done) return all.map((one) => one.finish(check.reached, allowed < most && count >= allowed));
     // With control variates, check the precision again at `PILOT_RUNS` runs. From then on, the narrower
     // confidence interval that control variates give is trusted, and that interval may already meet the
     // target.

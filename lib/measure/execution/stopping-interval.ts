@@ -4,13 +4,14 @@ import { profileOf } from "../../simulation/profile.ts";
 import { criticalValue } from "../../statistics/critical-value.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
-import type { PrecisionPlan } from "../../statistics/sequential.ts";
+import { precisionPlan } from "../../statistics/sequential.ts";
 import type { Evidence } from "../diagnosis/evidence.ts";
 import { hasFewDraws } from "../diagnosis/rules/identical-runs.ts";
 import { intervalOf, partsOf } from "../estimation/estimates.ts";
 import { operationsForTails, runsForRecovery } from "../estimation/rare-tails.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import { type MeasureReference, momentsAmong } from "../metrics/metrics.ts";
+import type { RunSettings } from "../planning/options.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import type { RunContext } from "./point-run.ts";
 
@@ -75,16 +76,19 @@ interface PrecisionCheck {
   readonly relative: number;
 }
 
+/** Decides whether intervals reach a relative precision, and how many runs to add within `maxReplications`. */
 export function checkPrecision(
-  stop: PrecisionPlan,
   intervals: readonly (Interval | undefined)[],
+  precision: number,
+  { level, minReplications }: RunSettings,
+  maxReplications: number,
 ): PrecisionCheck {
   const missing = intervals.includes(undefined);
   // A constant metric is exact and needs no more runs. An example is disk utilization with no disk.
   const open = intervals.filter((i): i is Interval => i !== undefined && i.halfWidth > 0);
   const relative = Math.max(0, ...open.map((i) => (i.mean === 0 ? 1 : i.halfWidth / Math.abs(i.mean))));
   if (open.length === 0) return { done: true, reached: !missing, next: 0, relative };
-  const decision = stop.decideAll(open);
+  const decision = precisionPlan({ precision, level, minReplications, maxReplications }).decideAll(open);
   const reached = decision.reason === "precision reached" && !missing;
   return { done: decision.done, reached, next: decision.next, relative };
 }
