@@ -1,7 +1,6 @@
 /** Estimates the difference in a metric between two points simulated with common random numbers. */
 
-import { countsOf, intervalOf, isResult, sampleOf } from "../../measure/estimation/estimates.ts";
-import { openIn, requestsIn } from "../../measure/estimation/requests.ts";
+import { intervalOf, isResult, sampleOf, valueIn } from "../../measure/estimation/estimates.ts";
 import { latencyValues, scalarValues } from "../../measure/estimation/run-values.ts";
 import type { RunSummary } from "../../measure/estimation/task.ts";
 import type { PointOutcome } from "../../measure/execution/point-run.ts";
@@ -11,9 +10,7 @@ import {
   quantileOfLabel,
   SCALAR_NAMES,
   type ScalarName,
-  SHARE_NAMES,
 } from "../../measure/metrics/metrics.ts";
-import { readRecoveryMetric, timeName } from "../../simulation/recovery-metric-names.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { LatencyHistogram } from "../../statistics/histogram.ts";
 import { type PairedInterval, pairedDifference, replicationInterval } from "../../statistics/interval.ts";
@@ -21,25 +18,6 @@ import { Moments } from "../../statistics/moments.ts";
 import { widenedByParts } from "../../statistics/parts-spread.ts";
 import { quantileValues } from "../../statistics/quantile-values.ts";
 import { adjustDifferences } from "./adjusted-differences.ts";
-
-/** Returns a metric's value in a single run, or NaN if the run had nothing to measure. */
-export function valueIn(summary: RunSummary, { measure, statistic }: MeasureReference): number {
-  const p = quantileOfLabel(statistic);
-  if (p !== undefined) {
-    const sample = sampleOf(summary, measure);
-    return sample === undefined ? Number.NaN : countsOf(sample).quantile(p);
-  }
-  if (isLatency(measure)) return summary.latencies[measure].moments.mean;
-  if ((SHARE_NAMES as string[]).includes(measure)) {
-    const events = measure === "failedShare" ? summary.failed : summary.unknown + openIn(summary);
-    return events / requestsIn(summary);
-  }
-  if ((SCALAR_NAMES as string[]).includes(measure)) return summary.scalars[measure as ScalarName];
-  const value = summary.own[measure] ?? summary.own[timeName(measure)] ?? Number.NaN;
-  // A run that never recovered has an infinite recovery time, and counts as 1 toward the "never" fraction.
-  const isNever = readRecoveryMetric(measure)?.never === true && !Number.isNaN(value);
-  return isNever ? Number(value === Number.POSITIVE_INFINITY) : value;
-}
 
 /** Returns one value per run, such that their mean estimates the metric. */
 function valuesOf(summaries: readonly RunSummary[], reference: MeasureReference): readonly number[] {

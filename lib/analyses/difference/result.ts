@@ -131,6 +131,13 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
     return warningSentences(mergeWarnings(others));
   }
 
+  /** Whether a design's runs agree on a metric although they are random. */
+  private mayLackEvents(names: readonly string[], measure: string): boolean {
+    return this.designs
+      .flatMap(({ design, warnings }) => (names.includes(design) ? warnings : []))
+      .some(({ code, metrics }) => code === "identical-runs" && metrics?.includes(measure));
+  }
+
   private sentenceOf({ design, than, measure, difference }: DesignDifference): string {
     if (difference === null) {
       const unsteady = this.designs.find(
@@ -150,7 +157,10 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
     const [less, more] = dimension === "time" ? ["faster", "slower"] : ["lower", "higher"];
     if (high === Infinity)
       return `${difference.n} runs are too few to compare ${than} and ${design} ${qualifier}.`;
-    if (low === 0 && high === 0) return `${than} and ${design} do not differ ${qualifier}.`;
+    if (low === 0 && high === 0)
+      return this.mayLackEvents([than, design], measure)
+        ? `${than} and ${design} gave the same value in all ${difference.n} runs, but may differ in rare events (${statistic}).`
+        : `${than} and ${design} do not differ ${qualifier}.`;
     if (low <= 0 && high >= 0)
       return `No clear difference: ${design} is between ${spanText(-low, -low, dimension)} ${less} and ${spanText(high, high, dimension)} ${more} than ${than} ${qualifier}.`;
     const [from, to] = low > 0 ? [low, high] : [-high, -low];

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario, simulation, study } from "protolab";
 import { sized } from "../../cases.fixture.ts";
+import type { Warning } from "../../core/warning.ts";
 
 const QUIET = { workers: 1, progress: false } as const;
 const SEEDS = Array.from({ length: sized(8, 100) }, (_, i) => i + 1);
@@ -52,6 +53,65 @@ test("a draw that decides all requests of a run is not missed either", async () 
   }
 });
 
+/** A request takes `base`, plus noise, or 100 s with probability `p`. The limit never applies. */
+const service = simulation("service", { rate: "1/s", p: 0, noise: 0, base: "1 ms", limit: 1000 }, (sim) => {
+  const { p, noise, base, limit } = sim.settings;
+  sim.arrivals(function* () {
+    const usual = base + (noise > 0 ? sim.random.exponential(noise) : 0);
+    yield* sim.sleep(Math.min(limit, sim.random.bernoulli(p) ? 100 : usual));
+  });
+});
+/** Runs of 1,200 requests, which make too many draws to count. */
+const SHORT = { ...QUIET, seed: 1, operations: 1200, warmUp: 0 };
+const tiesIn = ({ warnings }: { readonly warnings: readonly Warning[] }): (string | undefined)[] =>
+  warnings.filter(({ code }) => code === "identical-runs").map(({ at }) => at?.label);
+
+for (const noise of [0, 0.001]) {
+  const subject = study(scenario(service, { noise }));
+
+  test(`a rare slow request is found if nothing else differs, with a noise of ${noise} s`, async () => {
+    for (const seed of SEEDS.slice(0, 2)) {
+      // Ten runs miss the event at every other seed. It adds 6 ms to the mean.
+      const { differences } = await subject.difference({ a: {}, b: { p: 6e-5 } }, { ...SHORT, seed });
+      const { low = Number.NaN, high = Number.NaN } = differences[0].difference ?? {};
+      assert.ok(low < 0.006 && high > 0.006, `seed ${seed}: ${low} to ${high}`);
+    }
+  });
+
+  test(`an event that no run has leaves a warning, with a noise of ${noise} s`, async () => {
+    const same = await subject.difference({ a: {}, b: { p: 1e-12 } }, SHORT);
+    assert.match(same.headline, /^a and b gave the same value in all \d+ runs/);
+    const shifted = await subject.difference({ a: {}, b: { p: 1e-12, base: "2 ms" } }, SHORT);
+    const sides = subject.sweep({ p: [0, 1e-12] });
+    const crossed = await sides.crossover({ ...SHORT, over: { rate: [100, 200] }, grid: 2, runs: 5 });
+    for (const result of [same, shifted, crossed]) assert.notDeepEqual(tiesIn(result), []);
+  });
+}
+
+test("a setting without effect gets a limited number of runs, and a warning that names it", async () => {
+  let runs = 0;
+  const result = await study(scenario(service, { noise: 0.001 })).sensitivity(
+    { limit: [500, 2000] },
+    { ...SHORT, onProgress: ({ done }) => (runs = done) },
+  );
+  assert.deepEqual([runs, tiesIn(result)], [3 * 50, ["limit 500", "limit 2000"]]);
+});
+
+test("designs that are the same or deterministic stay cheap, and do not differ", async () => {
+  const fixed = simulation("fixed", { rate: "100/s", limit: 1 }, (sim) => {
+    sim.arrivals(function* () {
+      yield* sim.sleep(Math.min(sim.settings.limit, 0.001));
+    });
+  });
+  for (const result of [
+    await study(fixed).difference({ a: {}, b: { limit: 2 } }, SHORT),
+    await study(scenario(service, { noise: 0.001 })).difference({ a: {}, b: { p: 0 } }, SHORT),
+  ]) {
+    assert.deepEqual([result.designs[0].replications, tiesIn(result)], [10, []]);
+    assert.match(result.headline, /do not differ/);
+  }
+});
+
 test("every analysis takes the number and the length of its runs, as options or as settings", async () => {
   const lengths = { runs: 6, operations: 200, warmUp: 50 };
   const settings = { serviceTime: "exponential(mean=1 ms)", rate: 100 };
@@ -84,10 +144,7 @@ test("every analysis takes the number and the length of its runs, as options or 
       refine: 1,
     });
     assert.ok(rows.every((row) => row.runs <= 6 && row.operations === row.runs * 250));
-    const fewest = await subject.size(
-      { servers: [1, 4] },
-      { ...options, ...lengths, meet: "clientLatency <= 5 ms" },
-    );
+    const fewest = await subject.size({ servers: [1, 4] }, { ...options, meet: "clientLatency <= 5 ms" });
     assert.deepEqual([fewest.answer, fewest.tried[0].operations], [A, 6 * 250]);
   }
   const few = study(scenario("station", settings)).difference({ A, B }, { seed: 1, runs: 3 });

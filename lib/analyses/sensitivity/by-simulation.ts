@@ -2,11 +2,11 @@
 
 import { warningsFor } from "../../measure/diagnosis/relevance.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
-import { intervalOf, intervalOnly } from "../../measure/estimation/estimates.ts";
+import { intervalOf, intervalOnly, valueIn } from "../../measure/estimation/estimates.ts";
 import type { PointOutcome } from "../../measure/execution/point-run.ts";
 import type { MeasureReference } from "../../measure/metrics/metrics.ts";
 import { seedOfRun } from "../../runs/seeds.ts";
-import { differenceOf, valueIn } from "../difference/differences.ts";
+import { differenceOf } from "../difference/differences.ts";
 import type { Difference, Session } from "../difference/session.ts";
 import type { Evaluator, Outcomes } from "./evaluator.ts";
 

@@ -12,6 +12,7 @@ import { type Counts, SignedCounts } from "../../statistics/signed-counts.ts";
 import { UTILIZATION } from "../metrics/load-metrics.ts";
 import {
   type ByMeasure,
+  isLatency,
   LATENCY_NAMES,
   type LatencyName,
   type MeasureReference,
@@ -390,4 +391,23 @@ export function pickEstimate(
 ): Interval | undefined {
   if (estimates === null) return undefined;
   return statistic === "mean" ? estimates[measure] : estimates[measure]?.quantiles[statistic];
+}
+
+/** Returns a metric's value in a single run, or NaN if the run had nothing to measure. */
+export function valueIn(summary: RunSummary, { measure, statistic }: MeasureReference): number {
+  const p = quantileOfLabel(statistic);
+  if (p !== undefined) {
+    const sample = sampleOf(summary, measure);
+    return sample === undefined ? Number.NaN : countsOf(sample).quantile(p);
+  }
+  if (isLatency(measure)) return summary.latencies[measure].moments.mean;
+  if ((SHARE_NAMES as string[]).includes(measure)) {
+    const events = measure === "failedShare" ? summary.failed : summary.unknown + openIn(summary);
+    return events / requestsIn(summary);
+  }
+  if ((SCALAR_NAMES as string[]).includes(measure)) return summary.scalars[measure as ScalarName];
+  const value = summary.own[measure] ?? summary.own[timeName(measure)] ?? Number.NaN;
+  // A run that never recovered has an infinite recovery time, and counts as 1 toward the "never" fraction.
+  const isNever = readRecoveryMetric(measure)?.never === true && !Number.isNaN(value);
+  return isNever ? Number(value === Number.POSITIVE_INFINITY) : value;
 }

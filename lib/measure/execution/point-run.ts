@@ -11,6 +11,7 @@
  */
 
 import { hasClients } from "../../core/spec/no-clients.ts";
+import type { Warning } from "../../core/warning.ts";
 import type { ProtocolCode } from "../../runs/code/protocol-code.ts";
 import type { Executor } from "../../runs/executor.ts";
 import type { Work } from "../../runs/task.ts";
@@ -19,9 +20,10 @@ import { floodOf } from "../diagnosis/demand.ts";
 import { type Diagnosis, diagnosisOf, findingsOf, withMissedTails } from "../diagnosis/diagnose.ts";
 import { type Evidence, evidenceOf } from "../diagnosis/evidence.ts";
 import { heavyQueues, unseenHolds } from "../diagnosis/rules/holds.ts";
-import { identicalRuns } from "../diagnosis/rules/identical-runs.ts";
+import { hasFewDraws, identicalDifferences, identicalRuns } from "../diagnosis/rules/identical-runs.ts";
 import { hasMeans, type Runs } from "../diagnosis/state.ts";
 import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "../estimation/control-variates.ts";
+import { runsForRecovery } from "../estimation/rare-tails.ts";
 import type { Pilot, RunSummary, StudyTask } from "../estimation/task.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import { LOCKED_DISKS, settingsAt } from "../planning/batches.ts";
@@ -125,6 +127,12 @@ const MAX_OPERATIONS_PER_QUEUE = 1000;
  * by chance and give too narrow a confidence interval.
  */
 const MIN_LENGTHENED_RUNS = 13;
+
+/**
+ * Number of runs while a mean of many requests, or a paired difference, has no variance. A setting without
+ * effect looks the same as a rare event that has not occurred yet, so such points do not get all their runs.
+ */
+const TIED_RUNS = 50;
 
 /**
  * Runs a point until it reaches the target precision, is found to have no steady state, or hits the limit on
@@ -277,6 +285,8 @@ class Sample {
   isOpen = true;
   forTails = 0;
   isHeavy = false;
+  /** The warnings about differences from the group's first point that are the same in every run. */
+  ties: Warning[] = [];
 
   constructor(plan: PointPlan, context: RunContext, warmUp: number, summaries: RunSummary[]) {
     [this.plan, this.warmUp, this.summaries] = [plan, warmUp, summaries];
@@ -314,8 +324,20 @@ class Sample {
     return this.summaries.length >= this.forTails && findingsOf(unseenHolds, this.evidence).length === 0;
   }
 
-  outcome(precisionReached: boolean, diagnosis = this.diagnosis): PointOutcome {
+  /** Returns the number of runs before which the precision does not count. */
+  leastRuns(all: number): number {
+    const { plan, summaries, evidence, forTails } = this;
+    const areSame = findingsOf(identicalRuns, evidence).length > 0;
+    const isOneSample = !hasClients(plan.workload) || hasFewDraws(summaries, plan.system);
+    // With a heavy tail of unknown law, any earlier stop would favor the samples that lack its rare events.
+    if (this.isHeavy || (areSame && isOneSample)) return all;
+    const isTied = areSame || this.ties.length > 0;
+    return Math.max(forTails, isTied ? Math.min(TIED_RUNS, runsForRecovery(summaries[0].events)) : 0);
+  }
+
+  outcome(precisionReached: boolean, found = this.diagnosis): PointOutcome {
     const { plan, warmUp, summaries, control } = this;
+    const diagnosis = { ...found, warnings: [...found.warnings, ...this.ties] };
     return { plan, warmUp, summaries, diagnosis, precisionReached: precisionReached && this.isOpen, control };
   }
 
@@ -362,14 +384,13 @@ async function runAtLength(
       return soFar(true);
     for (const one of open) one.isOpen &&= !(canLengthen && one.diagnosis.isFinal);
     open = open.filter(({ isOpen }) => isOpen);
+    for (const one of all.slice(1))
+      one.ties = one.isOpen && all[0].isOpen ? identicalDifferences(all[0].evidence, one.evidence) : [];
     const isUnsettled = open.some(({ diagnosis }) => diagnosis.state === "unsettled");
     if (open.length === 0 || (canLengthen && isUnsettled)) return soFar(false);
     const affordable = isSettled || targetsOf ? most : affordableRuns(settings, open[0].summaries, warmUp);
     const allowed = Math.min(most, Math.max(fewest, affordable));
-    // With a heavy tail of unknown law, any earlier stop would favor the samples that lack its rare events.
-    const needsAll = (one: Sample): boolean =>
-      one.isHeavy || findingsOf(identicalRuns, one.evidence).length > 0;
-    const wanted = highest(open, (one) => (!isSettled && needsAll(one) ? allowed : one.forTails));
+    const wanted = highest(open, (one) => (isSettled ? one.forTails : one.leastRuns(allowed)));
     const least = Math.min(Math.max(wanted, fewest), allowed);
     if (count < least) {
       count = least;
