@@ -3,6 +3,7 @@ import { UsageError } from "../core/errors.ts";
 import { valueAt } from "../core/services/paths.ts";
 import { RUN_SETTINGS } from "../core/settings/shared-settings.ts";
 import type { JobOptions } from "../measure/planning/job-options.ts";
+import { MIN_RUNS } from "../measure/planning/options.ts";
 import type { PointShape } from "../measure/planning/points.ts";
 import { productIndex } from "../products/index.ts";
 import { profileOf } from "../simulation/profile.ts";
@@ -57,7 +58,7 @@ export function questionDefaults(
     throw new UsageError(`${method}: by has no effect here; use it with sweep or simulate`);
   for (const note of input.notes) (options as JobOptions | undefined)?.warn?.(note);
   const seed = input.seedChosen ? {} : { seed: input.seed };
-  if (method === "size" || method === "day" || method === "derive") return seed;
+  if (method === "day" || method === "derive") return seed;
   const { minReplications: runs, precision, operations, duration, warmUp, horizon } = runOptionsOf(input);
   const ifStated = <Value>(value: Value, ...keys: string[]): Value | undefined =>
     keys.some((key) => ofRun.includes(key)) ? value : undefined;
@@ -67,6 +68,24 @@ export function questionDefaults(
     runs: ifStated(runs, "runs", "replications"),
     horizon: ifStated(horizon, "horizon"),
   };
+  if (method === "size") {
+    const isTooFew = Number(shared.runs) < MIN_RUNS;
+    const idle = [
+      ...ofRun.filter((key) => ["precision", "measure"].includes(key)),
+      ...(isTooFew ? [`runs=${runs}`] : []),
+    ];
+    for (const key of idle)
+      (options as JobOptions | undefined)?.warn?.(
+        `size: ${key} has no effect, because a candidate gets at least ${MIN_RUNS} runs, until its targets are decided`,
+      );
+    return defined({
+      ...shared,
+      runs: isTooFew ? undefined : shared.runs,
+      operations: ifStated(operations, "operations"),
+      duration: ifStated(duration, "duration"),
+      warmUp: ifStated(warmUp, "warmUp"),
+    });
+  }
   if (method === "whereItHolds" || method === "crossover") {
     const [measure, ...more] = ifStated(input.measure, "measure") ?? [];
     if (more.length > 0)

@@ -39,7 +39,7 @@ export function asMeant(program: Command, words: readonly string[]): string[] {
     const next: string | undefined = words[i + 1];
     if (name === undefined)
       normalized.push(...(settingOption === undefined ? asOption(word, options) : [word]));
-    else if (options.has(name)) {
+    else if (options.has(name) && !(settingOption !== undefined && isBurstLength(name, value ?? next))) {
       normalized.push(word);
       // Pass an option's value through unchanged, even if it looks like a setting.
       const takesNext = value === undefined && options.get(name)?.required === true;
@@ -60,6 +60,9 @@ export function asMeant(program: Command, words: readonly string[]): string[] {
   return normalized;
 }
 
+/** Whether `--on` has a time as its value. It then means the setting of on-off arrivals instead of a backend. */
+const isBurstLength = (name: string, value = ""): boolean => name === "--on" && /^[\d.]/.test(value);
+
 /** Converts an option name to a setting key: `--read-share` becomes `readShare`. */
 const keyOf = (name: string): string =>
   name.slice(2).replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
@@ -70,6 +73,8 @@ const keyOf = (name: string): string =>
  */
 function isSetting(name: string, options: readonly string[]): boolean {
   if (name === "--help") return false;
+  // An option of the command itself gets here only if its value shows that it is a setting.
+  if (options.includes(name)) return true;
   // A notebook may give its parameters any name.
   if (options.includes("--set") && meantOption(name, options) !== undefined) return false;
   return (SHARED_KEYS as readonly string[]).includes(keyOf(name)) || nearest(name, options) === undefined;

@@ -67,6 +67,13 @@ export async function loadStudyFile(
   const studies = Object.values(module).filter(isStudy);
   const study = isStudy(module["study"]) ? module["study"] : studies.length === 1 ? studies[0] : undefined;
   if (study === undefined) {
+    if (
+      studies.length === 0 &&
+      Object.values(module).some((one) => typeof one === "function" && "protocol" in one)
+    )
+      throw new UsageError(
+        `${path}: exports a system and no study; add --over with a setting and its values, such as --over rate=500/s,1000/s, or run one point with: npx protolab simulate ${path}`,
+      );
     const exported = Object.keys(module).join(", ") || "nothing";
     throw new UsageError(`${path}: must export exactly one study, or one named "study", got ${exported}`);
   }

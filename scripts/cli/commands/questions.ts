@@ -16,7 +16,7 @@ import { type Study, study } from "../../../lib/study/study.ts";
 import { checkOutputFile } from "./output-paths.ts";
 import { progressOf } from "./progress.ts";
 import { protocolArgument } from "./protocol-argument.ts";
-import { defined, readWorkers } from "./run-flags.ts";
+import { defined, readOn, readWorkers } from "./run-flags.ts";
 import type { ScenarioFlags } from "./shared-options.ts";
 import { killable, print, type Terminal } from "./terminal.ts";
 
@@ -60,7 +60,11 @@ export async function runMethod<Method extends Exclude<StudyMethod, "run">>(
     notes = [];
   };
   const job: JobOptions = {
-    ...defined({ workers: readWorkers(method, flags.workers) }),
+    ...defined({
+      workers: readWorkers(method, flags.workers),
+      on: readOn(method, flags.on),
+      journal: flags.journal,
+    }),
     signal: terminal.signal,
     warn: progress.note,
     // The sizing search does not know in advance how many candidates it will simulate.

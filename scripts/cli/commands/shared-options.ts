@@ -18,6 +18,10 @@ export const ON_OPTION = [
   "--on <backend>",
   "where to simulate: threads on this machine, or redis://HOST:PORT for remote workers (default: threads)",
 ] as const;
+export const JOURNAL_OPTION = [
+  "--journal <file>",
+  "record each finished run in this file, so that an interrupted study can resume",
+] as const;
 export const WORKERS_OPTION = ["--workers <count>", "number of threads (default: automatic)"] as const;
 export const CONTROL_VARIATE_OPTION = [
   "--control-variate",
@@ -36,4 +40,6 @@ export interface ScenarioFlags extends RunFlags {
   readonly set: readonly string[];
   readonly fault: readonly string[];
   readonly printScript?: true;
+  readonly on?: string;
+  readonly journal?: string;
 }

@@ -7,7 +7,9 @@ import {
   type Choose,
   CONTROL_VARIATE_OPTION,
   collect,
+  JOURNAL_OPTION,
   JSON_OPTION,
+  ON_OPTION,
   QUIET_OPTION,
   type ScenarioFlags,
   WORKERS_OPTION,
@@ -16,6 +18,9 @@ import type { Terminal } from "./terminal.ts";
 import type { CrossoverFlags } from "./validity.ts";
 
 type Run<Flags> = (terminal: Terminal, name: string, flags: Flags) => Promise<number>;
+
+/** The commands whose runs can go to remote workers and into a journal, as those of a sweep do. */
+const ANALYSES = ["size", "sensitivity", "difference", "holds", "crossover"];
 
 function withScenarioFlags(command: Command): Command {
   const listed = command.name() === "simulate" ? "listed below" : "listed in simulate --help";
@@ -34,6 +39,7 @@ function withScenarioFlags(command: Command): Command {
     );
   if (command.name() !== "explain")
     command.option("--print-script", "print the equivalent TypeScript program and exit");
+  if (ANALYSES.includes(command.name())) command.option(...ON_OPTION).option(...JOURNAL_OPTION);
   return command
     .option(...WORKERS_OPTION)
     .option(...QUIET_OPTION)

@@ -128,3 +128,26 @@ test("a sweep still writes its files if the reader of its output has left", () =
     2,
   );
 });
+
+test("a sweep of a file with a system says that --over is missing", async () => {
+  const file = join(folder, "only-system.mjs");
+  writeFileSync(
+    file,
+    'import { simulation } from "protolab";\nexport default simulation("only-system", {}, function* () {});\n',
+  );
+  const { code, err } = await run("sweep", file);
+  assert.equal(code, 2);
+  assert.match(err, /exports a system and no study; add --over/);
+});
+
+test("size takes a sweep's run options as flags", async () => {
+  const journal = join(folder, "size.jsonl");
+  const question = ["size", "station", "--find", "servers=1:2", "--meet", "clientLatency <= 5 ms", "seed=1"];
+  const short = ["serviceTime=1ms", "rate=100/s", "--operations", "200", "--warm-up", "50", "--workers", "1"];
+  const { tried } = await json(...question, ...short, "--runs", "6", "--on", "threads", "--journal", journal);
+  assert.equal((tried as { operations: number }[])[0].operations, 6 * 250);
+  assert.notEqual(readFileSync(journal, "utf8"), "");
+  const { code, err } = await run(...question, ...short, "--runs", "3", "--on", "2s", "arrivals=on-off");
+  assert.equal(code, 0, err);
+  assert.match(err, /size: runs=3 has no effect/);
+});

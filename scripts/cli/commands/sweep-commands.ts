@@ -5,6 +5,7 @@ import {
   type Choose,
   CONTROL_VARIATE_OPTION,
   collect,
+  JOURNAL_OPTION,
   JSON_OPTION,
   QUIET_OPTION,
   type RunFlags,
@@ -49,10 +50,7 @@ function addModelOptions(command: ReturnType<Add>): void {
 
 function addBackendOptions(command: ReturnType<Add>): void {
   command
-    .option(
-      "--journal <file>",
-      "record each finished run in this file, so that an interrupted study can resume",
-    )
+    .option(...JOURNAL_OPTION)
     .option(
       "--part <3/8>",
       "run only one part of the sweep, such as part 3 of 8; with --out, the collect command can merge the parts",
