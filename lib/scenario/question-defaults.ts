@@ -59,11 +59,31 @@ export function questionDefaults(
   for (const note of input.notes) (options as JobOptions | undefined)?.warn?.(note);
   const seed = input.seedChosen ? {} : { seed: input.seed };
   if (method === "day" || method === "derive") return seed;
+  const run = { ...seed, ...runDefaults(method, input, ofRun, options) };
+  if (["size", "whereItHolds", "crossover", "difference"].includes(method)) return run;
+  const own = productIndex.get(systems[0])?.settings ?? {};
+  // If a setting is varied over a FROM:TO range, its usual default is not the baseline. The baseline is the
+  // value that the user set or, failing that, the midpoint of the range.
+  const at = Object.entries(subject).flatMap(([key, range]) => {
+    const used =
+      input.used.find((one) => one.key === key || one.name === key)?.text ?? describedValue(input, key);
+    const value = Object.hasOwn(own, key) ? (settings[key] ?? own[key].default) : used;
+    return value !== undefined && (stated.includes(key) || typeof range === "string") ? [[key, value]] : [];
+  });
+  return { ...run, at: Object.fromEntries(at) as PointShape };
+}
+
+/** Returns the options that a method takes from the run settings. `ofRun` lists those that the user stated. */
+function runDefaults(
+  method: string,
+  input: SimulateInput,
+  ofRun: readonly string[],
+  options: object,
+): object {
   const { minReplications: runs, precision, operations, duration, warmUp, horizon } = runOptionsOf(input);
   const ifStated = <Value>(value: Value, ...keys: string[]): Value | undefined =>
     keys.some((key) => ofRun.includes(key)) ? value : undefined;
   const shared = {
-    ...seed,
     operations,
     runs: ifStated(runs, "runs", "replications"),
     horizon: ifStated(horizon, "horizon"),
@@ -95,18 +115,7 @@ export function questionDefaults(
     return defined({ ...shared, ...own, warmUp, measure });
   }
   const lengths = { duration, warmUp: ifStated(warmUp, "warmUp") };
-  const paired = defined({ ...shared, precision, ...lengths, measure: input.measure });
-  if (method === "difference") return paired;
-  const own = productIndex.get(systems[0])?.settings ?? {};
-  // If a setting is varied over a FROM:TO range, its usual default is not the baseline. The baseline is the
-  // value that the user set or, failing that, the midpoint of the range.
-  const at = Object.entries(subject).flatMap(([key, range]) => {
-    const used =
-      input.used.find((one) => one.key === key || one.name === key)?.text ?? describedValue(input, key);
-    const value = Object.hasOwn(own, key) ? (settings[key] ?? own[key].default) : used;
-    return value !== undefined && (stated.includes(key) || typeof range === "string") ? [[key, value]] : [];
-  });
-  return { ...paired, at: Object.fromEntries(at) as PointShape };
+  return defined({ ...shared, precision, ...lengths, measure: input.measure });
 }
 
 /** Returns the number or quantity that a deployment's description has at a path, if any. */
