@@ -11,7 +11,8 @@ function assertNear(actual: number | undefined, expected: number, tolerance = 0.
 }
 
 test("each half of a run chooses the resource that is measured in the other", () => {
-  assert.deepEqual(crossFitted([10, 9, 1], [8, 11, 1], 1000), [9, 8]);
+  assert.deepEqual(crossFitted([10, 9, 1], [8, 11, 1], 500), [9, 8]);
+  assert.deepEqual(crossFitted([10, 0], [3, 10], 20), [0, 3]);
   assert.deepEqual(crossFitted([10, 6], [6, 10], 100), [6, 6]);
   assert.deepEqual(crossFitted([], [], 0), [0, 0]);
 });

@@ -118,7 +118,7 @@ function poolOf(utilizations: readonly number[]): Pick<ResourceUse, "pool"> {
 }
 
 /** Number of standard deviations by which two halves must disagree for work to count as moved. */
-const MOVED = 5;
+const MOVED = 6;
 
 /**
  * Returns the load of the busiest resource in each half of a period. Each half chooses the resource that is measured in
@@ -139,7 +139,9 @@ export function crossFitted(
   const totals = first.map((value, i) => value + second[i]);
   const [early, late, whole] = [first, second, totals].map(top);
   const rivals = totals.filter((total) => total >= totals[whole] / 2).length;
-  const kept = Math.max(0.5, 1 - MOVED * Math.sqrt((2 * rivals) / requests));
+  // The square root of a count has the standard deviation 1/2, however small the count is.
+  const noise = 1 / 2 / Math.sqrt(requests / 2 / rivals);
+  const kept = requests > 0 ? Math.max(0, 1 - MOVED * noise) ** 2 : 0.5;
   const hasMoved = first[late] < kept * first[early] || second[early] < kept * second[late];
   return hasMoved ? [first[whole], second[whole]] : [first[late], second[early]];
 }
