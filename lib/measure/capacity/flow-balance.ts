@@ -2,14 +2,18 @@
  * Decides whether a closed loop has run long enough to show a capacity. If a fraction p of the requests visits the
  * bottleneck, each user needs about 1/p requests to get there. Until then, a run shows the speed of the other stages.
  */
+import { average, sum } from "../../core/math/sum.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
+import type { RunResult } from "../../simulation/timed/run.ts";
 import { jobsPerUnit, type SaturatedResult } from "./saturated-run.ts";
 
 /** Ratio of the decisive latency to the mean, and to the longest round trip, that no rare visit is needed to explain. */
 const USUAL_RATIO = 4;
 /** Fraction of the users that may move to a queue during a run. */
 const FEW_USERS = 0.2;
+/** Fraction of its successes by which a run may be ahead of a constant rate, or behind it. */
+const EVEN = 0.03;
 
 /** Estimates the number of requests for each one that visits a slow stage. It is 1 if most of them do. */
 export function requestsPerVisit(
@@ -42,3 +46,18 @@ export const isGathering = (
 /** Returns the fraction by which chance may have raised a run's throughput, which is three standard errors. */
 export const luckOf = ({ latency: { mean, decisive }, measured }: SaturatedResult): number =>
   3 * Math.sqrt((decisive / mean - 1) / measured) || 0;
+
+/**
+ * Whether runs have no successes, or have them in too few bursts to show their rate, as under a quota per minute.
+ *
+ * @param requests the number of measured requests of all runs
+ */
+export function isUneven(runs: readonly { readonly load?: RunResult["load"] }[], requests: number): boolean {
+  const lost = runs.map(({ load }) => load?.byArrival.lost ?? []);
+  const served = lost[0].map((_, part) => 1 - average(lost.map((parts) => parts[part] ?? 0)));
+  const mean = average(served);
+  // The second term bounds the lead that independent losses give by chance (Kolmogorov).
+  const most = EVEN + 2 * Math.sqrt((1 - mean) / (mean * requests));
+  const leads = served.map((_, part) => (sum(served.slice(0, part)) / mean - part) / served.length);
+  return mean === 0 || leads.some((lead) => Math.abs(lead) > most);
+}

@@ -68,25 +68,8 @@ export function runSaturated(
   seed: number,
   maxEvents = MAX_EVENTS,
 ): SaturatedResult {
-  const {
-    workload,
-    warmUp,
-    warmUpUntil = 0,
-    operations,
-    duration,
-    idleUntil,
-    maxSeconds,
-    stalled,
-    recurs,
-  } = run;
-  const lengths = {
-    warmUp,
-    warmUpUntil,
-    operations,
-    duration,
-    idleUntil,
-    maxSeconds: maxSeconds + (idleUntil ?? 0),
-  };
+  const { workload, stalled, recurs, omits: _, background: __, ...lengths } = run;
+  const maxSeconds = run.maxSeconds + (run.idleUntil ?? 0);
   const steady = recurs ? recurringSystem(system) : steadySystem(system);
   const sums = new Float64Array(3);
   const completion = (_commit: number, latency: number): void => {
@@ -94,7 +77,7 @@ export function runSaturated(
     sums[1] += latency;
     sums[2] += latency ** 2;
   };
-  const options = { seed, ...lengths, maxEvents, completion, history: "off" } as const;
+  const options = { seed, ...lengths, maxSeconds, maxEvents, completion, history: "off" } as const;
   const result = simulateRun(protocol, stalled ? withoutStalls(steady) : steady, workload, options);
   return { ...result, latency: { mean: sums[1] / sums[0], decisive: sums[2] / sums[1] } };
 }

@@ -62,6 +62,8 @@ interface Subject {
   readonly pauses?: true;
 }
 
+/** The confidence level of a capacity's `margin`. */
+export const CAPACITY_LEVEL = 0.95;
 const MAX_USERS = 2 ** 15;
 /** With fewer users, a flat throughput may rise again once they fill a batch or a group commit. */
 const MIN_USERS = 64;
@@ -72,7 +74,7 @@ const [GAIN, TIE, COLLAPSE] = [1.015, 0.97, 0.6];
 /** Utilizations at which a resource is the limit, and at which it leaves no doubt about the capacity. */
 const [BUSY, FULL] = [0.9, 0.97];
 /** A run has collapsed if it needs this many times the events per request of the run before. */
-const EVENT_GROWTH = 6;
+export const EVENT_GROWTH = 6;
 /** Number of events after which the runs with other seeds end. */
 export const MAX_EVENTS = 2e6;
 export const MAX_OPERATIONS = 400_000;
@@ -150,7 +152,9 @@ function peakOverCycle(subject: Subject): Saturation {
 function overSlowWait(subject: Subject, found: Saturation): Saturation {
   const slow = slowEventIn(subject, found.run, found.capacity);
   if (slow === undefined) return found;
-  const { run, slowWait, ...peak } = peakOf({ ...subject, slow });
+  const { run, slowWait, ...peak } =
+    orElse([LimitError], null, () => peakOf({ ...subject, slow })) ??
+    peakOf({ ...subject, slow, pauses: true });
   // An event that waits in a growing queue comes less and less often.
   const isDelayed = slow.isRegular && TIE * Number(slowWait?.period) > slow.period * (1 + 2 * slow.error);
   return { ...peak, run: isDelayed ? omitting(run, slow) : run };
@@ -272,6 +276,8 @@ function peakOf(subject: Subject): Saturation {
     const luck = best && mayBeLucky ? luckOf(best.result) : 0;
     if (throughput >= Math.min(needed, 1 - luck) * before) best = { run, result };
     if (users >= MIN_USERS ? throughput < GAIN * before : users > 4 && throughput < COLLAPSE * before) break;
+    // Users that pause and are rejected only imitate the open arrivals of the confirmation.
+    if (subject.pauses && operations.failed > operations.ok) break;
     if (scale > 1 && users >= MIN_USERS && busiestIn(result) > 0.999 && roomOf(trial) < 4) break;
   }
   if (subject.pauses && users > MAX_USERS) throw unlimited(subject);
@@ -381,6 +387,8 @@ export function refined(subject: Subject, found: Saturation): Saturation {
   let events = 0;
   do {
     const result = runSaturated(protocol, system, found.run, values.length + 1);
+    // More runs cannot refine a rate that ends in rejections. Its confirmation replaces it.
+    if (result.load?.byArrival.lost.at(-1) === 1) return found;
     values.push(capacityIn(found.run, result));
     events += result.events;
   } while (
@@ -396,7 +404,7 @@ export function refined(subject: Subject, found: Saturation): Saturation {
     const capacity = capacityIn(run, runSaturated(protocol, system, run, 0));
     return refined(subject, { ...found, run, capacity });
   }
-  const { halfWidth } = replicationInterval([found.capacity, ...values], 0.95);
+  const { halfWidth } = replicationInterval([found.capacity, ...values], CAPACITY_LEVEL);
   return { ...found, capacity: mean(values), margin: halfWidth / mean(values) };
 }
 

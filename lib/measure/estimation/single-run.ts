@@ -285,12 +285,13 @@ type SharedFacts = Pick<
 >;
 
 /** A whole run, or one batch of it. It has only the counters of `Batch`, so no metric can mix the two. */
-type Stretch = Batch & SharedFacts & Pick<RunSummary, "used">;
+type Stretch = Batch & SharedFacts & Required<Pick<RunSummary, "used" | "successRate">>;
 
 const wholeOf = (run: RunResult): Stretch => ({
   ...run,
   issued: run.operations.issued,
   messages: run.messages.sent,
+  successRate: run.operations.ok / (run.operations.issued || 1),
   used: { disk: run.diskWrites > 0, ...run.usedLinks },
 });
 
@@ -368,6 +369,7 @@ function summaryOf(
     untraced: run.untraced,
     partsError: recorder.partsError,
     seen: run.seen,
+    successRate: run.successRate,
     used: run.used,
     events: run.events,
   });

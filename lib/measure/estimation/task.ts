@@ -118,6 +118,8 @@ export interface RunSummary
   readonly ok: number;
   readonly failed: number;
   readonly unknown: number;
+  /** Fraction of all requests of the whole run that succeeded, including the warm-up. Absent from older journals. */
+  readonly successRate?: number;
   /** Number of measured requests still in flight when the run ended. Absent from older journals. */
   readonly open?: number;
   /** See `RunResult.unserved`. Also absent from older journals. */

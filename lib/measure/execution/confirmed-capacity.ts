@@ -7,12 +7,15 @@
  */
 
 import { LimitError, orElse } from "../../core/errors.ts";
-import { sum } from "../../core/math/sum.ts";
+import { average, sum } from "../../core/math/sum.ts";
 import { errorOf } from "../../runs/task.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
+import { isUneven } from "../capacity/flow-balance.ts";
 import { capacityIn, runSaturated, type SaturatedRun, withoutStalls } from "../capacity/saturated-run.ts";
 import {
+  CAPACITY_LEVEL,
   type CapacityTask,
+  EVENT_GROWTH,
   isFull,
   limitIn,
   longer,
@@ -44,8 +47,12 @@ const NOTABLE_LOSS = 0.01;
 const WARM_UP_LATENCIES = 5;
 /** Confidence level at which a drift lengthens the runs. It is low, because a false alarm costs only time. */
 const SUSPICION = 0.9;
+/** Number of requests in a run of a user's own code, which may keep a quota in variables that no run observes. */
+const OWN_CODE_OPERATIONS = 12_000;
+/** The lowest rate that is offered, in requests per second. It is one request in 12 days. */
+const MIN_RATE = 1e-6;
 const SEEDS = [1, 2, 3];
-const DIAGNOSIS = { measures: [], precision: 0.05, level: 0.95, canLengthen: false };
+const DIAGNOSIS = { measures: [], precision: 0.05, level: CAPACITY_LEVEL, canLengthen: false };
 
 /** The ordinary runs at one rate. Their `capacity` is their rate of successes, or 0 if they do not sustain it. */
 interface Probe extends Saturation {
@@ -53,6 +60,8 @@ interface Probe extends Saturation {
   readonly loses?: boolean;
   /** Mean number of successful requests in the system. */
   readonly inFlight?: number;
+  /** Number of events per request. */
+  readonly events?: number;
 }
 
 /** A computation that yields the runs it needs, so that either this thread or a worker can make them. */
@@ -66,17 +75,19 @@ function openRun({ system, workload: mix }: CapacityTask, like: SaturatedRun, ra
   return { ...lengths, workload, maxSeconds: Number(limit) + (like.warmUpUntil ?? 0) + (like.duration ?? 0) };
 }
 
-/** Diagnoses ordinary runs at a rate, and lengthens them while the system still uses up a reserve. */
-function* probe(task: CapacityTask, like: SaturatedRun, rate: number): Steps<Probe> {
+/**
+ * Diagnoses ordinary runs at a rate, and lengthens them until their successes are steady. If most requests are lost,
+ * it first lowers the rate to twice that of the successes, so that the same requests span more time.
+ *
+ * @param before runs at a lower rate. These runs have collapsed if they need far more events per request.
+ */
+function* probe(task: CapacityTask, like: SaturatedRun, rate: number, before?: Probe): Steps<Probe> {
   const run = openRun(task, like, rate);
   const { stalled, omits: _, ...lengths } = run;
   const system = stalled ? withoutStalls(task.system) : task.system;
-  const plain = {
-    kind: "measure",
-    attribution: false,
-    histories: false,
-    maxEvents: 100 * MAX_EVENTS,
-  } as const;
+  const requests = run.warmUp + run.operations;
+  const maxEvents = Math.ceil(before?.events ? EVENT_GROWTH * before.events * requests : 100 * MAX_EVENTS);
+  const plain = { kind: "measure", attribution: false, histories: false, maxEvents } as const;
   const summaries: RunSummary[] = [];
   for (const outcome of yield { ...task, ...lengths, ...plain, system, seeds: SEEDS }) {
     if (outcome.is === "error") throw errorOf(outcome);
@@ -85,10 +96,15 @@ function* probe(task: CapacityTask, like: SaturatedRun, rate: number): Steps<Pro
   }
   const e = evidenceOf({ ...lengths, ...DIAGNOSIS, system, summaries });
   const { state } = stateOf(e);
-  if (state === "unstable" || state === "no answers") return { run, capacity: 0, limit: null };
-  const drifts = (level?: number): boolean => lossesDrift(e) || driftingIn(e, level).length > 0;
-  if (drifts(SUSPICION) && 4 * run.operations <= MAX_OPERATIONS && 4 * summaries[0].events <= MAX_EVENTS)
-    return yield* probe(task, { ...longer(run, 4), warmUp: 4 * run.operations + run.warmUp }, rate);
+  if (state === "unstable") return { run, capacity: 0, limit: null };
+  const uneven = isUneven(summaries, e.counts.requests);
+  const drifts = (level?: number): boolean => uneven || lossesDrift(e) || driftingIn(e, level).length > 0;
+  if (drifts(SUSPICION) && 4 * summaries[0].events <= MAX_EVENTS) {
+    const lower = rate * Math.max(1 / 16, 2 * average(summaries.map(({ successRate = 1 }) => successRate)));
+    if (uneven && lower < REACHED * rate && lower > MIN_RATE) return yield* probe(task, run, lower);
+    if (4 * run.operations <= MAX_OPERATIONS)
+      return yield* probe(task, { ...longer(run, 4), warmUp: 4 * run.operations + run.warmUp }, rate);
+  }
   const { mean, halfWidth } = replicationInterval(
     summaries.map(({ scalars }) => scalars.throughput),
     DIAGNOSIS.level,
@@ -97,7 +113,8 @@ function* probe(task: CapacityTask, like: SaturatedRun, rate: number): Steps<Pro
     ...{ run, capacity: mean * (1 - (stalled?.fraction ?? 0)), margin: halfWidth / mean },
     limit: limitIn({ load: summaries[0].load ?? null }),
     loses: sum(summaries.map(({ ok }) => ok)) < (1 - NOTABLE_LOSS) * e.counts.requests,
-    inFlight: mean * e.latency.mean,
+    events: summaries[0].events / requests,
+    inFlight: mean * e.latency.mean || 0,
     ...(drifts() && { doubt: "drifts" }),
   };
 }
@@ -106,17 +123,16 @@ function* probe(task: CapacityTask, like: SaturatedRun, rate: number): Steps<Pro
  * Offers more and more load while the system sheds it and its rate of successes grows. Returns the best runs.
  *
  * @param closed the capacity that closed loops sustain
+ * @param enough a rate of successes that needs no more load
  */
-function* peakUnderOverload(task: CapacityTask, below: Probe, closed: number): Steps<Probe> {
+function* peakUnderOverload(task: CapacityTask, below: Probe, closed: number, enough: number): Steps<Probe> {
   let best = below;
   for (const factor of OVERLOADS) {
+    if (best.capacity === 0 || best.capacity > enough) break;
     const operations = Math.max(below.run.operations, factor * MIN_OPERATIONS);
     const warmUp = Math.max(below.run.warmUp, Math.ceil(factor * WARM_UP_LATENCIES * (below.inFlight ?? 0)));
-    const next = yield* probe(
-      task,
-      { ...below.run, operations, warmUp },
-      factor * Math.max(best.capacity, closed),
-    );
+    const rate = factor * Math.max(best.capacity, closed);
+    const next = yield* probe(task, { ...below.run, operations, warmUp }, rate, best);
     const gain = next.capacity / best.capacity - 1;
     if (!next.loses || gain < -NOISE) break;
     best = next;
@@ -125,36 +141,37 @@ function* peakUnderOverload(task: CapacityTask, below: Probe, closed: number): S
   return best;
 }
 
-/** Repeats the search's run after as many requests as some ordinary runs had. Returns null if that lowers it little. */
-function loweredBy(
-  task: CapacityTask,
-  found: Saturation,
-  { warmUp, operations }: SaturatedRun,
-): Saturation | null {
+/** Repeats the search's run after as many requests as some ordinary runs had. Its capacity is 0 if it shows none. */
+function sustained(task: CapacityTask, found: Saturation, like: SaturatedRun): Saturation {
   const subject = { ...task, protocol: protocolOf(task) };
-  const run = { ...found.run, warmUp: warmUp + operations, maxSeconds: 100 * found.run.maxSeconds };
+  const run = {
+    ...longer(found.run, Math.ceil(MIN_OPERATIONS / found.run.operations)),
+    ...{ warmUp: like.warmUp + like.operations, maxSeconds: 100 * found.run.maxSeconds },
+  };
   const result = orElse([LimitError], null, () => runSaturated(subject.protocol, task.system, run, 0));
-  if (result === null || capacityIn(run, result) >= SERVED * found.capacity) return null;
-  const lower = { run, capacity: capacityIn(run, result), limit: limitIn(result) };
-  // Users that are rejected at once spend such a run on that, so it shows no capacity.
-  return result.operations.failed > result.operations.ok || lower.capacity === 0
-    ? { ...lower, capacity: 0 }
-    : refined(subject, lower);
+  // Users that are rejected at once spend a run on that.
+  if (result === null || isUneven([result], result.measured)) return { run, capacity: 0, limit: null };
+  const long = { run, capacity: capacityIn(run, result), limit: limitIn(result) };
+  return long.capacity >= SERVED * found.capacity ? found : refined(subject, long);
 }
 
 /** Corrects the capacity that a search found if no long run sustains it, or if a long run exceeds it. */
 export function* confirming(task: CapacityTask, found: Saturation): Steps<Saturation> {
   if (found.isByLaw) return found;
-  const operations = Math.max(MIN_OPERATIONS, Math.ceil(found.run.operations / SEEDS.length));
-  const below = yield* probe(task, { ...found.run, operations }, SERVED * found.capacity);
-  const isServed = below.capacity > 0 && !below.loses;
-  const lower = isServed ? null : loweredBy(task, found, below.run);
-  const closed = lower ?? found;
-  const mayGain = below.capacity > 0 && (lower !== null || !isFull(found));
-  const open = mayGain ? yield* peakUnderOverload(task, below, closed.capacity) : below;
-  if (open.capacity > (1 + NOISE) * closed.capacity) return open;
-  if (lower?.capacity) return lower;
-  const isReached = isServed || open.capacity > (mayGain ? REACHED * found.capacity : 0);
-  const doubt = isReached ? below.doubt : "collapses";
+  const least = protocolOf(task).isUserDefined ? OWN_CODE_OPERATIONS : MIN_OPERATIONS;
+  const operations = Math.max(least, Math.ceil(found.run.operations / SEEDS.length));
+  const rate = SERVED * found.capacity;
+  const below = yield* probe(task, { ...found.run, operations }, rate);
+  const reached = REACHED * found.capacity;
+  const closed = below.capacity > reached && !below.loses ? found : sustained(task, found, below.run);
+  const enough = closed === found && isFull(found) ? reached : Number.POSITIVE_INFINITY;
+  let open = yield* peakUnderOverload(task, below, closed.capacity, enough);
+  if (open.loses && open.capacity > (1 + NOISE) * closed.capacity) return open;
+  if (closed.capacity === 0) return { ...found, doubt: below.doubt ?? "collapses" };
+  if (closed !== found) return closed;
+  // If a fixed fraction of the requests fails, the same successes take a higher rate.
+  if (below.loses && below.capacity > 0 && open.capacity <= reached)
+    open = yield* probe(task, below.run, rate * (rate / below.capacity));
+  const doubt = open.capacity > reached ? below.doubt : "collapses";
   return { ...found, ...(doubt && { doubt }) };
 }

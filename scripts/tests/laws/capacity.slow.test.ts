@@ -141,6 +141,89 @@ for (const [way, sizes] of [
       else assert.equal(over.rows[0].state, "unstable");
     });
 
+/** Admits `quota` requests per `period` to a pool of cores, which the admitted requests keep `busy`. A `late` check follows the work. */
+const limiter = simulation(
+  "limiter",
+  {
+    way: ["clock", "timer", "sliding"],
+    quota: 100,
+    period: 1,
+    cores: 1,
+    busy: 0.2,
+    varies: true,
+    late: false,
+  },
+  (sim) => {
+    const { way, quota, period, cores, busy, varies, late } = sim.settings;
+    const [cpu, work] = [sim.resource("cpu", cores), (busy * cores * period) / quota];
+    const admitted: number[] = [];
+    let resetAt = 0;
+    sim.spawn(function* () {
+      for (; way === "timer"; resetAt = sim.now) yield* sim.sleep(period);
+    });
+    sim.arrivals(function* () {
+      const serve = () => cpu.use(varies ? sim.random.exponential(work) : work);
+      if (late) yield* serve();
+      const since = { clock: sim.now - (sim.now % period), timer: resetAt, sliding: sim.now - period }[way];
+      if (admitted.length >= quota && admitted[admitted.length - quota] >= since) return sim.fail();
+      admitted.push(sim.now);
+      if (!late) yield* serve();
+    });
+  },
+);
+
+const WINDOWS = [
+  { way: "clock", quota: 100, period: 1, busy: 0.2, cores: 1, varies: false, late: true },
+  { way: "clock", quota: 100, period: 1, busy: 0.2, cores: 1, varies: true },
+  { way: "clock", quota: 1200, period: 60, busy: 0.04, cores: 1, varies: false },
+  { way: "timer", quota: 300, period: 60, busy: 0.01, cores: 1, varies: true },
+  { way: "sliding", quota: 500, period: 86_400, busy: 1e-5, cores: 4, varies: false },
+] as const;
+const randomWindow = (seed: number) => {
+  const pick = choices(seed);
+  return {
+    ...{ way: pick.of(["clock", "timer", "sliding"] as const), quota: pick.of([10, 100, 1200, 5000]) },
+    ...{ period: pick.of([1, 60, 3600]), busy: pick.of([0.001, 0.2, 0.7]) },
+    ...{ cores: pick.of([1, 2, 8]), varies: pick.of([true, false]), late: pick.of([true, false]) },
+  };
+};
+
+for (const shape of [...WINDOWS, ...Array.from({ length: sized(0, 16) }, (_, seed) => randomWindow(seed))])
+  test(`a window's quota is the capacity: ${Object.values(shape).join(", ")}`, async () => {
+    const most = shape.quota / shape.period;
+    const options = { ...QUIET, seed: 1, operations: 100, measure: "capacity" };
+    const found = await study(scenario(limiter, { ...shape, rate: most / 10 })).run(options);
+    const capacity = found.record({}, "capacity").estimate;
+    assert.ok(Math.abs(capacity / most - 1) < 0.05, `${capacity} for ${most}`);
+    assert.ok(!found.warnings.some(({ code }) => code === "unreached-capacity"));
+  });
+
+/** A server for 100 requests per second. It also does the work of requests that time out, or that then fail. */
+const wasteful = simulation("wasteful", { deadline: 0.1, tries: 1, fails: 0 }, (sim) => {
+  const [{ deadline, tries, fails }, server] = [sim.settings, sim.resource("server")];
+  sim.arrivals(function* () {
+    for (let i = 0; i < tries; i++) {
+      const reply = yield* sim.within(deadline, sim.spawn(server.use(sim.random.exponential(0.01))));
+      if (reply && !sim.random.bernoulli(fails)) return;
+    }
+    sim.fail();
+  });
+});
+
+for (const [deadline, tries, fails, isReached] of [
+  [0.1, 1, 0, false],
+  [0.1, 3, 0, false],
+  [100, 1, 0.3, true],
+  [100, 1, 0.7, true],
+] as const)
+  test(`wasted work warns only if open arrivals miss the capacity: ${[deadline, tries, fails].join(", ")}`, async () => {
+    const system = study(scenario(wasteful, { deadline, tries, fails, rate: 5 }));
+    const found = await system.run({ ...QUIET, seed: 1, operations: 100, measure: "capacity" });
+    const capacity = found.record({}, "capacity").estimate;
+    assert.ok(Math.abs(capacity / (100 * (1 - fails)) - 1) < 0.05, String(capacity));
+    assert.equal(!found.warnings.some(({ code }) => code === "unreached-capacity"), isReached);
+  });
+
 test("a capacity that only waiting users reach keeps its value and its loads, with a warning and no verdict", async () => {
   const links = { nodes: 3, payload: "8 kB", bandwidth: "77 Mbit/s", operations: 1000 };
   const run = (settings: object) =>
