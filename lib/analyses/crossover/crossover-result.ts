@@ -217,6 +217,10 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     ];
   }
 
+  protected override method(): string {
+    return this.found.reference === null ? "capacities measured by simulation" : super.method();
+  }
+
   /** Returns one row per simulated value, with both predictions, both estimates, and the winner. */
   table(): TextTable {
     const { rows, level } = this;
@@ -245,7 +249,11 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
       { heading: headed("difference", unit) },
       { heading: this.verb === "beats" ? "better" : "lower", align: "left" as const },
     ];
-    const work = `${this.operations.toLocaleString("en-US")} operations simulated. Intervals have ${percent(level)} confidence.`;
+    const confidence = `Intervals have ${percent(level)} confidence`;
+    const work =
+      this.found.reference === null
+        ? `${confidence}, and include the resolution of the search for a capacity.`
+        : `${this.operations.toLocaleString("en-US")} operations simulated. ${confidence}.`;
     return new TextTable(columns, cells, rows, [work, ...notesOf(this)]);
   }
 

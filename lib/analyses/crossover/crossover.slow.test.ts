@@ -106,6 +106,9 @@ thorough("capacities cross where the closed form says, at an integer", async () 
   const { first, second } = result.rows[1];
   assert.ok(Math.abs(Number(first.simulated?.mean) / 2500 - 1) < 0.02);
   assert.ok(Math.abs(Number(second.simulated?.mean) / 3000 - 1) < 0.02);
+  assert.equal(result.level, 0.95);
+  assert.match(String(result.table()), /\nIntervals have 95% confidence, and include the resolution/);
+  assert.doesNotMatch(JSON.stringify([String(result.table()), result.plot()]), /operations simulated/);
 });
 
 thorough("commit latency is compared only with a warning if it means different things", async () => {

@@ -8,6 +8,7 @@ import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
+import { CAPACITY_LEVEL } from "../../measure/capacity/saturation-search.ts";
 import { valueIn } from "../../measure/estimation/estimates.ts";
 import { isLatency, type MeasureReference, metricIn, readMetric } from "../../measure/metrics/metrics.ts";
 import { withOperations } from "../../measure/planning/plan.ts";
@@ -170,7 +171,7 @@ export async function findCrossover(
       warnings,
       unfair: from.fairness?.(points) ?? [],
       operations: on.operations(),
-      level: settings.level,
+      level: reference === null ? CAPACITY_LEVEL : settings.level,
       seed: settings.seed,
     });
     const cases = duels.flatMap(([value]) => pointsAt(value).map((point) => caseAt(from, point)));

@@ -13,16 +13,20 @@ export abstract class SearchResult extends BaseResult {
   /** Sentences that support the headline. */
   abstract readonly details: readonly string[];
   abstract readonly warnings: readonly Warning[];
-  /** Number of operations that the search simulated, including warm-up and probes. */
+  /** Number of operations that the search simulated, including warm-up, but not those that found a capacity. */
   abstract readonly operations: number;
   abstract readonly seed: number;
+
+  /** Describes how the search got its values. */
+  protected method(): string {
+    return `${this.operations.toLocaleString("en-US")} operations simulated, seed ${this.seed}`;
+  }
 
   /** Returns the text of a chart, with the caller's changes. */
   protected chartText(title: string, subtitle: string, words: FigureWords = {}): FigureText {
     checkNames("plot", "option", Object.getOwnPropertyNames(words), WORD_KEYS);
-    const method = `${this.operations.toLocaleString("en-US")} operations simulated, seed ${this.seed}`;
     return withOverrides(
-      { title, [DEFAULT_TITLE]: title, subtitle, method, ...warned(this.warnings, 1) },
+      { title, [DEFAULT_TITLE]: title, subtitle, method: this.method(), ...warned(this.warnings, 1) },
       words,
     );
   }

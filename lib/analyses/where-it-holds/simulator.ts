@@ -4,7 +4,7 @@ import { checkKeys, LimitError, show, UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
-import { boundsOf } from "../../measure/capacity/saturation-search.ts";
+import { boundsOf, CAPACITY_LEVEL } from "../../measure/capacity/saturation-search.ts";
 import { type Diagnosis, diagnose } from "../../measure/diagnosis/diagnose.ts";
 import { capacityWarning } from "../../measure/diagnosis/rules/capacity.ts";
 import { studyRuns as work } from "../../measure/estimation/single-run.ts";
@@ -58,7 +58,7 @@ export interface SearchOptions extends JobOptions, SharedRunOptions, Pick<RunOpt
   readonly over: SearchRanges;
   /**
    * Confidence level of each interval. Defaults to 0.99, because a search checks many intervals, and checks
-   * each again as runs are added.
+   * each again as runs are added. The interval of a capacity always has 0.95.
    */
   readonly level?: number;
   /**
@@ -205,7 +205,7 @@ export async function withSimulator<T>(setup: Setup, search: (on: Simulator) => 
 }
 
 async function capacityOf(plan: PointPlan, context: RunContext): Promise<Capacity> {
-  const [{ system, workload }, { executor, signal, settings }] = [plan, context];
+  const [{ system, workload }, { executor, signal }] = [plan, context];
   const task = missingCapacity(() => saturationOf(system, workload));
   if (task) await measureCapacity(task, executor, signal);
   const found = saturationOf(system, workload);
@@ -218,7 +218,7 @@ async function capacityOf(plan: PointPlan, context: RunContext): Promise<Capacit
   if (limit !== null) throw new LimitError(limit);
   const { mean, halfWidth } = replicationInterval(
     runs.map((run) => run.own.capacity),
-    settings.level,
+    CAPACITY_LEVEL,
   );
   return { ...boundsOf({ ...found, capacity: mean, margin: halfWidth / mean }), warnings };
 }
