@@ -5,6 +5,7 @@ import { networks } from "../core/spec/networks.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { servingResults } from "../input/benchmarks/vllm-benchmark.ts";
 import { sampleFiles } from "../input/sample-files.fixture.ts";
+import { idleSettings } from "../protocols/idle-settings.ts";
 import { fitFiles } from "../scenario/fit.ts";
 import { readSystem } from "../scenario/systems.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
@@ -151,4 +152,12 @@ slow("fit recovers the step times with which the whole simulator ran", () => {
   const { settings } = data as { settings: Record<string, string> };
   for (const [name, us] of Object.entries(truth)) assertNear(Number.parseFloat(settings[name]), us, 0.05);
   assert.equal(vllm(...Object.entries(settings).map((pair) => pair.join("="))).system.settings["gpus"], 1);
+});
+
+test("prefix caching can be turned off without shared prefixes, because it also affects preempted requests", () => {
+  const systems = [
+    vllm("enable-prefix-caching=false"),
+    readSystem("simulate", "llm-serving", ["prefixCaching=false"]),
+  ];
+  for (const { system } of systems) assert.deepEqual(idleSettings(system, workload.poisson(1), false), []);
 });

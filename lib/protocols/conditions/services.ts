@@ -89,7 +89,6 @@ const llmServingConditions: ConditionsOf<typeof llmServing> = {
   ],
   prefixTokens: [prefixes],
   questions: [prefixes],
-  prefixCaching: [rejecting(prefixes)],
   stepOverhead: severalGpus,
   layers: severalGpus,
   hiddenSize: severalGpus,

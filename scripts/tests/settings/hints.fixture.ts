@@ -377,7 +377,8 @@ export const THRESHOLDS: Readonly<Record<string, Table<string>>> = {
     narwhal: "headerSize proposesAgain depth",
     mysticeti: "depth",
     log: "batchSize requestBytes fetchBytes",
-    "llm-serving": "memory",
+    "llm-serving": "memory prefixCaching",
+    vllm: "enable-prefix-caching",
     kafka: "max.in.flight.requests.per.connection max.poll.records max.partition.fetch.bytes",
   },
   "an interval that is longer than the run": {
