@@ -68,7 +68,7 @@ export function propose(node: Replica, context: Ctx): void {
   node.round = header.round;
   node.counts.rounds++;
   node.own.set(header.round, header);
-  for (let i = 0; i < header.batches.length; i++) context.began?.("orderTime", batchTimingId(header, i));
+  for (const batch of header.batches) context.began?.("orderTime", batchTimingId(batch, context));
   context.began?.("certificateTime", header.id);
   node.dag.at(header.round).voted[context.self] = header;
   addToRecord(node, "votes", header);

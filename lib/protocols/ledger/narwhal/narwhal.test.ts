@@ -138,3 +138,14 @@ slow("a backlog of batches delays the first commit, but not the ordering of head
   // The backlog grows by 0.2 s per second, for 20 s.
   assert.ok(heavy.firstCommitTime > light.firstCommitTime + 1.5, `${heavy.firstCommitTime} s`);
 });
+
+slow("the ordering time of a batch that is proposed again runs from its first header", () => {
+  const network = networks.lan({ nodes: 4, rtt: ms(20) });
+  const faults = [fault.delay({ node: 3, extra: ms(400), at: 5, lasts: 10 })];
+  const system = build({ network, noDelay: true, faults });
+  const load = workload.poisson(50, { clients: "node 3", timeout: 60 });
+  const { own } = simulateRun(erased(narwhal), system, load, { seed: 1, warmUp: 100, operations: 1000 });
+  // Before its first header, a transaction waits for its batch, at most 820 ms for acknowledgments, and a round.
+  const before = own.firstCommitTime - own.orderTime;
+  assert.ok(own.firstCommitTime > 2 && before < 1.2, `${own.firstCommitTime} s, ${own.orderTime} s`);
+});

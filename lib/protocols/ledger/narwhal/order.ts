@@ -116,9 +116,9 @@ function commit(node: Replica, leader: Header, context: Ctx): void {
   node.queue.push({ leader, headers, first: node.ordered, floor });
   for (const header of headers) {
     context.claim("order", node.ordered++, header.id);
-    for (let i = 0; i < header.batches.length; i++) {
-      context.ended?.("orderTime", batchTimingId(header, i));
-      for (const { id } of header.batches[i].operations) context.ended?.("firstCommitTime", id);
+    for (const batch of header.batches) {
+      context.ended?.("orderTime", batchTimingId(batch, context));
+      for (const { id } of batch.operations) context.ended?.("firstCommitTime", id);
     }
   }
   counts.headers += headers.length;

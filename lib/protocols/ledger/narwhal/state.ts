@@ -255,10 +255,10 @@ export const leaderOf = (round: number, { leaders }: Replica): NodeId =>
   leaders[(round / 2) % leaders.length];
 
 /**
- * Returns an ID for one of a header's batches. The `orderTime` metric uses it to match the start and end of
- * the batch's measurement.
+ * Returns the ID of a batch's `orderTime` measurement, which is the same in every header that includes the
+ * batch. After a client's retry, batches of different nodes can have the same `id`.
  */
-export const batchTimingId = ({ id }: Header, batch: number): number => 1024 * id + batch;
+export const batchTimingId = ({ id, by }: Batch, { nodes }: Ctx): number => id * nodes + by;
 
 /** Creates this node's header for the next round. */
 export const headerOn = (
