@@ -123,6 +123,9 @@ export interface Events<Settings, Node, Message extends MessageShape, Rules> {
   /**
    * The message kinds that use a second connection to each peer, such as batches. It has its own order, TCP
    * window, and Nagle buffer, so other messages can overtake these. Both connections share the node's link.
+   *
+   * A node's incoming link serves messages in the order in which they begin to arrive. A remote client has no
+   * outgoing link to interleave its messages, so they still queue together there if bandwidth is limited.
    */
   readonly secondConnection?: readonly string[];
 }

@@ -140,3 +140,17 @@ test("an unanswered call moves on to the next member, with exponential backoff",
   assert.equal(calls.answered(1)?.again, true);
   assert.equal(calls.answered(1), undefined);
 });
+
+test("an embedded protocol keeps its bound on clock drift, its use of payloads, and its time scale", () => {
+  const network = networks.lan({ nodes: 4, rtt: ms(1) });
+  for (const name of ["chain", "narwhal"]) {
+    const alone = protocolNamed(name);
+    const { settings } = buildSystem(alone, { network });
+    const declared = ({ driftBound, readsPayload, stay }: AnyProtocol): unknown[] => [
+      driftBound?.(settings),
+      readsPayload,
+      stay?.(settings),
+    ];
+    for (const groups of [0, 2]) assert.deepEqual(declared(onlyPart(alone, 4, groups)), declared(alone));
+  }
+});

@@ -121,6 +121,7 @@ export function withParts<
   return {
     executes: parts.protocols.some(({ executes }) => executes),
     ...own,
+    ...combinedDeclarations(own, parts, innerOf),
     // Messages of the embedded protocols are the most frequent, so list them first for faster dispatch.
     messages: {
       ...tableForParts(own, parts, "messages", (kind) => handlerOf(kind, parts)),
@@ -170,6 +171,49 @@ export function withParts<
       [describe?.(node), ...node.parts.map(({ protocol, state }) => protocol.describe?.(state))]
         .filter((text) => text !== undefined && text !== "")
         .join("; "),
+  };
+}
+
+/** The declarations that hold for a node if they hold for the enclosing protocol or for any part. */
+type Declarations<Settings> = Pick<AnyProtocol, "secondConnection" | "readsPayload"> & {
+  readonly nagle?: (settings: Settings) => readonly string[];
+  readonly driftBound?: (settings: Settings) => number;
+  readonly stay?: (settings: Settings) => number;
+};
+
+/** Combines the declarations of the enclosing protocol with those of its parts, if the parts have any. */
+function combinedDeclarations<Settings>(
+  own: Declarations<Settings>,
+  parts: Parts<Settings>,
+  innerOf: (settings: Settings, group: number) => Inner,
+): Declarations<Settings> {
+  const has = (field: keyof Declarations<Settings>): boolean =>
+    parts.protocols.some((protocol) => protocol[field] !== undefined);
+  const inners = (settings: Settings): Inner[] =>
+    Array.from({ length: parts.groups?.(settings) ?? 1 }, (_, group) => innerOf(settings, group));
+  const secondConnection = [own, ...parts.protocols].flatMap((one) => one.secondConnection ?? []);
+  const nagle = (outer: Settings): string[] => [
+    ...new Set([
+      ...(own.nagle?.(outer) ?? []),
+      ...inners(outer).flatMap(({ protocol, settings }) => protocol.nagle?.(settings) ?? []),
+    ]),
+  ];
+  const driftBound = (outer: Settings): number =>
+    inners(outer).reduce(
+      (least, { protocol, settings }) => Math.min(least, protocol.driftBound?.(settings) ?? least),
+      own.driftBound?.(outer) ?? Number.POSITIVE_INFINITY,
+    );
+  const stay = (outer: Settings): number =>
+    inners(outer).reduce(
+      (most, { protocol, settings }) => Math.max(most, protocol.stay?.(settings) ?? 0),
+      own.stay?.(outer) ?? 0,
+    );
+  return {
+    ...(has("secondConnection") && { secondConnection }),
+    ...(has("readsPayload") && { readsPayload: true }),
+    ...(has("nagle") && { nagle }),
+    ...(has("driftBound") && { driftBound }),
+    ...(has("stay") && { stay }),
   };
 }
 

@@ -6,6 +6,8 @@ import { cpu } from "../../../core/spec/machines.ts";
 import { networks } from "../../../core/spec/networks.ts";
 import type { NetworkSpec } from "../../../core/spec/system.ts";
 import { makeProtocol } from "../../../protocols/define-protocol.ts";
+import { onlyPart } from "../../../protocols/parts/only-part.fixture.ts";
+import type { Holder } from "../../../protocols/parts/with-parts.ts";
 import { buildSystem, type Machines } from "../../../protocols/system.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { simulateRun } from "../run.ts";
@@ -94,6 +96,22 @@ test("each connection has its own Nagle buffer", () => {
 test("another core handles a vote while the batch is still being received", () => {
   // The batch takes 500 ms of CPU time at each end.
   assert.deepEqual(arrivals({}, { cpu: cpu({ perByte: 0.5 / BATCH, cores: 2 }) }), HELD);
+});
+
+test("an embedded protocol keeps its second connection and its Nagle buffers", () => {
+  const cases = [
+    [{}, { transport: "tcp", tcpWindow: BATCH / 5.5 }, { batch: 1100, vote: 110 }],
+    [{ secondConnection: [], nagle: () => ["batch", "vote"] }, {}, { batch: 100, vote: 300 }],
+  ] as const;
+  for (const [fields, network, expected] of cases)
+    for (const groups of [0, 1]) {
+      const protocol: AnyProtocol = {
+        ...onlyPart(protocolWith({ secondConnection: ["batch"], ...fields }), 2, groups),
+        outcome: (nodes) => ({ ...((nodes[1] as Holder).parts[0].state as Arrivals) }),
+      };
+      const system = buildSystem(protocol, { network: { ...FAR, ...network } });
+      assert.deepEqual(simulateRun(protocol, system, null, { seed: 1, maxSeconds: 9 }).outcome, expected);
+    }
 });
 
 test("secondConnection must list known messages", () => {
