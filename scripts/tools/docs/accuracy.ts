@@ -20,7 +20,7 @@ import { publishedNames, publishedTable } from "../../../lib/input/published-tab
 import { modelIndex } from "../../../lib/models/index.ts";
 import { sources } from "../../tests/conventions/sources.ts";
 import { code, plain, table } from "./markdown.ts";
-import { FRANKEN_PAXOS, REAL_SYSTEMS, SCORED_APART } from "./real-systems.ts";
+import { REAL_SYSTEMS, SCORED_APART, TUSK } from "./real-systems.ts";
 
 type Cases = readonly ClassifiedCase[];
 
@@ -51,13 +51,37 @@ const pairText = ({ ranked, pairs }: PairScore): string =>
 /** States how far simulations are from real systems, in the sentences that the README and the manual share. */
 export function accuracySummary(): string {
   const [published, own] = [predictions(), ownMeasurements()];
-  const { name, values, error } = FRANKEN_PAXOS;
+  const apart = SCORED_APART.map(
+    ({ name, agree, values, tolerance }) => `${name} has ${agree} of ${values} within ${tolerance}`,
+  );
   return [
     `Against ${tally(published).counted} published values, mostly below saturation, half of the simulated values are within ${percent(skillOf(published).error)}, and nine in ten within ${ninetieth(published)}.`,
-    `For ${tally(own).counted} values that we measured, these figures are ${percent(skillOf(own).error)} and ${ninetieth(own)}, but ${values} more from ${name} have median errors of ${error}.`,
+    `For ${tally(own).counted} values that we measured, these figures are ${percent(skillOf(own).error)} and ${ninetieth(own)}.`,
+    `Scored separately, ${new Intl.ListFormat("en-US").format(apart)}.`,
     `Where Protolab predicts a difference of over ${percent(DISTINCT)}, the published values confirm its direction in ${percent(directionScore(published).ranked)} of cases.`,
     "Many inputs were fitted or chosen in hindsight.",
   ].join(" ");
+}
+
+/** States how the headline changes without the values that rest on a fitted window, and with all scored values. */
+export function headlineVariants(): string {
+  const others = predictions().filter((one) => !TUSK.test(one.table));
+  const fitted = tally(predictions()).counted - tally(others).counted;
+  const stored = [...predictions(), ...ownMeasurements()];
+  const total = SCORED_APART.reduce((sum, { values }) => sum + values, tally(stored).counted);
+  // Of a value that is scored apart, only the side of the tolerance on which its error lies is known.
+  const bound = (isUpper: boolean): string => {
+    const errors = SCORED_APART.flatMap(({ values, agree, tolerance }) => {
+      const limit = Number.parseFloat(tolerance) / 100;
+      const [within, beyond] = isUpper ? [limit, Number.MAX_VALUE] : [0, limit];
+      return Array.from({ length: values }, (_, i) => (i < agree ? within : beyond));
+    });
+    return percent(quantile([...errorsOf(stored), ...errors], 0.5));
+  };
+  return [
+    `- The ${fitted} values of Narwhal and Tusk rest on a TCP window that was fitted to the same tables. Without them, half of the published values are within ${percent(skillOf(others).error)}, and nine in ten within ${ninetieth(others)}.`,
+    `- Over all ${total} values of the table below, the median error is between ${bound(false)} and ${bound(true)}. The rows marked ‡ record only totals, which give no useful bound on the 90th percentile.`,
+  ].join("\n");
 }
 
 /** Tabulates how often two configurations are put in the right order. */
@@ -93,7 +117,7 @@ function verdictSummary(): string {
   const tables = byTable(predictions());
   const excluded = tables.reduce((sum, all) => sum + headerOf(all).excludedRows, 0);
   const isBlind = (all: Cases): boolean =>
-    headerOf(all).caveats.every(({ kind }) => kind !== "hindsight" && kind !== "late tolerance");
+    headerOf(all).caveats.every(({ kind }) => kind === "omitted" || kind === "assumed");
   const blind = tally(tables.filter(isBlind).flat());
   return [
     `- Simulations agree with ${agree} of the ${counted} published values, at a median tolerance of ${percent(tolerance)}.`,
@@ -145,7 +169,16 @@ export function realSystems(): string {
   });
   const apart = SCORED_APART.map(({ name, link, values, agree, tolerance, limits, ...scores }) => {
     const { error = "", largest = "", pairs = "" } = scores;
-    return [`[${name}](${link}) ‡`, error, largest, pairs, tolerance, `${agree}/${values}`, "", limits];
+    return [
+      `[${name.replace(/^the/, "The")}](${link}) ‡`,
+      error,
+      largest,
+      pairs,
+      tolerance,
+      `${agree}/${values}`,
+      "",
+      limits,
+    ];
   });
   return table(
     [

@@ -5,7 +5,7 @@ import { ratioOf } from "./speed.ts";
 /** Generates one bullet on accuracy and one on speed, each linking to the details. */
 export function headlines(): string {
   return [
-    `- [Accuracy](docs/accuracy.md): ${accuracySummary()} Before you predict a maximum throughput or size a fleet of GPUs, [calibrate](docs/guides/your-own-data.md#calibrate-costs) on your own program and hardware.`,
+    `- [Accuracy](docs/accuracy.md): ${accuracySummary()} [Calibrate](docs/guides/your-own-data.md#calibrate-costs) before you predict a maximum throughput or size a GPU fleet.`,
     `- [Speed](docs/speed.md): A simulation of five-node Multi-Paxos, with checks on, runs at ${ratioOf("W3", "protolab")} times the speed of a bare C++ event loop.`,
   ].join("\n");
 }

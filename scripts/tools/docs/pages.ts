@@ -11,6 +11,7 @@ import { LOAD_METRICS } from "../../../lib/measure/metrics/load-metrics.ts";
 import {
   accuracySummary,
   directions,
+  headlineVariants,
   measuredTables,
   randomSystems,
   realSystems,
@@ -39,6 +40,7 @@ import { warningTables } from "./warnings.ts";
 const GENERATORS: Readonly<Record<string, () => string>> = {
   headlines,
   "accuracy summary": accuracySummary,
+  "headline variants": headlineVariants,
   directions,
   gallery,
   stories: storyTable,

@@ -1,5 +1,8 @@
 /** The real systems that simulations were compared with, for the first table of `docs/accuracy.md`. */
 
+/** The tables of Narwhal and Tusk. */
+export const TUSK = /^bft_wan_(narwhal|workers)/;
+
 /** A system's name, a pattern for the start of "TABLE CASE" in `reproduced.csv`, and the limits of that evidence. */
 export const REAL_SYSTEMS: readonly (readonly [name: string, cases: RegExp, limits: string])[] = [
   ["LogCabin (Raft), elections", /^raft_lan/, "Two timeout ranges excluded; disk time chosen in hindsight"],
@@ -22,7 +25,7 @@ export const REAL_SYSTEMS: readonly (readonly [name: string, cases: RegExp, limi
     /^bft_wan_hotstuff/,
     "Too optimistic under load; 25 slow rows excluded; disk assumed in hindsight",
   ],
-  ["Narwhal and Tusk", /^bft_wan_(narwhal|workers)/, "TCP window fitted in hindsight; 17 slow rows excluded"],
+  ["Narwhal and Tusk", TUSK, "TCP window fitted in hindsight; 17 slow rows excluded"],
   ["Mysticeti", /^bft_wan_mysticeti/, "Misses the rise with load; one stall left out in hindsight"],
   ["PBFT", /^pbft/, "One write latency"],
   ["CometBFT (Tendermint)", /^tendermint/, "Misses the saturation point; 10 validators instead of 175"],
@@ -48,21 +51,19 @@ interface ScoreApart {
   readonly limits: string;
 }
 
-export const FRANKEN_PAXOS = {
-  name: "FrankenPaxos",
-  link: "reference/comparisons.md#frankenpaxos",
-  values: 68,
-  agree: 24,
-  tolerance: "20%",
-  error: "27% to 28%",
-  pairs: "74% of 42",
-  limits: "Includes CPU saturation; one cost fitted per suite",
-} as const satisfies ScoreApart;
-
 export const SCORED_APART: readonly ScoreApart[] = [
-  FRANKEN_PAXOS,
   {
-    name: "The EPaxos authors' code",
+    name: "FrankenPaxos",
+    link: "reference/comparisons.md#frankenpaxos",
+    values: 68,
+    agree: 24,
+    tolerance: "20%",
+    error: "27% to 28%",
+    pairs: "74% of 42",
+    limits: "Includes CPU saturation; one cost fitted per suite",
+  },
+  {
+    name: "the EPaxos authors' code",
     link: "reference/comparisons.md#the-epaxos-authors-code",
     values: 21,
     agree: 18,
