@@ -24,8 +24,15 @@ test("difference and sensitivity name a simulation's response time, and keep its
   assert.equal(sensitivity.effects[0].measure, "clientLatency");
 });
 
-test("the client latency keeps its name in a protocol", async () => {
-  const designs = { slow: { serviceTime: "2 ms" }, fast: { serviceTime: "1 ms" } };
-  const result = await study(scenario("station", { rate: "100/s" })).difference(designs, QUIET);
-  assert.match(result.headline, /mean client latency/);
+test("difference and sensitivity of a protocol use the name that its sweep shows first", async () => {
+  const cases = [
+    [scenario("station", { rate: "100/s" }), "serviceTime", /response ?time/i],
+    [scenario("raft", { nodes: 3, rate: "100/s" }), "rtt", /commit ?latency/i],
+    [scenario("raft", { nodes: 3, rate: "100/s", clients: "LAN" }), "rtt", /client ?latency/i],
+  ] as const;
+  for (const [system, setting, name] of cases) {
+    const designs = { slow: { [setting]: "2 ms" }, fast: { [setting]: "1 ms" } };
+    assert.match((await study(system).difference(designs, QUIET)).headline, name);
+    assert.match(String(await study(system).sensitivity({ rate: "±20%" }, QUIET)), name);
+  }
 });

@@ -103,7 +103,7 @@ test("the headline does not blame a design that only loses some requests", () =>
 slow("the headline reports identical designs and a design with no steady state", async () => {
   const load = { ...QUIET, workload: workload.poisson(90) };
   const same = await compareDesigns({ A: queue(0.005), B: queue(0.005) }, load);
-  assert.equal(same.headline, "A and B do not differ (mean client latency, 95% confidence).");
+  assert.equal(same.headline, "A and B do not differ (mean response time, 95% confidence).");
   const odd = await compareDesigns({ A: queue(0.005), B: queue(0.02) }, load);
   assert.equal(odd.differences[0].difference, null);
   assert.match(odd.headline, /^B cannot be compared with A, because it has no steady state \(.*\)\.$/);

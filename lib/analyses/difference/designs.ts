@@ -112,7 +112,7 @@ export async function comparePaired(
     designs: found.map((point, i) => simulated(names[i], point, references, difference.level)),
     differences: differences.map(({ size: _, ...one }) => one),
     protocols: names.map((name) => systems[name].protocol),
-    isOneLatency: hasOneLatency(cases),
+    isOneLatency: options.measure === undefined && hasOneLatency(cases),
     level: difference.level,
     seed: settings.seed,
     unfair,

@@ -28,7 +28,7 @@ interface ComparisonData {
   readonly designs: readonly SimulatedDesign[];
   readonly differences: readonly DesignDifference[];
   readonly protocols: readonly string[];
-  /** Whether text calls the client latency by the name of the response time, which is the same. */
+  /** Whether text calls the client latency by the name of the commit latency or response time, which is the same. */
   readonly isOneLatency?: boolean;
   readonly level: number;
   readonly seed: number;
@@ -38,7 +38,7 @@ interface ComparisonData {
 /** The result of comparing each design with the first one. `String(comparison)` gives a text summary. */
 export class DesignComparison extends BaseResult implements Result<SimulatedDesign> {
   /**
-   * The first difference as a sentence, such as `B is 12 to 15 ms faster than A (mean client latency, 95%
+   * The first difference as a sentence, such as `B is 12 to 15 ms faster than A (mean response time, 95%
    * confidence).`
    */
   readonly headline: string;

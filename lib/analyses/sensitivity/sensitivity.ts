@@ -118,7 +118,7 @@ export async function findSensitivity(
       centres: references.map((reference, i) => [referenceText(reference), outcomes[i].value(0)] as const),
       models: evaluator.models,
       protocol: from.systemAt(centre).protocol,
-      isOneLatency: hasOneLatency(cases),
+      isOneLatency: options.measure === undefined && hasOneLatency(cases),
       level,
       seed: settings.seed,
     });
