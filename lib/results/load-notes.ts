@@ -30,11 +30,10 @@ export function loadNotes(rows: readonly StudyRow[]): Note[] {
   const measured = rows.filter(
     ({ measures, system }) => measures[UTILIZATION] && !ownMetricsOf(system.protocol).includes(UTILIZATION),
   );
-  const busiest = [
-    ...new Set(measured.flatMap(({ bottleneck }) => (bottleneck ? `the ${bottleneck.resource}` : []))),
-  ];
+  const busiest = [...new Set(measured.flatMap((row) => row.busiest ?? row.bottleneck?.resource ?? []))];
   if (busiest.length > 0) {
-    const text = `The busiest resource is ${busiest.slice(0, MAX_NAMED).join(", or ")}${busiest.length > 1 ? ", as each row's bottleneck says" : ""}`;
+    const field = measured.some((row) => row.busiest) ? "busiest, or else its bottleneck," : "bottleneck";
+    const text = `The busiest resource is the ${busiest.slice(0, MAX_NAMED).join(", or the ")}${busiest.length > 1 ? `, as each row's ${field} says` : ""}`;
     notes.push({ code: "busiest", text, brief: text });
   }
   const isUneven = ({ system, workload: { arrivals, clients } }: StudyRow): boolean =>

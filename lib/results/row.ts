@@ -10,6 +10,7 @@ import { warningOf } from "../core/warning-codes.ts";
 import type { CompareSpec, Comparison, Prediction } from "../measure/comparison/comparison.ts";
 import { compareAll, withDoubts } from "../measure/comparison/verdicts.ts";
 import type { Bottleneck } from "../measure/diagnosis/diagnose.ts";
+import { busiestUnderFaults } from "../measure/diagnosis/resources.ts";
 import { hasMeans, type LoadState } from "../measure/diagnosis/state.ts";
 import {
   type Estimate,
@@ -69,6 +70,8 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
   readonly warnings: readonly Warning[];
   /** The resource that is closest to its capacity. Null without clients, or if no resource takes time. */
   readonly bottleneck: Bottleneck | null;
+  /** The resource that `utilization` describes. Absent unless a fault made it differ from the `bottleneck`. */
+  readonly busiest?: string;
   /**
    * Number of measurements that were still in progress when their runs ended, by metric. Means exclude them.
    */
@@ -151,6 +154,7 @@ function simulatedRow(
 ): StudyRow {
   const { plan, summaries, diagnosis } = outcome;
   const { state, reason, warnings, bottleneck, unfinished } = diagnosis;
+  const busiest = busiestUnderFaults(summaries);
   const hasSuccesses = summaries.length >= 2 && summaries.every((r) => r.ok > 0);
   const hasWorkload = hasClients(plan.workload);
   const measured = hasSuccesses ? estimate(summaries, settings.quantiles, settings.level) : null;
@@ -175,6 +179,7 @@ function simulatedRow(
     reason,
     warnings: [...warnings, ...inputWarnings(predictions)],
     bottleneck,
+    ...(busiest && busiest !== bottleneck?.resource && { busiest }),
     unfinished,
     measures: { ...measures, ...Object.fromEntries(growing.map((name) => [name, null])) },
     transient:

@@ -4,7 +4,7 @@ import { groupBy } from "../../core/collections/records.ts";
 import { average } from "../../core/math/sum.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { percent } from "../../core/words.ts";
-import { MACHINE_RESOURCES, type Pool } from "../../simulation/timed/load-watch.ts";
+import { MACHINE_RESOURCES, type NamedUse, type Pool } from "../../simulation/timed/load-watch.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { jobsPerUnit } from "../capacity/saturated-run.ts";
@@ -49,6 +49,24 @@ export const HALF_BUSY = 0.5;
 /** Difference in utilization below which two resources count as equally busy. */
 const TIE = 0.05;
 
+const kindOf = ({ name, role }: NamedUse): string => `${name}/${role}`;
+
+/** Names the resource of one kind that several runs found. */
+function nameOf(uses: readonly NamedUse[], [{ quantities }]: Runs["summaries"]): string {
+  const [{ name, role, node, label }] = uses;
+  const where = uses.every((use) => use.node === node) ? nodeText(node, role) : busiestText(role);
+  const link = uses.every((use) => use.label === label) ? label : `busiest ${name}`;
+  // The queues of processes belong to no node.
+  return link ?? (quantities && !MACHINE_RESOURCES.includes(name) ? name : `${name} of ${where}`);
+}
+
+/** Names the resource that worked most in most runs with faults. It may be idle in their second halves. */
+export function busiestUnderFaults(summaries: Runs["summaries"]): string | undefined {
+  const uses = summaries.flatMap(({ load }) => load?.busiestUse ?? []);
+  const [most] = [...groupBy(uses, kindOf).values()].sort((a, b) => b.length - a.length);
+  return most && nameOf(most, summaries);
+}
+
 /**
  * Returns the resources that are among the busiest in at least half of the runs, in descending order of
  * utilization.
@@ -62,14 +80,12 @@ export function measuredResources(
   const least = (Math.min(GROWTH, seconds / (2 * from + seconds) / 2) * wholes.length) / summaries.length;
   const groups = groupBy(
     summaries.flatMap(({ load }) => load?.resources ?? []),
-    (use) => `${use.name}/${use.role}`,
+    kindOf,
   );
   return [...groups.values()]
     .filter(({ length }) => length >= Math.max(2, summaries.length / 2))
     .map((uses): MeasuredResource => {
-      const [{ name, role, node, label, batches, layers = 0, isBounded = false }] = uses;
-      const where = uses.every((use) => use.node === node) ? nodeText(node, role) : busiestText(role);
-      const link = uses.every((use) => use.label === label) ? label : `busiest ${name}`;
+      const [{ name, role, batches, layers = 0, isBounded = false }] = uses;
       const utilization = meanInterval(
         uses.map((use) => use.utilization),
         level,
@@ -82,10 +98,7 @@ export function measuredResources(
       const pools = uses.flatMap(({ pool }) => pool ?? []);
       const mean = (of: keyof Pool): number => Moments.of(pools.map((pool) => pool[of])).mean;
       return {
-        // The queues of processes belong to no node.
-        resource:
-          link ??
-          (summaries[0].quantities && !MACHINE_RESOURCES.includes(name) ? name : `${name} of ${where}`),
+        resource: nameOf(uses, summaries),
         ...{ name, role, utilization, batches, layers, isBounded, backlog, isFull },
         isSoftware: !MACHINE_RESOURCES.includes(name),
         arrived: average(uses.map(({ arrived = Infinity }) => arrived)),

@@ -41,6 +41,44 @@ slow("after a change of leader, the busiest node is one node", async () => {
   }
 });
 
+slow("a node that crashes keeps its work in the utilization, and its name", async () => {
+  const slowLeader = { machine: "node 0: bandwidth=100Mbit/s" };
+  const settings = { ...slowLeader, payload: "10 kB", rate: 200, timeout: "5 s", retry: "200 ms" };
+  for (const when of ["at=1s", "at=3s", "at=2s lasts=1s", "at=3.2s lasts=0.5s"]) {
+    const result = await study(scenario("raft", settings, [`crash node=0 ${when}`])).run({
+      ...{ ...RUN, operations: 800 },
+      measure: ["utilization", "egressUtilisationMax"],
+    });
+    const { utilization, egressUtilisationMax } = result.rows[0].measures;
+    assertNear(utilization?.mean, Number(egressUtilisationMax?.mean));
+    assert.match(String(result.table()), /The busiest resource is the outgoing link of node 0/);
+  }
+});
+
+slow("a server's own count of its work survives its crash", async () => {
+  for (const [when, up] of [
+    ["at=3s", 3 / 4],
+    ["at=1s lasts=0.5s", 3.5 / 4],
+  ] as const) {
+    const services = { web: { workers: 1, steps: [{ work: "1 ms" }] } };
+    const settings = { services, hardware: "ideal", rtt: 0, rate: 500, timeout: "100 ms" };
+    const { rows } = await study(scenario("services", () => settings, [`crash node=1 ${when}`])).run({
+      ...{ ...RUN, runs: 20, operations: 2000, warmUp: 0 },
+      measure: "utilization",
+    });
+    assertNear(rows[0].measures.utilization?.mean, 0.5 * up, 0.05);
+  }
+});
+
+slow("bytes that wait for a link between sites have not crossed it", async () => {
+  const settings = { testbed: "regions", clients: "leader", siteBandwidth: "1 Mbit/s", payload: "10 kB" };
+  const { rows } = await study(scenario("raft", { ...settings, rate: 50 })).run({
+    ...RUN,
+    measure: "siteDataRate",
+  });
+  assertNear(rows[0].measures.siteDataRate?.mean, 2e6);
+});
+
 slow("a formula for bytes that differs is said to omit the packet headers", async () => {
   const { rows } = await study(scenario("primary-backup", { payload: "100 B", transport: "tcp" }))
     .compareWith("dataRate = rate * (nodes - 1) * (payload + 2 * headerBytes)")

@@ -20,6 +20,8 @@ export interface Reading extends ResourceState {
 export interface LoadSample {
   readonly time: number;
   readonly readings: readonly Reading[];
+  /** The same with the work that nodes did before they crashed. Present only in a run with faults. */
+  readonly withCrashed?: readonly Reading[];
   /** For each `observed` metric, the number of time measurements that have started but not finished. */
   readonly open: Readonly<Record<string, number>>;
 }
@@ -54,6 +56,8 @@ export interface ResourceUse {
   readonly pool?: Pool;
 }
 
+export type NamedUse = Pick<ResourceUse, "name" | "role" | "node" | "label">;
+
 /** All resources of one kind over a whole run. Each is weighted by its work, so idle ones do not count. */
 export interface Pool {
   readonly size: number;
@@ -78,6 +82,8 @@ export interface LoadProfile {
   readonly resources: readonly ResourceUse[];
   /** The utilization of the busiest resource from `from` to `to`. Absent from older journals. */
   readonly busiest?: number;
+  /** That resource. Present only in a run with faults, where it may be idle in the second half. */
+  readonly busiestUse?: NamedUse;
   /** For each `observed` metric, the backlog of time measurements that have started but not finished. */
   readonly open: Readonly<Record<string, Backlog>>;
   /** Without arrivals, the number of jobs at the start, or of processes that last, as the users of a closed loop do. */
@@ -117,6 +123,9 @@ function poolOf(utilizations: readonly number[]): Pick<ResourceUse, "pool"> {
   return size >= MIN_POOL ? { pool: { size, utilization: Math.min(1, squares / total) } } : {};
 }
 
+const top = (values: readonly number[]): number =>
+  values.reduce((best, value, i) => (value > values[best] ? i : best), 0);
+
 /** Number of standard deviations by which two halves must disagree for work to count as moved. */
 const MOVED = 6;
 
@@ -134,8 +143,6 @@ export function crossFitted(
   requests: number,
 ): [number, number] {
   if (first.length === 0) return [0, 0];
-  const top = (values: readonly number[]): number =>
-    values.reduce((best, value, i) => (value > values[best] ? i : best), 0);
   const totals = first.map((value, i) => value + second[i]);
   const [early, late, whole] = [first, second, totals].map(top);
   const rivals = totals.filter((total) => total >= totals[whole] / 2).length;
@@ -146,8 +153,9 @@ export function crossFitted(
   return hasMoved ? [first[whole], second[whole]] : [first[late], second[early]];
 }
 
-/** Returns the utilization of the busiest resource over the period of three samples. */
-function busiestOver(first: LoadSample, middle: LoadSample, last: LoadSample, requests: number): number {
+/** Returns the utilization of the busiest resource over the period of three samples, and the one that worked most. */
+function busiestOver(samples: readonly LoadSample[], requests: number): [number, Reading | undefined] {
+  const [first, middle, last] = samples.map((one) => ({ ...one, readings: one.withCrashed ?? one.readings }));
   const [atFirst, atMiddle, atLast] = [first, middle, last].map(finderIn);
   const all = [...middle.readings, ...last.readings.filter((one, i) => atMiddle(one, i) === undefined)];
   const between = (seconds: number, from?: Reading, to?: Reading): number =>
@@ -156,13 +164,20 @@ function busiestOver(first: LoadSample, middle: LoadSample, last: LoadSample, re
       Math.max(0, ((to?.busy ?? 0) - (from?.busy ?? 0)) / (seconds + (to?.extra ?? 0) - (from?.extra ?? 0))),
     ) || 0;
   const lengths = [middle.time - first.time, last.time - middle.time];
-  const [early, late] = crossFitted(
-    all.map((one, i) => between(lengths[0], atFirst(one, i), atMiddle(one, i))),
-    all.map((one, i) => between(lengths[1], atMiddle(one, i), atLast(one, i))),
-    requests,
-  );
-  return (early * lengths[0] + late * lengths[1]) / (lengths[0] + lengths[1]) || 0;
+  const before = all.map((one, i) => between(lengths[0], atFirst(one, i), atMiddle(one, i)));
+  const after = all.map((one, i) => between(lengths[1], atMiddle(one, i), atLast(one, i)));
+  const overBoth = (early: number, late: number): number =>
+    (early * lengths[0] + late * lengths[1]) / (lengths[0] + lengths[1]) || 0;
+  return [
+    overBoth(...crossFitted(before, after, requests)),
+    all[top(before.map((early, i) => overBoth(early, after[i])))],
+  ];
 }
+
+const namedUse = ({ name, node, label }: Reading, roleOf: (node: NodeId) => string | null): NamedUse => ({
+  ...{ name, role: label === undefined ? roleOf(node) : null, node },
+  ...(label && { label }),
+});
 
 /**
  * Summarizes the samples of a run.
@@ -185,9 +200,9 @@ export function profileOf(
   for (const [index, reading] of middle.readings.entries()) {
     const [start, later, end] = [atFirst(reading, index), atLate(reading, index), atLast(reading, index)];
     if (later === undefined || end === undefined || (end.busy === 0 && end.waiting === 0)) continue;
-    const { name, node, label, isBounded, batches = false, layers = 0 } = reading;
-    const role = label === undefined ? roleOf(node) : null;
-    const key = `${name}/${role}`;
+    const { name, isBounded, batches = false, layers = 0 } = reading;
+    const named = namedUse(reading, roleOf);
+    const key = `${name}/${named.role}`;
     const peers = utilizations.get(key) ?? [];
     peers.push(
       (end.busy - (start?.busy ?? 0)) / (last.time - first.time + (end.extra ?? 0) - (start?.extra ?? 0)) ||
@@ -209,15 +224,12 @@ export function profileOf(
     busiest.set(key, {
       early,
       use: {
-        name,
-        role,
-        node,
+        ...named,
         utilization,
         backlog,
         initial: start?.waiting ?? 0,
         batches,
         layers,
-        ...(label && { label }),
         ...(end.arrived && { arrived: end.arrived - (start?.arrived ?? 0) }),
         ...(isBounded && { isBounded }),
       },
@@ -230,15 +242,19 @@ export function profileOf(
     name,
     [middle.open[name], late.open[name], last.open[name]],
   ]);
+  const [utilization, most] = busiestOver([first, middle, last], requests);
   return {
     from: first.time,
     to: last.time,
     byArrival,
     resources: resources.slice(0, MAX_RESOURCES),
-    busiest: busiestOver(first, middle, last, requests),
+    busiest: utilization,
+    ...(last.withCrashed && most && { busiestUse: namedUse(most, roleOf) }),
     open: Object.fromEntries(open),
   };
 }
+
+export const keyOf = ({ node, name, label }: Reading): string => `${node} ${label ?? name}`;
 
 /**
  * Returns a function that finds a resource's reading in this sample, given the resource's reading and index
@@ -246,10 +262,11 @@ export function profileOf(
  */
 function finderIn({ readings }: LoadSample): (reading: Reading, index: number) => Reading | undefined {
   let byKey: Map<string, Reading> | undefined;
-  return ({ node, name, label }, index) => {
+  return (reading, index) => {
     const same = readings[index];
-    if (same?.node === node && same.name === name && same.label === label) return same;
-    byKey ??= new Map(readings.map((one) => [`${one.node} ${one.label ?? one.name}`, one]));
-    return byKey.get(`${node} ${label ?? name}`);
+    if (same?.node === reading.node && same.name === reading.name && same.label === reading.label)
+      return same;
+    byKey ??= new Map(readings.map((one) => [keyOf(one), one]));
+    return byKey.get(keyOf(reading));
   };
 }

@@ -7,6 +7,7 @@ import { SerialUse } from "./clients/serial-use.ts";
 import type { TimedEngine } from "./engine.ts";
 import {
   type ArrivalParts,
+  keyOf,
   type LoadProfile,
   type LoadSample,
   MACHINE_RESOURCES,
@@ -26,6 +27,30 @@ export interface Loads {
   readonly batches: readonly LoadProfile[];
 }
 
+/** Adds up the readings of each resource. */
+function added(readings: readonly Reading[]): Reading[] {
+  const totals = new Map<string, Reading>();
+  for (const one of readings) {
+    const { busy = 0, extra = 0 } = totals.get(keyOf(one)) ?? {};
+    totals.set(keyOf(one), { ...one, busy: busy + one.busy, extra: extra + (one.extra ?? 0) });
+  }
+  return [...totals.values()];
+}
+
+/**
+ * Returns a function that reads the work that the readings of live nodes lack: that of nodes that are down, and the
+ * counts that a node kept in a state that it lost. Returns null for a run without faults.
+ */
+function watchCrashes(engine: TimedEngine, protocol: AnyProtocol): ((time: number) => Reading[]) | null {
+  let lost: Reading[] = [];
+  const hasFaults = engine.beforeCrash((node, time) => {
+    // The resources of processes outlive a crash.
+    const own = protocol.profile ? [] : (protocol.resources?.(engine.states[node], time) ?? []);
+    lost = added([...lost, ...own.flatMap(({ busy, ...one }) => (busy ? { ...one, node, busy } : []))]);
+  });
+  return hasFaults ? (time) => [...readingsOf(engine, protocol, time, false), ...lost] : null;
+}
+
 /**
  * Starts sampling a run. Returns a function that summarizes the samples after the run.
  *
@@ -40,11 +65,14 @@ export function watchLoad(
   if (clients === null) return () => null;
   const { batches } = clients;
   const samples: LoadSample[] = [];
+  const crashed = watchCrashes(engine, protocol);
   clients.onSample = (time) => {
     onSample(time, batches > 1 && samples.length % 4 === 0);
+    const readings = readingsOf(engine, protocol, time);
     samples.push({
       time,
-      readings: readingsOf(engine, protocol, time),
+      readings,
+      ...(crashed && { withCrashed: added([...readings, ...crashed(time)]) }),
       open: engine.observations?.unfinished ?? {},
     });
   };
@@ -69,16 +97,22 @@ export function watchLoad(
 
 /** Reads the traffic up to `time`, in a run that counts it. Bytes that are still queued at a link do not count yet. */
 export function trafficUntil(engine: TimedEngine, clients: Clients | null, time: number): TrafficCounts {
-  const { traffic, egressBusy, ingressBusy } = engine.network;
+  const { traffic, egressBusy, ingressBusy, siteLinks } = engine.network;
   const { egress, ingress } = engine.busyUntil(time);
-  return (traffic as Traffic).totals(time, sum(clients?.ended ?? []), (direction, at) => {
+  const queued = siteLinks?.queuedBytes(time);
+  return (traffic as Traffic).totals(time, sum(clients?.ended ?? []), (direction, at, bytes) => {
     const [done, booked] = direction === "received" ? [ingress, ingressBusy] : [egress, egressBusy];
-    return at < engine.nodes && booked[at] > 0 ? done[at] / booked[at] : 1;
+    const passed = at < engine.nodes && booked[at] > 0 ? done[at] / booked[at] : 1;
+    return direction === "crossed" && queued?.[at] ? Math.min(passed, 1 - queued[at] / bytes) : passed;
   });
 }
 
-/** Reads the resources of all live nodes as of `time`. Work reserved beyond that time counts as backlog. */
-export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: number): Reading[] {
+/**
+ * Reads the resources of all live nodes as of `time`. Work reserved beyond that time counts as backlog.
+ *
+ * @param isUp false reads the engine's counters of the nodes that are down instead
+ */
+export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: number, isUp = true): Reading[] {
   const { network, cores, coresPerNode, cpuBusy, cpuFree, workBusy, workFree, disks, states } = engine;
   const readings: Reading[] = [];
   const ahead = (free: number): number => Math.max(0, free - time);
@@ -86,7 +120,7 @@ export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: num
     if (busy > 0 || waiting > 0) readings.push({ node, name, busy, waiting });
   };
   for (let node = 0; node < engine.nodes; node++) {
-    if (!engine.isNodeUp(node)) continue;
+    if (engine.isNodeUp(node) !== isUp) continue;
     const cpuAhead = ahead(cpuFree[node]);
     const [executor, commands] = [engine.executors?.[node], engine.commands?.[node]];
     // Commands wait for the CPU, unless the state machine leaves cores free.
@@ -119,8 +153,10 @@ export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: num
     if (own === undefined) add(node, "worker", worked, 0);
     // A spread would give each reading its own hidden class, which would deoptimize the event loop.
     for (const resource of own ?? [])
-      readings.push(Object.assign({}, resource, { node, busy: resource.busy ?? worked }));
+      if (isUp || resource.busy === undefined)
+        readings.push(Object.assign({}, resource, { node, busy: resource.busy ?? worked }));
   }
+  if (!isUp) return readings;
   for (const link of network.siteLinks?.links.values() ?? []) {
     const waiting = link.bookedAfter(time);
     readings.push({ node: 0, name: SITE_LINK, label: link.label, busy: link.busy - waiting, waiting });

@@ -99,6 +99,10 @@ function firstAfter<Item>(items: readonly Item[], time: number, timeOf: (item: I
 /** The traffic of one connection. */
 interface Route {
   readonly link: SiteLink;
+  readonly from: number;
+  readonly to: number;
+  /** The time that it has booked on the link. */
+  busy: number;
   /** When its latest message starts, and when that message would end if the link carried nothing else. */
   start: number;
   end: number;
@@ -140,8 +144,16 @@ export class SiteLinks {
   /** Sends a message that takes `seconds` on an idle link. Returns when it leaves, or a lower bound (see `latest`). */
   send(from: number, to: number, start: number, seconds: number, lane: Lane): number {
     const connection = connectionKey(from * this.rows.length + to, lane);
-    const route = this.routes.get(connection) ?? { link: this.linkOf(from, to), start: 0, end: 0 };
+    const route = this.routes.get(connection) ?? {
+      link: this.linkOf(from, to),
+      from,
+      to,
+      busy: 0,
+      start: 0,
+      end: 0,
+    };
     this.routes.set(connection, route);
+    route.busy += seconds;
     route.start = Math.max(route.start, start);
     route.end = Math.max(route.end, route.start) + seconds;
     const inTurn = route.link.book(route.start, seconds);
@@ -150,6 +162,15 @@ export class SiteLinks {
     // The messages of clients slow the others, but nothing corrects their own arrival times later.
     this.latest = from < this.nodes && to < this.nodes ? crossing : null;
     return this.latest === null ? inTurn : route.end;
+  }
+
+  /** Returns each sender's bytes that have not crossed by `time`. A link's backlog is divided like its traffic. */
+  queuedBytes(time: number): Float64Array {
+    const queued = new Float64Array(this.rows.length);
+    for (const { link, from, to, busy } of this.routes.values())
+      if (busy > 0)
+        queued[from] += ((busy / link.busy) * link.bookedAfter(time)) / this.secondsPerByte(from, to);
+    return queued;
   }
 
   private linkOf(from: number, to: number): SiteLink {

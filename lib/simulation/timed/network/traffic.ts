@@ -79,16 +79,19 @@ export class Traffic {
   /**
    * Returns the totals since the start of the run.
    *
-   * @param passed returns the fraction of an endpoint's bytes that are no longer queued at its link
+   * @param passed returns the fraction of an endpoint's bytes that are no longer queued at a link
    */
   totals(
     seconds: number,
     requests: number,
-    passed: (direction: Direction, endpoint: number) => number,
+    passed: (direction: Direction, endpoint: number, bytes: number) => number,
   ): TrafficCounts {
     const of = (direction: Direction): Amounts<number[]> =>
       amountsOf((unit) =>
-        Array.from(this.counts[direction][unit], (value, at) => value * passed(direction, at)),
+        Array.from(
+          this.counts[direction][unit],
+          (value, at) => value * passed(direction, at, this.counts[direction].bytes[at]),
+        ),
       );
     return {
       ...{ seconds, requests, sent: of("sent"), received: of("received"), crossed: of("crossed") },
