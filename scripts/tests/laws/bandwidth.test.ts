@@ -15,7 +15,7 @@ const SPEED = 12.5e6;
 /** Simulates transfers, each given as `[from, to, start, bytes]`. Returns their ends and sizes in order, and the faults. */
 function transfer(
   list: readonly number[][],
-  settings: { linkSharing: string },
+  settings: Readonly<Record<string, string>>,
   faults: readonly string[],
   seed: number,
   ingress = SPEED,
@@ -40,7 +40,7 @@ function transfer(
     maxSeconds: 2000,
   });
   const ends = list.map((one, i) => [run.own[`end${i}`], one[3]]).sort((a, b) => a[0] - b[0]);
-  return { ends, spans: run.faults?.spans ?? [] };
+  return { ends, spans: run.faults?.spans ?? [], spared: run.sparedSeconds ?? 0 };
 }
 
 /** Returns the seconds that a link would normally need for the bytes that it can carry until a time. */
@@ -50,7 +50,7 @@ const carriedBy = (time: number, spans: ReturnType<typeof transfer>["spans"], fa
     time,
   );
 
-test("the bytes that have crossed a link are at most its integral, and a backlog uses all of it", () => {
+slow("the bytes that have crossed a link are at most its integral, and a backlog uses all of it", () => {
   for (let seed = 0; seed < cases(600); seed++) {
     const pick = choices(seed);
     const [isOutgoing, factor] = [pick.of([true, false]), pick.of([0.1, 0.5, 3])];
@@ -102,6 +102,75 @@ test("an incoming link carries no byte before it arrives, and none later than it
     const early = 0.99 * end - 0.01;
     if (isTogether) assert.ok(dueAfter(early) > 0 || Math.min(...spare(early)) < 0, `too late: ${text}`);
   }
+});
+
+/** Limits that let each connection send 2.5 MB/s, and the bytes by which it can be ahead of that rate. */
+const LIMITS: readonly [Record<string, string>, number][] = [
+  [{ transport: "tcp", rtt: "100 ms", tcpWindow: "250 kB" }, 250e3],
+  [
+    {
+      rttMatrix: "ibm-cloud-regions-2026",
+      place: "London=1,Frankfurt=1,Dallas=1,Madrid=1",
+      siteBandwidth: "20 Mbit/s",
+    },
+    0,
+  ],
+];
+
+slow("an outgoing link carries no byte before a window or a link between sites releases it", () => {
+  for (let seed = 0; seed < cases(300); seed++) {
+    const pick = choices(seed);
+    const [[limit, ahead], factor] = [pick.of(LIMITS), pick.of([0.01, 0.1, 0.3, 3])];
+    const when = pick.of(["at=4s", "at=0s lasts=3s", "at=3s lasts=4s", "at=1s lasts=1s every=2s"]);
+    const settings = { ...limit, linkSharing: pick.of(["fifo", "fair"]) };
+    const [peers, count, rate, bytes] = [1 + pick.below(2), pick.of([1, 7, 200]), 2.5e6, 20e6];
+    const list = Array.from({ length: peers * count }, (_, i) => [0, 1 + (i % peers), 0, bytes / count]);
+    const fault = `bandwidth node=0 factor=${factor} ${when}`;
+    const { ends, spans } = transfer(list, settings, [fault], seed);
+    const [end] = ends[ends.length - 1];
+    // At each time, the bytes move at the speed of the link or of the other limits, whichever is lower.
+    const carried = (time: number): number =>
+      peers * rate * carriedBy(time, spans, Math.min(1, (factor * SPEED) / (peers * rate)));
+    const text = `${end} s for ${peers} × ${count} messages under ${fault}, ${JSON.stringify(settings)}`;
+    const slack = peers * (2 + spans.length) * ahead;
+    for (const { from } of spans.filter(({ from }) => from < bytes / rate)) {
+      const capacity = SPEED * (carriedBy(end, spans, factor) - carriedBy(from, spans, factor));
+      assert.ok(capacity + 1 > peers * (bytes - rate * from - ahead), `too early for the link: ${text}`);
+    }
+    // When a fault ends, connections can make up for the time that they have lost to each other.
+    if (peers === 1 || when === "at=4s")
+      assert.ok(carried(end) + slack > 0.99 * peers * bytes, `too early: ${text}`);
+    // On a FIFO link, the second connection starts after the first one's message.
+    const stagger = settings.linkSharing === "fifo" ? ((peers - 1) * bytes) / count / SPEED : 0;
+    assert.ok(carried(0.95 * end - 0.2) < peers * (bytes + rate * stagger), `too late: ${text}`);
+  }
+});
+
+test("a small message passes a copy that waits for its window and for a slowed link", () => {
+  const list = [
+    [0, 1, 0, 20e6],
+    [0, 2, 10, 100],
+  ];
+  const [small, large] = transfer(list, LIMITS[0][0], ["bandwidth node=0 factor=0.01 at=4s"], 1).ends;
+  assert.ok(small[0] < 10.1 && large[0] > 80, String([small, large]));
+});
+
+test("a fault on a random node reports the time that it spares the bytes that another limit holds back", () => {
+  const list = [0, 1, 2, 3].map((from) => [from, (from + 1) % 4, 0, 20e6]);
+  for (const [limit] of LIMITS) {
+    const spared = (factor: number): number =>
+      transfer(list, limit, [`bandwidth node=random factor=${factor} at=4s`], 1).spared;
+    // The last 10 MB need 80 s instead of 4 s.
+    assert.ok(Math.abs(spared(0.01) - 76) < 3, String(spared(0.01)));
+    assert.equal(spared(0.5), 0);
+  }
+});
+
+test("slowing the link of a paused receiver does not speed up a copy", () => {
+  const list = Array.from({ length: 20 }, () => [0, 1, 0, 5e6]);
+  const end = (...faults: string[]): number =>
+    transfer(list, {}, ["pause node=1 at=2s lasts=28s", ...faults], 1).ends[19][0];
+  assert.ok(end("bandwidth node=1 factor=0.1 at=12s lasts=5s") > end() - 1e-6);
 });
 
 test("a copy of 100 MB at 100 Mbit/s is slowed from the time at which the receiver drops to 10 Mbit/s", () => {

@@ -8,6 +8,7 @@
  *
  * Leaves out: BBR's later phases, and the first round trips of a connection, in which the rate grows.
  */
+import { sum } from "../../../core/math/sum.ts";
 import type { RandomStream } from "../../../core/random/random.ts";
 import type { NetworkSpec } from "../../../core/spec/system.ts";
 import {
@@ -19,6 +20,7 @@ import {
   windowOf,
 } from "../../../core/spec/tcp.ts";
 import type { BandwidthChanges } from "./bandwidth-changes.ts";
+import type { Release } from "./held-bytes.ts";
 import { connectionKey, type Lane } from "./lanes.ts";
 import { SharedLink, type Transmission } from "./shared-link.ts";
 import type { Crossing, SiteLinks } from "./site-links.ts";
@@ -51,6 +53,8 @@ export interface Departure {
   seconds: number;
   /** Null unless the message also shares a link between sites. */
   crossing: Crossing | null;
+  /** Null unless a fault changes the link's speed and another limit can hold bytes back. */
+  lastPart: Crossing | null;
   /** Seconds from the last bit's departure to its arrival. */
   flight: number;
   /** The arrival time, assuming that no later message shares the link. */
@@ -77,6 +81,8 @@ export class Connections {
   /** By node: messages up to this size need no state, until the node sends a larger one. From then on, -1. */
   private readonly statelessBytes: Float64Array;
   readonly isTcp: boolean;
+  /** True if a window can be smaller than the bandwidth-delay product. */
+  readonly hasWindows: boolean;
   private current: Connection | null = null;
   private readonly links: SharedLink[] | null;
   private readonly unsplit: number;
@@ -101,9 +107,9 @@ export class Connections {
     this.isOrdered = order === "stream";
     this.byPair = placement.map(() => []);
     this.windowFree = new Float64Array(placement.length);
-    const hasWindows = placement.some((_, node) => this.needsWindow(node, longestRtt));
+    this.hasWindows = placement.some((_, node) => this.needsWindow(node, longestRtt));
     this.statelessBytes = new Float64Array(placement.length).fill(
-      this.isPaced || hasWindows || paths.siteLinks?.isFair ? -1 : this.unsplit,
+      this.isPaced || this.hasWindows || paths.siteLinks?.isFair ? -1 : this.unsplit,
     );
   }
 
@@ -167,6 +173,7 @@ export class Connections {
       heldUntil,
       seconds,
       crossing: null,
+      lastPart: null,
       flight: 0,
       expected: 0,
     };
@@ -179,24 +186,46 @@ export class Connections {
    * @param crossing null if `crossed` is final, and not just a lower bound
    */
   crossSites(from: number, crossing: Crossing | null, crossed: number, seconds: number): void {
+    const departure = this.holdUntil(from, crossing, crossed, seconds);
+    if (departure !== null) departure.crossing = crossing;
+  }
+
+  /** Like `crossSites`, for the sender's own link under a bandwidth fault (see `HeldBytes`). */
+  crossOwnLink(from: number, lastPart: Crossing | null, crossed: number, seconds: number): void {
+    const departure = this.holdUntil(from, lastPart, crossed, seconds);
+    if (departure !== null) departure.lastPart = lastPart;
+  }
+
+  private holdUntil(
+    from: number,
+    crossing: Crossing | null,
+    time: number,
+    seconds: number,
+  ): Departure | null {
     if (this.latest !== null) {
-      this.latest.heldUntil = crossed;
+      this.latest.heldUntil = time;
       this.latest.seconds = seconds;
-      this.latest.crossing = crossing;
     } else if (crossing !== null) {
-      const [link, connection] = [(this.links as SharedLink[])[from], this.current as Connection];
-      const transmission = { tag: 0, finishedAt: crossing.start, next: null };
       this.latest = {
-        link,
-        transmission,
-        connection,
-        heldUntil: crossed,
+        link: (this.links as SharedLink[])[from],
+        transmission: { tag: 0, finishedAt: crossing.start, next: null },
+        connection: this.current as Connection,
+        heldUntil: time,
         seconds,
-        crossing,
+        crossing: null,
+        lastPart: null,
         flight: 0,
         expected: 0,
       };
     }
+    return this.latest;
+  }
+
+  /** Returns how its window releases the message that was sent last, at `time`. */
+  releaseOfLatest(time: number): Release {
+    const { window, heldUntil, rtt } = this.current as Connection;
+    if (window === null) return { end: time, seconds: 0, lead: 0 };
+    return { end: Math.max(time, heldUntil), seconds: window.seconds, lead: rtt };
   }
 
   /** Returns the expected arrival of the message that was sent last, which must not overtake an earlier one. */
@@ -220,6 +249,11 @@ export class Connections {
       (most, { window }) => Math.max(most, window?.busyUntil(time) ?? 0),
       0,
     );
+  }
+
+  /** Estimates the bytes that still wait for a node's windows at `time`. */
+  bytesAfter(node: number, time: number): number {
+    return sum(Object.values(this.byPair[node]).map(({ window }) => window?.bytesAfter(time) ?? 0));
   }
 
   private inOrder(connection: Connection, arrival: number): number {

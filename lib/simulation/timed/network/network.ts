@@ -18,8 +18,9 @@ import type { NetworkSpec, NodeMachine } from "../../../core/spec/system.ts";
 import { sharesLinks } from "../../../core/spec/tcp.ts";
 import { BandwidthChanges } from "./bandwidth-changes.ts";
 import { Connections } from "./connections.ts";
+import { HeldBytes } from "./held-bytes.ts";
 import { IdleGaps } from "./idle-gaps.ts";
-import type { Lane } from "./lanes.ts";
+import { connectionKey, type Lane } from "./lanes.ts";
 import { LinkOrder } from "./link-order.ts";
 import { SiteLinks } from "./site-links.ts";
 import { SlowDelays } from "./slow-delays.ts";
@@ -108,6 +109,10 @@ export class Network {
   traffic: Traffic | null = null;
   /** By node. Null unless a fault changes a bandwidth. */
   changes: (BandwidthChanges | undefined)[] | null = null;
+  /** By node. Null unless a fault changes a bandwidth, and windows or links between sites can hold bytes back. */
+  private held: (HeldBytes | undefined)[] | null = null;
+  /** True if the connections of a node share its outgoing link equally. */
+  private readonly isShared: boolean;
   /** Seconds by which messages arrived too early, because they were queued before their link's fault was known. */
   sparedSeconds = 0;
   /** Extra software delay added to each message between nodes. The delay occupies no resource. */
@@ -149,8 +154,8 @@ export class Network {
     const isHeld = spec.pacing === "bbr" || spec.transport === "tcp";
     this.siteLinks = spec.siteLinks === undefined ? null : new SiteLinks(spec, spec.siteLinks, this.siteOf);
     const hasLimit = spec.egress !== null || this.perNode !== null || this.siteLinks !== null;
-    const isShared = sharesLinks(spec) && hasLimit;
-    this.connections = isHeld || isShared ? new Connections(spec, this, rttBound(spec), random) : null;
+    this.isShared = sharesLinks(spec) && hasLimit;
+    this.connections = isHeld || this.isShared ? new Connections(spec, this, rttBound(spec), random) : null;
     this.limited = hasLimit || spec.ingress !== null || isHeld;
     this.ingressLimited = spec.ingress !== null || this.perNode !== null;
     this.gaps = this.ingressLimited ? spec.placement.map(() => new IdleGaps()) : [];
@@ -182,6 +187,10 @@ export class Network {
     this.changes ??= [];
     const changes = this.changes[node] ?? new BandwidthChanges();
     this.changes[node] = changes;
+    if (this.secondsPerByte(node) > 0 && (this.siteLinks !== null || this.connections?.hasWindows)) {
+      this.held ??= [];
+      this.held[node] ??= new HeldBytes(changes, this.isShared);
+    }
     const links = [
       [this.egressFree, this.egressBusy],
       [this.ingressFree, this.ingressBusy],
@@ -194,6 +203,15 @@ export class Network {
       busy[node] += owed;
       this.sparedSeconds += owed;
     }
+    const { connections, siteLinks } = this;
+    const held = Math.max(connections?.bytesAfter(node, now) ?? 0, siteLinks?.bytesAfter(node, now) ?? 0);
+    if (held === 0) return;
+    const due = Math.max(
+      this.egressFree[node],
+      connections?.windowFree[node] ?? 0,
+      siteLinks?.free[node] ?? 0,
+    );
+    this.sparedSeconds += Math.max(0, now + changes.stretch(now, held * this.secondsPerByte(node)) - due);
   }
 
   /** Returns the seconds that a node's outgoing link takes per byte, or 0 if it is unlimited. */
@@ -251,7 +269,9 @@ export class Network {
       this.egressWait = 0;
     }
     const { connections } = this;
-    const isTracked = connections !== null && from < this.nodes && connections.tracks(from, bytes);
+    const held = this.held?.[from];
+    const isTracked =
+      connections !== null && from < this.nodes && (connections.tracks(from, bytes) || held !== undefined);
     if (isTracked) {
       left = connections.send(from, to, bytes, time, transmission, left, usual, lane);
       this.egressWait = Math.max(0, left - time - transmission);
@@ -259,6 +279,11 @@ export class Network {
     if (this.siteLinks !== null) {
       left = this.crossSites(this.siteLinks, from, to, bytes, time, left, transmission, lane);
       transmission = this.transmission;
+    }
+    if (held !== undefined) {
+      left = Math.max(left, this.sendHeld(held, from, to, bytes, time, usual, lane));
+      connections?.crossOwnLink(from, held.latest, left, transmission);
+      this.egressWait = Math.max(0, left - time - transmission);
     }
     const link = this.linkOf(from, to);
     const delay =
@@ -279,6 +304,25 @@ export class Network {
     this.propagation = arrival - left;
     this.firstBit = arrival - transmission;
     return arrival;
+  }
+
+  /** Passes the latest message through its sender's link, as its window and the link between sites release it. */
+  private sendHeld(
+    held: HeldBytes,
+    from: number,
+    to: number,
+    bytes: number,
+    time: number,
+    usual: number,
+    lane: Lane,
+  ): number {
+    const release = this.connections?.releaseOfLatest(time) ?? { end: time, seconds: 0, lead: 0 };
+    const seconds = this.wireBytes(bytes) * (this.siteLinks?.secondsPerByte(from, to) ?? 0);
+    if (seconds > 0) {
+      release.end = Math.max(release.end, (this.siteLinks as SiteLinks).crossed);
+      release.seconds = Math.max(release.seconds, seconds);
+    }
+    return held.send(connectionKey(to, lane), time, usual, release);
   }
 
   private orderOfSecond(): LinkOrder {
@@ -321,6 +365,7 @@ export class Network {
     this.order?.pass(now);
     this.secondOrder?.pass(now);
     for (const link of this.siteLinks?.links.values() ?? []) link.pass(now);
+    for (const held of this.held ?? []) held?.link.pass(now);
   }
 
   /**
@@ -429,8 +474,9 @@ export class Network {
     changes: BandwidthChanges,
   ): number {
     const [gaps, horizon] = [this.gaps[to], lastBit - this.longest];
-    // A message that waited for a paused process had arrived before `lastBit`.
+    // A message that waited for a paused process had arrived before `lastBit`, and leaves no idle time.
     const lasts = Math.min(lastBit - firstBit, this.longest);
+    const hasWaited = firstBit <= horizon - ROUNDING;
     let [from, free, left] = [firstBit, this.ingressFree[to], usual];
     do {
       const [speed, until] = [changes.speedAt(from), Math.min(lastBit, changes.steadyUntil(from))];
@@ -438,7 +484,7 @@ export class Network {
       const needed = Math.max(0, left - notArrived) / speed;
       const rest = gaps.fillBetween(from, until, needed);
       const atEnd = Math.min(rest, Math.max(0, until - Math.max(free, from)));
-      if (until - atEnd > Math.max(free, horizon)) gaps.add(free, until - atEnd, horizon);
+      if (!hasWaited && until - atEnd > Math.max(free, horizon)) gaps.add(free, until - atEnd, horizon);
       const busy = needed - rest + atEnd;
       this.ingressBusy[to] += busy;
       [from, free, left] = [until, Math.max(free, until), left - busy * speed];

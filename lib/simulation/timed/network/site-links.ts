@@ -6,7 +6,8 @@
  */
 import type { NetworkSpec, SiteLinksSpec } from "../../../core/spec/system.ts";
 import { sharesLinks } from "../../../core/spec/tcp.ts";
-import { connectionKey, type Lane } from "./lanes.ts";
+import type { BandwidthChanges } from "./bandwidth-changes.ts";
+import { connectionKey, LANES, type Lane } from "./lanes.ts";
 import { SharedLink, type Transmission } from "./shared-link.ts";
 
 /** A message on a link whose connections are interleaved. */
@@ -34,26 +35,30 @@ export class SiteLink {
   /** The interleaved messages that have not started, in the order in which they will. */
   private readonly waiting: Crossing[] = [];
 
-  constructor(label: string) {
+  constructor(label: string, changes?: BandwidthChanges) {
     this.label = label;
+    this.shared.changes = changes;
   }
 
   /** Books the earliest `seconds` of idle time from `start` on, and returns when they end. */
   book(start: number, seconds: number): number {
     const { gaps } = this;
+    const { changes } = this.shared;
     this.busy += seconds;
     let left = seconds;
     for (let at = firstAfter(gaps, start, (gap) => gap.to); at < gaps.length; ) {
       const { from, to } = gaps[at];
-      const end = Math.max(from, start) + left;
+      const begin = Math.max(from, start);
+      const end = begin + (changes?.stretch(begin, left) ?? left);
       if (from < start) gaps[at++].to = start;
       else gaps.splice(at, 1);
       if (end < to) gaps.splice(at, 0, { from: end, to });
       if (end <= to) return end;
-      left = end - to;
+      left = changes?.carried(to, end) ?? end - to;
     }
     if (start > this.free) gaps.push({ from: this.free, to: start });
-    this.free = Math.max(this.free, start) + left;
+    this.free = Math.max(this.free, start);
+    this.free += changes?.stretch(this.free, left) ?? left;
     return this.free;
   }
 
@@ -117,6 +122,8 @@ export class SiteLinks {
   readonly isFair: boolean;
   /** The message that was sent last, or null if the time at which it leaves is final. */
   latest: Crossing | null = null;
+  /** The result of the last `send`. */
+  crossed = 0;
   private readonly routes = new Map<number, Route>();
   private readonly spec: SiteLinksSpec;
   private readonly nodes: number;
@@ -161,7 +168,19 @@ export class SiteLinks {
     const crossing = this.isFair ? route.link.interleave(connection, route.start, seconds) : null;
     // The messages of clients slow the others, but nothing corrects their own arrival times later.
     this.latest = from < this.nodes && to < this.nodes ? crossing : null;
-    return this.latest === null ? inTurn : route.end;
+    this.crossed = this.latest === null ? inTurn : route.end;
+    return this.crossed;
+  }
+
+  /** Estimates the bytes of a node that have yet to cross their links at `time`. */
+  bytesAfter(from: number, time: number): number {
+    let bytes = 0;
+    for (const to of this.rows.keys())
+      for (const lane of LANES) {
+        const route = this.routes.get(connectionKey(from * this.rows.length + to, lane));
+        if (route !== undefined) bytes += Math.max(0, route.end - time) / this.secondsPerByte(from, to);
+      }
+    return bytes;
   }
 
   /** Returns each sender's bytes that have not crossed by `time`. A link's backlog is divided like its traffic. */

@@ -28,6 +28,8 @@ export class TcpWindow {
   last: Burst = { sentAt: Number.NEGATIVE_INFINITY, bytes: 0 };
   /** Seconds by which a retransmission delays the latest message. */
   repair = 0;
+  /** The seconds that the latest message takes at one window per round trip. */
+  seconds = 0;
   private readonly unacknowledged: Burst[] = [];
   private inFlight = 0;
   private roundStart = Number.NEGATIVE_INFINITY;
@@ -68,6 +70,7 @@ export class TcpWindow {
     let at = Math.max(time, this.last.sentAt);
     let left = Math.max(1, Math.ceil(bytes));
     this.free = Math.max(this.free, time);
+    this.seconds = 0;
     while (left > 0) {
       if (at >= this.roundStart + rtt) this.startRound(at);
       while (unacknowledged.length > 0 && unacknowledged[0].sentAt + rtt <= at)
@@ -87,12 +90,18 @@ export class TcpWindow {
     return Math.max(0, this.busy - Math.max(0, this.free - time));
   }
 
+  /** Estimates the bytes that still wait for the window at `time`. */
+  bytesAfter(time: number): number {
+    return (Math.max(0, this.last.sentAt - time) * this.size) / this.rtt;
+  }
+
   private carry(bytes: number, packets: number, time: number): void {
     if (time > this.last.sentAt + BURST_SPAN * this.rtt) {
       this.last = { sentAt: time, bytes: 0 };
       this.unacknowledged.push(this.last);
     }
     const work = (this.rtt * bytes) / this.size;
+    this.seconds += work;
     this.busy += work;
     this.free += work;
     this.last.bytes += bytes;
