@@ -53,6 +53,67 @@ test("a draw that decides all requests of a run is not missed either", async () 
   }
 });
 
+/** Node 0 writes to its disk and calls node 1. The code itself draws nothing. */
+const call = simulation("call", { nodes: 2, rtt: "10 ms", fsync: "1 ms" }, (sim) => {
+  sim.onNode(0, function* () {
+    yield* sim.sleep(1);
+    yield* sim.persist(100);
+    yield* sim.call(sim.settings.nodes - 1, () => sim.compute(0.1), { bytes: 5000 });
+    sim.result("finish", sim.now);
+    sim.stop();
+  });
+});
+const RARELY_SLOW = "mixture(99.9999 % 10 ms, 0.0001 % 2 s)";
+type Variant = readonly [settings: Record<string, string | number>, ...faults: string[]];
+
+/** Returns the number of runs of a variant of `call`, and whether they get the warning. */
+async function stopOf([settings, ...faults]: Variant): Promise<[number, boolean]> {
+  const [row] = (await study(scenario(call, settings, faults)).run({ ...QUIET, seed: 1, maxRuns: 30 })).rows;
+  return [row.replications, row.warnings.some(({ code }) => code === "identical-runs")];
+}
+
+for (const variant of [
+  [{ fsync: RARELY_SLOW }],
+  [{ rtt: RARELY_SLOW }],
+  [{ stalls: "1 s every 1000000 s" }],
+  [{ transport: "tcp", packetLoss: 1e-9 }],
+  [{ nodes: 1000 }, "slow-node node=random factor=100 at=0.5s"],
+  [{ nodes: 1000 }, "pause node=random at=0.5s lasts=10s"],
+  [{}, "reordering probability=1e-9 extra=5s"],
+] satisfies Variant[])
+  test(`runs that agree are known to be random with ${JSON.stringify(variant)}`, async () => {
+    assert.deepEqual(await stopOf(variant), [30, true]);
+  });
+
+for (const variant of [
+  [{}],
+  [{ transport: "tcp" }],
+  [{}, "pause node=1 at=0.5s lasts=10s"],
+  [{}, "reordering probability=1 extra=5s"],
+  [{}, "duplication probability=1"],
+  [{ nodes: 1 }, "pause node=random at=0.5s lasts=10s"],
+] satisfies Variant[])
+  test(`runs are known to be deterministic with ${JSON.stringify(variant)}`, async () => {
+    assert.deepEqual(await stopOf(variant), [20, false]);
+  });
+
+test("a design with a rarely slow network is not said to equal one without", async () => {
+  const designs = { a: {}, b: { rtt: RARELY_SLOW } };
+  const { headline } = await study(call).difference(designs, { ...QUIET, seed: 1, maxRuns: 30 });
+  assert.match(headline, /^a and b gave the same value in all 30 runs/);
+});
+
+test("many draws of the disk do not hide that one draw of the code decides a run", async () => {
+  const writer = simulation("writer", { nodes: 1, fsync: "exponential(mean=1 ms)" }, (sim) => {
+    sim.onNode(0, function* () {
+      for (let i = 0; i < 1100; i++) yield* sim.persist(100);
+      sim.result("finish", sim.now + (sim.random.bernoulli(1e-6) ? 100 : 0));
+    });
+  });
+  const [row] = (await study(writer).run({ ...QUIET, seed: 1, maxRuns: 30 })).rows;
+  assert.equal(row.replications, 30);
+});
+
 /** A request takes `base`, plus noise, or 100 s with probability `p`. The limit never applies. */
 const service = simulation("service", { rate: "1/s", p: 0, noise: 0, base: "1 ms", limit: 1000 }, (sim) => {
   const { p, noise, base, limit } = sim.settings;

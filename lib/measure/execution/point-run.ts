@@ -328,7 +328,7 @@ class Sample {
   leastRuns(all: number): number {
     const { plan, summaries, evidence, forTails } = this;
     const areSame = findingsOf(identicalRuns, evidence).length > 0;
-    const isOneSample = !hasClients(plan.workload) || hasFewDraws(summaries, plan.system);
+    const isOneSample = !hasClients(plan.workload) || hasFewDraws(summaries);
     // With a heavy tail of unknown law, any earlier stop would favor the samples that lack its rare events.
     if (this.isHeavy || (areSame && isOneSample)) return all;
     const isTied = areSame || this.ties.length > 0;

@@ -62,7 +62,7 @@ export function runsForTails(
   const isOneOff = !profileOf(findProtocol(plan.protocol)).hasArrivals;
   const affordable = Math.min(runsForRecovery(summaries[0].events + Number(isOneOff)), maxReplications);
   // As with a recovery, one rare draw can decide a run that has only a few.
-  const hasRareRuns = isRecovery || (isOneOff && hasFewDraws(summaries, plan.system));
+  const hasRareRuns = isRecovery || (isOneOff && hasFewDraws(summaries));
   return Math.max(
     hasRareRuns ? affordable : Math.min(isOneOff ? ONE_OFF_RUNS : 0, affordable),
     Math.ceil(operationsForTails(plan, summaries, measures, precision, level) / plan.operations),

@@ -75,7 +75,9 @@ export abstract class EngineBase {
   readonly random: RandomStream;
   /** The random stream that the `lots` method reseeds and returns on each call. */
   private readonly sharedStream = new RandomStream(1, 2, 3, 4);
-  private readonly sharedStreamKey: number;
+  /** The source of that stream's key, which is drawn on first use, so that other runs do not count as random. */
+  private readonly keySource: RandomStream;
+  private sharedStreamKey: number | null = null;
   readonly states: object[] = [];
   readonly network: Network;
   readonly disks: readonly (Disk | null)[];
@@ -227,7 +229,7 @@ export abstract class EngineBase {
     this.settings = system.settings;
     this.headerBytes = Number(system.settings.headerBytes ?? 0);
     this.random = streams.stream("protocol");
-    this.sharedStreamKey = streams.stream("lots").nextInt32();
+    this.keySource = streams.stream("lots");
     this.cpu = streams.stream("cpu");
     this.network = networkOf(system, clients, streams, options);
     const { network, slots, queue, tracer } = this;
@@ -302,6 +304,7 @@ export abstract class EngineBase {
   }
 
   lots(thing: number): RandomStream {
+    this.sharedStreamKey ??= this.keySource.nextInt32();
     this.sharedStream.restart(thing, this.sharedStreamKey);
     return this.sharedStream;
   }

@@ -7,7 +7,7 @@
  */
 
 import { checkNames, checkNestedKeys, DomainError } from "../../core/errors.ts";
-import { drawsOf } from "../../core/random/count-draws.ts";
+import { CountedStreams } from "../../core/random/count-draws.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
@@ -257,7 +257,10 @@ export interface RunResult
   readonly bypassedLoad?: number;
   /** Seconds of transmission that queued messages escaped, because a `bandwidth` fault chose its node only later. */
   readonly sparedSeconds?: number;
-  /** Number of random words that a user's own code drew. Counting stops at 2000. */
+  /**
+   * Number of random words that a user's own system drew, apart from its workload. Of the sources that drew, such as
+   * its code, network, disks, and faults, the one with the fewest counts. Counting stops at 2000.
+   */
   readonly draws?: number;
   /** Describes a message that changed after it was sent, if `guard` found one. */
   readonly changedMessage?: string;
@@ -283,9 +286,11 @@ export function simulateRun(
   return simulateWith(() => {}, protocol, system, workload, options);
 }
 
+type RunEngine = TimedEngine & Partial<WithProcesses>;
+
 /** Like `simulateRun`, but passes the engine to `prepare` before the run starts. */
 export function simulateWith(
-  prepare: (engine: TimedEngine & Partial<WithProcesses>) => void,
+  prepare: (engine: RunEngine) => void,
   ...[protocol, system, workload, options]: Parameters<typeof simulateRun>
 ): RunResult {
   const where = `simulate ${protocol.name}`;
@@ -313,7 +318,8 @@ export function simulateWith(
   const traced = recorder?.listening() ?? watched;
   const engineOptions = engineOptionsOf(protocol, options, tracer, retry, deviants);
   const Engine = engineFor(protocol, system, faulty);
-  const engine: Parameters<typeof prepare>[0] = new Engine(traced, system, clients, streams, engineOptions);
+  const counted = protocol.isUserDefined ? new CountedStreams(streams) : null;
+  const engine: RunEngine = new Engine(traced, system, clients, counted ?? streams, engineOptions);
   invariants?.listenTo(engine);
   options.lag?.listenTo(engine);
   // Without clients, stop as soon as every condition that a `timeUntil` or recovery metric waits for has been
@@ -346,7 +352,7 @@ export function simulateWith(
   history?.flush();
   options.atEnd?.(clients?.openRows() ?? []);
   const audits = passedAudits(where, auditsOf(engine, protocol, system, clients));
-  const draws = protocol.isUserDefined && { draws: drawsOf(engine.random, streams.stream("protocol")) };
+  const draws = counted && { draws: counted.fewestDraws() };
   const result = { ...resultOf(protocol, engine, clients, history, audits, tracer), ...draws };
   const own = { ...(report ?? result).own, ...moments.times, ...afterFaults.times };
   const observed = { trace: trace(), ...measuredLoad(result.throughput) };

@@ -17,10 +17,12 @@ import { hasMeans } from "../state.ts";
 /** Relative half-width that rounding alone can cause. */
 const ROUNDING = 1e-9;
 
-/** Whether each run depends on a few draws, by the user's code or by random faults. */
-export const hasFewDraws = (runs: readonly RunSummary[], { faults = [] }: SystemSpec): boolean =>
-  runs.every(({ draws = 0 }) => draws < MANY_DRAWS) &&
-  (runs.some(({ draws }) => draws) || faults.some(({ when }) => when.times === "random"));
+/** Whether the runs are of a user's own system, and random apart from their workload. */
+const areRandom = (runs: readonly RunSummary[]): boolean => runs.some(({ draws }) => draws);
+
+/** Whether each run depends on a few draws. */
+export const hasFewDraws = (runs: readonly RunSummary[]): boolean =>
+  areRandom(runs) && runs.every(({ draws = 0 }) => draws < MANY_DRAWS);
 
 /** Whether faults strike at random times, or hit random messages. */
 const hasRandomFaults = ({ faults = [] }: SystemSpec): boolean =>
@@ -43,9 +45,8 @@ export const identicalRuns: Rule = {
   regimes: COMPLETE,
   effect: "warn",
   check(e, state) {
-    const { summaries, system, level } = e;
-    const isRandom = summaries.some(({ draws }) => draws) || hasRandomFaults(system);
-    if (!protocolNamed(system.protocol).isUserDefined || !isRandom || !hasMeans(state)) return [];
+    const { summaries, level } = e;
+    if (!areRandom(summaries) || !hasMeans(state)) return [];
     return meansIn(e).flatMap((reference) => {
       const found = intervalOf(summaries, reference, level);
       if (found === undefined || found.halfWidth > ROUNDING * Math.abs(found.mean)) return [];

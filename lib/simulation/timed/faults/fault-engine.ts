@@ -6,6 +6,7 @@
  */
 import type { Distribution } from "../../../core/distributions.ts";
 import { DomainError } from "../../../core/errors.ts";
+import { discountDraw } from "../../../core/random/count-draws.ts";
 import type { RandomStream, RandomStreams } from "../../../core/random/random.ts";
 import type { FaultSpec } from "../../../core/spec/fault-types.ts";
 import type { NodeId, SystemSpec } from "../../../core/spec/system.ts";
@@ -282,7 +283,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
       return;
     }
     for (const { links, probability, extra } of nemesis.reordered)
-      if (links.has(self, to) && this.faults.uniform() < probability)
+      if (links.has(self, to) && this.drawsBelow(probability))
         arrival += (extra as Distribution).sample(this.faults);
     this.deliverAt(to, message, bytes, arrival);
     if (this.occurs(nemesis.repeatOn(self, to))) {
@@ -293,7 +294,12 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
   }
 
   private occurs(chance: number): boolean {
-    return chance > 0 && this.faults.uniform() < chance;
+    return chance > 0 && this.drawsBelow(chance);
+  }
+
+  private drawsBelow(probability: number): boolean {
+    if (probability === 0 || probability === 1) discountDraw(this.faults, 2);
+    return this.faults.uniform() < probability;
   }
 
   private deliverAt(to: NodeId, message: MessageShape, bytes: number, arrival: number): void {

@@ -8,6 +8,7 @@
  * effects and does not scan the other nodes.
  */
 import { type Distribution, distributionFrom } from "../../../core/distributions.ts";
+import { discountDraw } from "../../../core/random/count-draws.ts";
 import type { RandomStream, RandomStreams } from "../../../core/random/random.ts";
 import type { FaultSpec } from "../../../core/spec/fault-types.ts";
 import type { NodeId } from "../../../core/spec/system.ts";
@@ -325,6 +326,7 @@ export class Nemesis {
     let up = 0;
     for (let node = 0; node < this.nodes; node++) if (isUp[node]) up++;
     if (up === 0) return -1;
+    if (up === 1) discountDraw(this.random, 1);
     let node = isUp.indexOf(true);
     for (let left = this.random.integer(up); left > 0; left--) node = isUp.indexOf(true, node + 1);
     return node;
