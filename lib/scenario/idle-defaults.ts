@@ -15,12 +15,12 @@ const SETTINGS: Readonly<Record<IdlePart, { readonly keys: readonly string[]; re
 };
 
 /**
- * Returns the parts of the simulated hardware that the user left at their defaults. `stated` lists the names
- * of the settings that the user specified.
+ * Returns the parts of the simulated hardware that the user left at their defaults. `stated` holds the
+ * settings that the user specified.
  */
-export const defaultParts = (stated: readonly string[]): IdlePart[] =>
+export const defaultParts = (stated: readonly object[]): IdlePart[] =>
   (Object.keys(SETTINGS) as IdlePart[]).filter(
-    (part) => !SETTINGS[part].keys.some((key) => stated.includes(key)),
+    (part) => !SETTINGS[part].keys.some((key) => stated.some((one) => key in one)),
   );
 
 /**

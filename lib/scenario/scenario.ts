@@ -154,6 +154,7 @@ export function scenario<Name extends string = string, Only extends string = str
         register();
         return sweepDefaults(described, inputAt, points, seed, measure);
       },
+      defaultMachines: (points) => defaultParts(points.flatMap((one) => [statedAt(described, one), one])),
       whyNoModel,
       isCount: (key) => register().some((name) => isCountSetting(name, key)),
       systems: register,
@@ -193,7 +194,7 @@ function sweepDefaults(
       const all = sampleOf(points, MODEL_SAMPLE_SIZE).map((point) => ({ ...inputAt(point), point }));
       return defaultModels(all, [measure ?? cases[0].measure ?? []].flat());
     },
-    machines: defaultParts(statedNames(described, points)),
+    machines: defaultParts(statedOver(described, points)),
   };
 }
 
@@ -262,13 +263,13 @@ function statedIn(
 }
 
 /** Lists the settings that the user states in a sweep. Rejects a run setting that differs between its points. */
-function statedNames(described: Described, points: readonly PointShape[]): string[] {
+function statedOver(described: Described, points: readonly PointShape[]): PointShape[] {
   checkSweptNames(described, points);
   const { settings, varied } = settingsOver(described, points);
   const ofRun = varied.find((key) => isRunSetting(described.systems[0], key));
   if (ofRun !== undefined)
     throw new UsageError(`scenario: ${ofRun} applies to the whole run and cannot depend on the point`);
-  return Object.keys(Object.assign({}, settings, points[0], ...Object.values(described.designs ?? {})));
+  return [settings, points[0] ?? {}, ...Object.values(described.designs ?? {})];
 }
 
 const needsCapacities = ({ settings, designs = {} }: Described, point: PointShape = {}): boolean =>

@@ -5,7 +5,7 @@
 
 import type { CrossoverOptions } from "../analyses/crossover/crossover.ts";
 import type { DayOptions } from "../analyses/day/setup.ts";
-import type { DifferenceOptions } from "../analyses/difference/session.ts";
+import type { DifferenceOptions, PairedSystems } from "../analyses/difference/session.ts";
 import { dimensionOf, lawsAround, type UncertainRange } from "../analyses/sensitivity/ranges.ts";
 import type { SensitivityOptions } from "../analyses/sensitivity/sensitivity.ts";
 import { lastOf, parseRange, type Range } from "../analyses/sizing/candidates.ts";
@@ -109,8 +109,9 @@ export class StudyAnalyses {
         const unfair = fairnessWarnings([
           points.map(([name]) => ({ name, system: systems[name], workload })),
         ]);
+        const defaults = this.presets?.defaultMachines?.(Object.values(designs));
         return withSetup(
-          await comparePaired(systems, { ...all, workload }, unfair),
+          await comparePaired(systems, { ...all, workload }, unfair, defaults),
           this.presets?.setupOfDesigns?.(designs),
         );
       },
@@ -255,7 +256,10 @@ export class StudyAnalyses {
    *
    * @param laws the settings whose values are the means of distributions with these shapes
    */
-  private sourceWith(units: Subject<Dimension>, laws: Subject<Distribution> = {}): SizingSource {
+  private sourceWith(
+    units: Subject<Dimension>,
+    laws: Subject<Distribution> = {},
+  ): SizingSource & PairedSystems {
     const { study, presets } = this;
     const settingsAt = (point: PointShape): PointShape => {
       // Searches learn from this error that a setting takes whole steps.
@@ -270,6 +274,7 @@ export class StudyAnalyses {
       unitOf: (name) => units[name] ?? study.unitOf(name),
       systemAt: (point) => study.systemAt(settingsAt(point)),
       workloadAt: (point) => study.workloadAt(settingsAt(point)),
+      defaultMachines: (points) => presets?.defaultMachines?.(points.map(settingsAt)) ?? [],
     };
   }
 

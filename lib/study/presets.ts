@@ -66,12 +66,11 @@ export interface StudyPresets {
   ): {
     readonly run: ReadRunOptions;
     readonly compared: readonly CompareSpec[];
-    /**
-     * Hardware settings whose values are the scenario's defaults. The study accepts these settings even if
-     * they have no effect.
-     */
+    /** See `defaultMachines`. */
     readonly machines: readonly IdlePart[];
   };
+  /** Returns the hardware that has the scenario's defaults at all points. It is accepted even if it has no effect. */
+  defaultMachines?(points: readonly PointShape[]): readonly IdlePart[];
   /** Returns the settings that the user stated or computed for a point. */
   stated?(point: PointShape): PointShape;
   /** Returns the same scenario with further fixed settings and fitted costs, which replace its own. */

@@ -10,6 +10,7 @@ import { intervalOf } from "../../measure/estimation/estimates.ts";
 import { countRequests, lostShare } from "../../measure/estimation/requests.ts";
 import type { PointOutcome, PrecisionTarget } from "../../measure/execution/point-run.ts";
 import { type MeasureReference, referenceText } from "../../measure/metrics/metrics.ts";
+import type { IdlePart } from "../../measure/planning/idle-machines.ts";
 import { factsSince, withResultOrigin } from "../../results/origin.ts";
 import type { Interval, PairedInterval } from "../../statistics/interval.ts";
 import { hasOneLatency } from "../sweep/default-metrics.ts";
@@ -79,6 +80,7 @@ export async function comparePaired(
   systems: Readonly<Record<string, SystemSpec>>,
   options: DesignOptions,
   unfair: readonly Warning[],
+  defaultMachines: readonly IdlePart[] = [],
 ): Promise<DesignComparison> {
   const started = new Date();
   const names = readNames(systems);
@@ -95,6 +97,7 @@ export async function comparePaired(
   const from = {
     systemAt: ({ design }: { readonly design?: unknown }) => systems[String(design)],
     workloadAt: () => workload,
+    defaultMachines: () => defaultMachines,
   };
   const { references, settings, precision } = difference;
   const points = names.map((design) => ({ design }));

@@ -22,7 +22,7 @@ import {
   SHARED_RUN_KEYS,
   type SharedRunOptions,
 } from "../../measure/planning/analysis-options.ts";
-import { IdleMachines } from "../../measure/planning/idle-machines.ts";
+import { IdleMachines, type IdlePart } from "../../measure/planning/idle-machines.ts";
 import { JOB_KEYS, type JobOptions } from "../../measure/planning/job-options.ts";
 import { quantilesWith, type RunSettings } from "../../measure/planning/options.ts";
 import { checkRecoveryMetrics, type PointPlan, planPoints } from "../../measure/planning/plan.ts";
@@ -63,6 +63,8 @@ export const DIFFERENCE_KEYS = ["seed", "measure", "precision", ...SHARED_RUN_KE
 export interface PairedSystems {
   systemAt(point: PointShape): SystemSpec;
   workloadAt(point: PointShape): WorkloadSpec;
+  /** Returns the hardware that the user left at its defaults, which is allowed to have no effect. */
+  defaultMachines?(points: readonly PointShape[]): readonly IdlePart[];
 }
 
 /**
@@ -216,7 +218,7 @@ export class Session {
     try {
       return await run({
         settings,
-        idle: new IdleMachines(plans),
+        idle: new IdleMachines(plans, this.from.defaultMachines?.(plans.map(({ point }) => point))),
         measures: references,
         executor,
         codes: this.runner.codes,

@@ -211,3 +211,13 @@ test("every analysis takes the number and the length of its runs, as options or 
   const few = study(scenario("station", settings)).difference({ A, B }, { seed: 1, runs: 3 });
   await assert.rejects(few, /runs must be >= 5/);
 });
+
+test("a comparison accepts unused default hardware as a sweep does, and rejects it if it was set", async () => {
+  const single = study(scenario(call, { nodes: 1 }));
+  const designs = { a: {}, b: { fsync: "2 ms" } };
+  const options = { ...QUIET, seed: 1 };
+  assert.match((await single.difference(designs, options)).headline, /^b is 1 ms slower/);
+  await single.sensitivity({ fsync: ["1 ms", "2 ms"] }, options);
+  const stated = single.difference({ a: {}, b: { bandwidth: "1 Mbit/s" } }, options);
+  await assert.rejects(stated, /bandwidth .* has no effect/);
+});
