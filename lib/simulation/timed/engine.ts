@@ -214,11 +214,6 @@ export class TimedEngine extends EngineClients {
   /** Hook that runs when a node has crashed. */
   protected onCrash(_node: number): void {}
 
-  /** Registers a function that runs before each crash. Returns false if the run has no faults. */
-  beforeCrash(_listener: (node: number, time: number) => void): boolean {
-    return false;
-  }
-
   // ---- Receive path: NIC, CPU, handler
 
   protected reachNic(slot: number, node: number): void {

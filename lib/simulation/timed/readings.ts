@@ -1,10 +1,12 @@
 /** Reads the busy time and the backlog of every resource from a running engine. */
 import { sum } from "../../core/math/sum.ts";
 import type { NodeId } from "../../core/spec/system.ts";
+import type { ResourceState } from "../capacity.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import type { Clients } from "./clients/clients.ts";
 import { SerialUse } from "./clients/serial-use.ts";
 import type { TimedEngine } from "./engine.ts";
+import { FaultyNodes } from "./faults/faulty-nodes.ts";
 import {
   type ArrivalParts,
   keyOf,
@@ -27,6 +29,14 @@ export interface Loads {
   readonly batches: readonly LoadProfile[];
 }
 
+/** A node that is down from the start has no state. */
+const ownResources = (
+  { states }: TimedEngine,
+  protocol: AnyProtocol,
+  node: NodeId,
+  time: number,
+): readonly ResourceState[] | undefined => states[node] && protocol.resources?.(states[node], time);
+
 /** Adds up the readings of each resource. */
 function added(readings: readonly Reading[]): Reading[] {
   const totals = new Map<string, Reading>();
@@ -42,13 +52,14 @@ function added(readings: readonly Reading[]): Reading[] {
  * counts that a node kept in a state that it lost. Returns null for a run without faults.
  */
 function watchCrashes(engine: TimedEngine, protocol: AnyProtocol): ((time: number) => Reading[]) | null {
+  if (!(engine instanceof FaultyNodes)) return null;
   let lost: Reading[] = [];
-  const hasFaults = engine.beforeCrash((node, time) => {
+  engine.beforeCrash = (node, time) => {
     // The resources of processes outlive a crash.
-    const own = protocol.profile ? [] : (protocol.resources?.(engine.states[node], time) ?? []);
+    const own = protocol.profile ? [] : (ownResources(engine, protocol, node, time) ?? []);
     lost = added([...lost, ...own.flatMap(({ busy, ...one }) => (busy ? { ...one, node, busy } : []))]);
-  });
-  return hasFaults ? (time) => [...readingsOf(engine, protocol, time, false), ...lost] : null;
+  };
+  return (time) => [...readingsOf(engine, protocol, time, false), ...lost];
 }
 
 /**
@@ -113,7 +124,7 @@ export function trafficUntil(engine: TimedEngine, clients: Clients | null, time:
  * @param isUp false reads the engine's counters of the nodes that are down instead
  */
 export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: number, isUp = true): Reading[] {
-  const { network, cores, coresPerNode, cpuBusy, cpuFree, workBusy, workFree, disks, states } = engine;
+  const { network, cores, coresPerNode, cpuBusy, cpuFree, workBusy, workFree, disks } = engine;
   const readings: Reading[] = [];
   const ahead = (free: number): number => Math.max(0, free - time);
   const add = (node: NodeId, name: string, busy: number, waiting: number): void => {
@@ -149,7 +160,7 @@ export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: num
     if (disk !== null)
       add(node, disk.hasGroupCommit ? DISK_BYTES : DISK, disk.transferredBy(time), disk.transferLeft(time));
     const worked = workBusy[node] - ahead(workFree[node]);
-    const own = protocol.resources?.(states[node], time);
+    const own = ownResources(engine, protocol, node, time);
     if (own === undefined) add(node, "worker", worked, 0);
     // A spread would give each reading its own hidden class, which would deoptimize the event loop.
     for (const resource of own ?? [])

@@ -37,7 +37,8 @@ export class FaultyNodes extends TimedEngine {
   /** Total seconds that each process has been paused, including the remainder of a current pause. */
   private readonly pausedSeconds: Float64Array;
   private readonly clocks: NodeClocks;
-  private crashListener: ((node: NodeId, time: number) => void) | null = null;
+  /** Runs before each crash, while the node's state is still valid. */
+  beforeCrash: ((node: NodeId, time: number) => void) | null = null;
   /** When each node last started. */
   private readonly started: Float64Array;
   /** The clock readings of each crashed node at the time of its crash. */
@@ -87,13 +88,8 @@ export class FaultyNodes extends TimedEngine {
     return this.log.spans.some(isPermanent) ? "gone" : "down";
   }
 
-  override beforeCrash(listener: (node: NodeId, time: number) => void): boolean {
-    this.crashListener = listener;
-    return true;
-  }
-
   crash(node: NodeId): void {
-    this.crashListener?.(node, this.now);
+    this.beforeCrash?.(node, this.now);
     this.ends.set(node, this.endOf(node));
     this.isUp[node] = false;
     this.durable.format(node);

@@ -17,6 +17,7 @@ import { longestRtt, meanDelays } from "../../../core/spec/longest-rtt.ts";
 import type { NetworkSpec, NodeMachine } from "../../../core/spec/system.ts";
 import { sharesLinks } from "../../../core/spec/tcp.ts";
 import { BandwidthChanges } from "./bandwidth-changes.ts";
+import { ROUNDING, receiveAtChangingSpeed } from "./changing-ingress.ts";
 import { Connections } from "./connections.ts";
 import { HeldBytes } from "./held-bytes.ts";
 import { IdleGaps } from "./idle-gaps.ts";
@@ -27,8 +28,6 @@ import { SlowDelays } from "./slow-delays.ts";
 import { Traffic } from "./traffic.ts";
 
 const BITS_PER_BYTE = 8;
-/** Times that differ by fewer seconds than this differ only by rounding. */
-const ROUNDING = 1e-9;
 
 /** The distribution of the extra software delay on each message between nodes, with its random stream. */
 interface SoftwareDelay {
@@ -122,9 +121,9 @@ export class Network {
   /** Header bytes per packet. */
   private readonly perPacket: number;
   /** The idle periods of each node's incoming link. Empty if no such link is limited. */
-  private readonly gaps: readonly IdleGaps[];
+  readonly gaps: readonly IdleGaps[];
   /** The longest transmission so far, in seconds. No message can use a gap that is older than this. */
-  private longest = -0;
+  longest = -0;
 
   /**
    * @param places the site index of each client location
@@ -444,7 +443,7 @@ export class Network {
     if (perByte === 0 || to >= this.nodes) return lastBit;
     const time = this.wireBytes(bytes) * perByte;
     const changes = this.changes?.[to];
-    if (changes !== undefined) return this.receiveAtChangingSpeed(to, time, firstBit, lastBit, changes);
+    if (changes !== undefined) return receiveAtChangingSpeed(this, to, time, firstBit, lastBit, changes);
     const free = this.ingressFree[to];
     const start = free > firstBit ? free : firstBit;
     const rest = free > firstBit ? this.gaps[to].fill(firstBit, time) : time;
@@ -458,41 +457,6 @@ export class Network {
     this.ingressFree[to] = done;
     this.ingressBusy[to] += time;
     return done;
-  }
-
-  /**
-   * Implements `receive` under a bandwidth fault. The bytes arrive at an even rate. Each period of constant speed
-   * carries only those that have arrived by its end, and leaves its backlog to the next.
-   *
-   * @param usual the seconds that the link would normally need for the message
-   */
-  private receiveAtChangingSpeed(
-    to: number,
-    usual: number,
-    firstBit: number,
-    lastBit: number,
-    changes: BandwidthChanges,
-  ): number {
-    const [gaps, horizon] = [this.gaps[to], lastBit - this.longest];
-    // A message that waited for a paused process had arrived before `lastBit`, and leaves no idle time.
-    const lasts = Math.min(lastBit - firstBit, this.longest);
-    const hasWaited = firstBit <= horizon - ROUNDING;
-    let [from, free, left] = [firstBit, this.ingressFree[to], usual];
-    do {
-      const [speed, until] = [changes.speedAt(from), Math.min(lastBit, changes.steadyUntil(from))];
-      const notArrived = until < firstBit + lasts - ROUNDING ? usual * (1 - (until - firstBit) / lasts) : 0;
-      const needed = Math.max(0, left - notArrived) / speed;
-      const rest = gaps.fillBetween(from, until, needed);
-      const atEnd = Math.min(rest, Math.max(0, until - Math.max(free, from)));
-      if (!hasWaited && until - atEnd > Math.max(free, horizon)) gaps.add(free, until - atEnd, horizon);
-      const busy = needed - rest + atEnd;
-      this.ingressBusy[to] += busy;
-      [from, free, left] = [until, Math.max(free, until), left - busy * speed];
-    } while (from < lastBit);
-    const backlog = changes.stretch(free, Math.max(0, left));
-    this.ingressBusy[to] += backlog;
-    this.ingressFree[to] = free + backlog;
-    return free + backlog;
   }
 }
 
