@@ -47,17 +47,28 @@ export const isGathering = (
 export const luckOf = ({ latency: { mean, decisive }, measured }: SaturatedResult): number =>
   3 * Math.sqrt((decisive / mean - 1) / measured) || 0;
 
+type Runs = readonly { readonly load?: RunResult["load"] }[];
+
+/** Returns the fraction of the requests that succeed, for each part of the runs. */
+function servedIn(runs: Runs): number[] {
+  const lost = runs.map(({ load }) => load?.byArrival.lost ?? []);
+  return lost[0].map((_, part) => 1 - average(lost.map((parts) => parts[part] ?? 0)));
+}
+
+/** Returns the largest fraction of their successes by which runs are ahead of a constant rate, or behind it. */
+export function leadOf(runs: Runs): number {
+  const served = servedIn(runs);
+  const leads = served.map((_, part) => sum(served.slice(0, part)) / sum(served) - part / served.length);
+  return Math.max(0, ...leads.map(Math.abs)) || 0;
+}
+
 /**
  * Whether runs have no successes, or have them in too few bursts to show their rate, as under a quota per minute.
  *
  * @param requests the number of measured requests of all runs
  */
-export function isUneven(runs: readonly { readonly load?: RunResult["load"] }[], requests: number): boolean {
-  const lost = runs.map(({ load }) => load?.byArrival.lost ?? []);
-  const served = lost[0].map((_, part) => 1 - average(lost.map((parts) => parts[part] ?? 0)));
-  const mean = average(served);
+export function isUneven(runs: Runs, requests: number): boolean {
+  const mean = average(servedIn(runs));
   // The second term bounds the lead that independent losses give by chance (Kolmogorov).
-  const most = EVEN + 2 * Math.sqrt((1 - mean) / (mean * requests));
-  const leads = served.map((_, part) => (sum(served.slice(0, part)) / mean - part) / served.length);
-  return mean === 0 || leads.some((lead) => Math.abs(lead) > most);
+  return mean === 0 || leadOf(runs) > EVEN + 2 * Math.sqrt((1 - mean) / (mean * requests));
 }

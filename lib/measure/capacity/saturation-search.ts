@@ -38,6 +38,8 @@ export interface Saturation {
   readonly capacity: number;
   /** Relative half-width of the 95% confidence interval of the capacity. Absent until other seeds have been run. */
   readonly margin?: number;
+  /** Fraction of the successes by which `run` leads a constant rate, as when it ends inside a quota's window. */
+  readonly lead?: number;
   /** The resource that limits the capacity, or null if it is none that runs observe, as with a lock. */
   readonly limit: ResourceUse | null;
   /** Present if the capacity follows from the utilization law, so that `run` need not reach it. */
@@ -414,7 +416,7 @@ export const isFull = ({ run, limit }: Saturation): boolean =>
 
 /** Returns the relative error of the search itself, which more runs do not reduce. */
 export const resolutionOf = (found: Saturation): number =>
-  (isFull(found) ? 0.01 : 1 - TIE) + (found.run.stalled?.doubt ?? 0);
+  (isFull(found) ? 0.01 : 1 - TIE) + (found.run.stalled?.doubt ?? 0) + (found.lead ?? 0);
 
 /** Returns a capacity with the bounds that its noise and the resolution of the search allow. */
 export function boundsOf(found: Saturation): Record<"mean" | "low" | "high", number> {

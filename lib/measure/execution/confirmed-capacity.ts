@@ -10,7 +10,7 @@ import { LimitError, orElse } from "../../core/errors.ts";
 import { average, sum } from "../../core/math/sum.ts";
 import { errorOf } from "../../runs/task.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { isUneven } from "../capacity/flow-balance.ts";
+import { isUneven, leadOf } from "../capacity/flow-balance.ts";
 import { capacityIn, runSaturated, type SaturatedRun, withoutStalls } from "../capacity/saturated-run.ts";
 import {
   CAPACITY_LEVEL,
@@ -56,6 +56,8 @@ const DIAGNOSIS = { measures: [], precision: 0.05, level: CAPACITY_LEVEL, canLen
 
 /** The ordinary runs at one rate. Their `capacity` is their rate of successes, or 0 if they do not sustain it. */
 interface Probe extends Saturation {
+  /** Offered requests per second. */
+  readonly rate: number;
   /** Whether they lose a notable fraction of their requests. */
   readonly loses?: boolean;
   /** Mean number of successful requests in the system. */
@@ -80,8 +82,15 @@ function openRun({ system, workload: mix }: CapacityTask, like: SaturatedRun, ra
  * it first lowers the rate to twice that of the successes, so that the same requests span more time.
  *
  * @param before runs at a lower rate. These runs have collapsed if they need far more events per request.
+ * @param mayLose whether runs that lose requests count. Otherwise, their capacity is 0.
  */
-function* probe(task: CapacityTask, like: SaturatedRun, rate: number, before?: Probe): Steps<Probe> {
+function* probe(
+  task: CapacityTask,
+  like: SaturatedRun,
+  rate: number,
+  before?: Probe,
+  mayLose = true,
+): Steps<Probe> {
   const run = openRun(task, like, rate);
   const { stalled, omits: _, ...lengths } = run;
   const system = stalled ? withoutStalls(task.system) : task.system;
@@ -91,28 +100,30 @@ function* probe(task: CapacityTask, like: SaturatedRun, rate: number, before?: P
   const summaries: RunSummary[] = [];
   for (const outcome of yield { ...task, ...lengths, ...plain, system, seeds: SEEDS }) {
     if (outcome.is === "error") throw errorOf(outcome);
-    if (outcome.is === "limit") return { run, capacity: 0, limit: null };
+    if (outcome.is === "limit") return { run, rate, capacity: 0, limit: null };
     summaries.push(outcome.value as RunSummary);
   }
   const e = evidenceOf({ ...lengths, ...DIAGNOSIS, system, summaries });
   const { state } = stateOf(e);
-  if (state === "unstable") return { run, capacity: 0, limit: null };
+  const loses = sum(summaries.map(({ ok }) => ok)) < (1 - NOTABLE_LOSS) * e.counts.requests;
+  if (state === "unstable" || (loses && !mayLose)) return { run, rate, capacity: 0, limit: null };
   const uneven = isUneven(summaries, e.counts.requests);
   const drifts = (level?: number): boolean => uneven || lossesDrift(e) || driftingIn(e, level).length > 0;
   if (drifts(SUSPICION) && 4 * summaries[0].events <= MAX_EVENTS) {
     const lower = rate * Math.max(1 / 16, 2 * average(summaries.map(({ successRate = 1 }) => successRate)));
     if (uneven && lower < REACHED * rate && lower > MIN_RATE) return yield* probe(task, run, lower);
-    if (4 * run.operations <= MAX_OPERATIONS)
-      return yield* probe(task, { ...longer(run, 4), warmUp: 4 * run.operations + run.warmUp }, rate);
+    const long = { ...longer(run, 4), warmUp: 4 * run.operations + run.warmUp };
+    if (long.operations <= MAX_OPERATIONS) return yield* probe(task, long, rate, undefined, mayLose);
   }
   const { mean, halfWidth } = replicationInterval(
     summaries.map(({ scalars }) => scalars.throughput),
     DIAGNOSIS.level,
   );
   return {
-    ...{ run, capacity: mean * (1 - (stalled?.fraction ?? 0)), margin: halfWidth / mean },
+    ...{ run, rate, capacity: mean * (1 - (stalled?.fraction ?? 0)), margin: halfWidth / mean },
+    lead: leadOf(summaries),
     limit: limitIn({ load: summaries[0].load ?? null }),
-    loses: sum(summaries.map(({ ok }) => ok)) < (1 - NOTABLE_LOSS) * e.counts.requests,
+    loses,
     events: summaries[0].events / requests,
     inFlight: mean * e.latency.mean || 0,
     ...(drifts() && { doubt: "drifts" }),
@@ -141,6 +152,24 @@ function* peakUnderOverload(task: CapacityTask, below: Probe, closed: number, en
   return best;
 }
 
+/**
+ * Looks for more successes at rates between the successes of `from` and a rate that is too high. A system that punishes
+ * an overload has its peak there, just before its losses start. One probe rules that out for other systems.
+ */
+function* peakBeforeLosses(task: CapacityTask, from: Probe, tooHigh: number): Steps<Probe> {
+  const first = (1 + 2 * NOISE) * from.capacity;
+  if (first >= tooHigh) return from;
+  let best = yield* probe(task, from.run, first, from);
+  if (best.doubt || best.capacity < (1 + NOISE) * from.capacity) return from;
+  for (let high = tooHigh; high > (1 + NOISE) * best.rate; ) {
+    const rate = Math.min(2 * best.rate, Math.sqrt(best.rate * high));
+    const next = yield* probe(task, from.run, rate, best, best.loses);
+    if (next.rate === rate && next.capacity > best.capacity && !next.doubt) best = next;
+    else high = rate;
+  }
+  return best;
+}
+
 /** Repeats the search's run after as many requests as some ordinary runs had. Its capacity is 0 if it shows none. */
 function sustained(task: CapacityTask, found: Saturation, like: SaturatedRun): Saturation {
   const subject = { ...task, protocol: protocolOf(task) };
@@ -158,7 +187,8 @@ function sustained(task: CapacityTask, found: Saturation, like: SaturatedRun): S
 /** Corrects the capacity that a search found if no long run sustains it, or if a long run exceeds it. */
 export function* confirming(task: CapacityTask, found: Saturation): Steps<Saturation> {
   if (found.isByLaw) return found;
-  const least = protocolOf(task).isUserDefined ? OWN_CODE_OPERATIONS : MIN_OPERATIONS;
+  const { isUserDefined } = protocolOf(task);
+  const least = isUserDefined ? OWN_CODE_OPERATIONS : MIN_OPERATIONS;
   const operations = Math.max(least, Math.ceil(found.run.operations / SEEDS.length));
   const rate = SERVED * found.capacity;
   const below = yield* probe(task, { ...found.run, operations }, rate);
@@ -166,7 +196,12 @@ export function* confirming(task: CapacityTask, found: Saturation): Steps<Satura
   const closed = below.capacity > reached && !below.loses ? found : sustained(task, found, below.run);
   const enough = closed === found && isFull(found) ? reached : Number.POSITIVE_INFINITY;
   let open = yield* peakUnderOverload(task, below, closed.capacity, enough);
-  if (open.loses && open.capacity > (1 + NOISE) * closed.capacity) return open;
+  // A probe lowers its rate only if it loses most requests.
+  if ((open.loses || open.rate < rate) && open.capacity > (1 + NOISE) * closed.capacity) {
+    const peak = yield* peakBeforeLosses(task, open, open.loses ? open.rate : rate);
+    // `leadOf` misses a window that is as long as a part of the runs. Doubling them keeps its bias within the noise.
+    return peak.loses && isUserDefined ? { ...peak, run: longer(peak.run, 2) } : peak;
+  }
   if (closed.capacity === 0) return { ...found, doubt: below.doubt ?? "collapses" };
   if (closed !== found) return closed;
   // If a fixed fraction of the requests fails, the same successes take a higher rate.

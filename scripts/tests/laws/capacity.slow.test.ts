@@ -176,6 +176,8 @@ const WINDOWS = [
   { way: "clock", quota: 100, period: 1, busy: 0.2, cores: 1, varies: false, late: true },
   { way: "clock", quota: 100, period: 1, busy: 0.2, cores: 1, varies: true },
   { way: "clock", quota: 1200, period: 60, busy: 0.04, cores: 1, varies: false },
+  { way: "clock", quota: 500, period: 10, busy: 0.125, cores: 2, varies: false },
+  { way: "clock", quota: 670, period: 10, busy: 0.125, cores: 2, varies: false },
   { way: "timer", quota: 300, period: 60, busy: 0.01, cores: 1, varies: true },
   { way: "sliding", quota: 500, period: 86_400, busy: 1e-5, cores: 4, varies: false },
 ] as const;
@@ -193,10 +195,35 @@ for (const shape of [...WINDOWS, ...Array.from({ length: sized(0, 16) }, (_, see
     const most = shape.quota / shape.period;
     const options = { ...QUIET, seed: 1, operations: 100, measure: "capacity" };
     const found = await study(scenario(limiter, { ...shape, rate: most / 10 })).run(options);
-    const capacity = found.record({}, "capacity").estimate;
-    assert.ok(Math.abs(capacity / most - 1) < 0.05, `${capacity} for ${most}`);
+    const { estimate, low, high } = found.record({}, "capacity");
+    assert.ok(Math.abs(estimate / most - 1) < 0.05, `${estimate} for ${most}`);
+    assert.ok(low <= most && most <= high, `${low} to ${high} for ${most}`);
     assert.ok(!found.warnings.some(({ code }) => code === "unreached-capacity"));
   });
+
+/** A bucket that refills at 100 tokens per second. Once it is empty, all requests are rejected for `penalty` seconds. */
+const banning = simulation("banning", { size: 200, penalty: 10 }, (sim) => {
+  const { size, penalty } = sim.settings;
+  const [tokens, cpu] = [sim.stock("tokens", size, { limit: size, refill: 100 }), sim.resource("cpu", 4)];
+  let bannedUntil = 0;
+  sim.arrivals(function* () {
+    if (sim.now >= bannedUntil && !tokens.tryTake()) bannedUntil = sim.now + penalty;
+    if (sim.now < bannedUntil) return sim.fail();
+    yield* cpu.use(0.005);
+  });
+});
+
+for (const size of sized([200], [100, 200, 1000]))
+  for (const penalty of sized([5, 30], [1, 3, 5, 10, 30, 300]))
+    test(`a bucket of ${size} with a penalty of ${penalty} s: the capacity is the peak before the losses`, async () => {
+      const system = study(scenario(banning, { size, penalty, rate: 10 }));
+      const found = await system.run({ ...QUIET, seed: 1, operations: 100, measure: "capacity" });
+      const { estimate, low, high } = found.record({}, "capacity");
+      // Poisson arrivals at 95/s almost never empty the bucket, and no rate sustains more than its refill.
+      assert.ok(Math.abs(estimate / 97.5 - 1) < 0.05, String(estimate));
+      assert.ok(low <= 100 && high >= 95, `${low} to ${high}`);
+      assert.ok(!found.warnings.some(({ code }) => code === "unreached-capacity"));
+    });
 
 /** A server for 100 requests per second. It also does the work of requests that time out, or that then fail. */
 const wasteful = simulation("wasteful", { deadline: 0.1, tries: 1, fails: 0 }, (sim) => {
