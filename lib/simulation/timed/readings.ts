@@ -108,12 +108,13 @@ export function watchLoad(
 
 /** Reads the traffic up to `time`, in a run that counts it. Bytes that are still queued at a link do not count yet. */
 export function trafficUntil(engine: TimedEngine, clients: Clients | null, time: number): TrafficCounts {
-  const { traffic, egressBusy, ingressBusy, siteLinks } = engine.network;
+  const { traffic, egressBusy, ingressBusy, siteLinks, held } = engine.network;
   const { egress, ingress } = engine.busyUntil(time);
   const queued = siteLinks?.queuedBytes(time);
   return (traffic as Traffic).totals(time, sum(clients?.ended ?? []), (direction, at, bytes) => {
     const [done, booked] = direction === "received" ? [ingress, ingressBusy] : [egress, egressBusy];
-    const passed = at < engine.nodes && booked[at] > 0 ? done[at] / booked[at] : 1;
+    const exact = direction === "received" ? undefined : held?.[at]?.fractionSent(time);
+    const passed = exact ?? (at < engine.nodes && booked[at] > 0 ? done[at] / booked[at] : 1);
     return direction === "crossed" && queued?.[at] ? Math.min(passed, 1 - queued[at] / bytes) : passed;
   });
 }

@@ -72,7 +72,7 @@ export class SteppedRun {
     return states.map((_, node) => ({
       cpu: cpuBusy[node],
       worker: workBusy[node],
-      egress: network.egressBusy[node],
+      egress: network.sentUntil(Number.POSITIVE_INFINITY, node, 0, 0),
       ingress: network.ingressBusy[node],
       disk: disks[node]?.transferredBy(Number.POSITIVE_INFINITY) ?? 0,
       syncs: disks[node]?.writes ?? 0,

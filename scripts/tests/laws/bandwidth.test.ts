@@ -37,10 +37,15 @@ function transfer(
   const run = simulateRun(protocolNamed(system.protocol), system, null, {
     seed,
     operations: 1,
-    maxSeconds: 2000,
+    maxSeconds: Number.parseFloat(settings.duration ?? own.duration),
   });
   const ends = list.map((one, i) => [run.own[`end${i}`], one[3]]).sort((a, b) => a[0] - b[0]);
-  return { ends, spans: run.faults?.spans ?? [], spared: run.sparedSeconds ?? 0 };
+  return {
+    ends,
+    spans: run.faults?.spans ?? [],
+    spared: run.sparedSeconds ?? 0,
+    busy: run.utilisation.egress[0],
+  };
 }
 
 /** Returns the seconds that a link would normally need for the bytes that it can carry until a time. */
@@ -137,13 +142,31 @@ slow("an outgoing link carries no byte before a window or a link between sites r
       const capacity = SPEED * (carriedBy(end, spans, factor) - carriedBy(from, spans, factor));
       assert.ok(capacity + 1 > peers * (bytes - rate * from - ahead), `too early for the link: ${text}`);
     }
-    // When a fault ends, connections can make up for the time that they have lost to each other.
-    if (peers === 1 || when === "at=4s")
-      assert.ok(carried(end) + slack > 0.99 * peers * bytes, `too early: ${text}`);
+    assert.ok(carried(end) + slack > 0.99 * peers * bytes, `too early: ${text}`);
     // On a FIFO link, the second connection starts after the first one's message.
     const stagger = settings.linkSharing === "fifo" ? ((peers - 1) * bytes) / count / SPEED : 0;
     assert.ok(carried(0.95 * end - 0.2) < peers * (bytes + rate * stagger), `too late: ${text}`);
   }
+});
+
+slow("a copy that is slowed to the speed of its link keeps that link busy", () => {
+  for (const [limit] of LIMITS)
+    for (const linkSharing of ["fifo", "fair"])
+      for (const [peers, count] of [
+        [1, 1],
+        [2, 1],
+        [2, 50],
+      ]) {
+        const list = Array.from({ length: peers * count }, (_, i) => [0, 1 + (i % peers), 0, 20e6 / count]);
+        const settings = { ...limit, linkSharing, duration: "60 s" };
+        const { busy } = transfer(list, settings, ["bandwidth node=0 factor=0.01 at=4s"], 1);
+        // In the first 4 s, each connection needs a fifth of the link.
+        const expected = (56 + (4 * peers) / 5) / 60;
+        assert.ok(
+          Math.abs(busy - expected) < 0.01,
+          `${busy}, ${peers} × ${count}, ${JSON.stringify(settings)}`,
+        );
+      }
 });
 
 test("a small message passes a copy that waits for its window and for a slowed link", () => {

@@ -22,6 +22,7 @@ import {
 import type { BandwidthChanges } from "./bandwidth-changes.ts";
 import type { Release } from "./held-bytes.ts";
 import { connectionKey, type Lane } from "./lanes.ts";
+import type { PacedMessage } from "./paced-link.ts";
 import { SharedLink, type Transmission } from "./shared-link.ts";
 import type { Crossing, SiteLinks } from "./site-links.ts";
 import { TcpWindow } from "./tcp-window.ts";
@@ -54,7 +55,7 @@ export interface Departure {
   /** Null unless the message also shares a link between sites. */
   crossing: Crossing | null;
   /** Null unless a fault changes the link's speed and another limit can hold bytes back. */
-  lastPart: Crossing | null;
+  paced: PacedMessage | null;
   /** Seconds from the last bit's departure to its arrival. */
   flight: number;
   /** The arrival time, assuming that no later message shares the link. */
@@ -173,7 +174,7 @@ export class Connections {
       heldUntil,
       seconds,
       crossing: null,
-      lastPart: null,
+      paced: null,
       flight: 0,
       expected: 0,
     };
@@ -191,14 +192,14 @@ export class Connections {
   }
 
   /** Like `crossSites`, for the sender's own link under a bandwidth fault (see `HeldBytes`). */
-  crossOwnLink(from: number, lastPart: Crossing | null, crossed: number, seconds: number): void {
-    const departure = this.holdUntil(from, lastPart, crossed, seconds);
-    if (departure !== null) departure.lastPart = lastPart;
+  crossOwnLink(from: number, paced: PacedMessage | null, crossed: number, seconds: number): void {
+    const departure = this.holdUntil(from, paced, crossed, seconds);
+    if (departure !== null) departure.paced = paced;
   }
 
   private holdUntil(
     from: number,
-    crossing: Crossing | null,
+    crossing: Crossing | PacedMessage | null,
     time: number,
     seconds: number,
   ): Departure | null {
@@ -213,7 +214,7 @@ export class Connections {
         heldUntil: time,
         seconds,
         crossing: null,
-        lastPart: null,
+        paced: null,
         flight: 0,
         expected: 0,
       };

@@ -40,11 +40,11 @@ export class Departures {
   due(slot: number, now: number, connections: Connections): void {
     const { slots, queue } = this;
     const departure = this.bySlot[slot] as Departure;
-    const { link, transmission, crossing, lastPart } = departure;
+    const { link, transmission, crossing, paced } = departure;
     const finish = Math.max(
       link.finishOf(transmission, now),
       crossing?.link.finishOf(crossing, now) ?? 0,
-      lastPart?.link.finishOf(lastPart, now) ?? 0,
+      paced?.link.finishOf(paced, now) ?? 0,
     );
     if (finish > now) {
       queue.push(finish, slot);

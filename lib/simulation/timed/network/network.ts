@@ -19,7 +19,7 @@ import { sharesLinks } from "../../../core/spec/tcp.ts";
 import { BandwidthChanges } from "./bandwidth-changes.ts";
 import { ROUNDING, receiveAtChangingSpeed } from "./changing-ingress.ts";
 import { Connections } from "./connections.ts";
-import { HeldBytes } from "./held-bytes.ts";
+import { HeldBytes, type Release } from "./held-bytes.ts";
 import { IdleGaps } from "./idle-gaps.ts";
 import { connectionKey, type Lane } from "./lanes.ts";
 import { LinkOrder } from "./link-order.ts";
@@ -44,7 +44,7 @@ interface PerNodeNics {
 export class Network {
   readonly nodes: number;
   readonly endpoints: number;
-  /** Busy seconds of each endpoint's NIC, by direction. */
+  /** Busy seconds of each endpoint's NIC, by direction. `sentUntil` corrects the egress under a fault. */
   readonly egressBusy: Float64Array;
   readonly ingressBusy: Float64Array;
   /**
@@ -109,7 +109,7 @@ export class Network {
   /** By node. Null unless a fault changes a bandwidth. */
   changes: (BandwidthChanges | undefined)[] | null = null;
   /** By node. Null unless a fault changes a bandwidth, and windows or links between sites can hold bytes back. */
-  private held: (HeldBytes | undefined)[] | null = null;
+  held: (HeldBytes | undefined)[] | null = null;
   /** True if the connections of a node share its outgoing link equally. */
   private readonly isShared: boolean;
   /** Seconds by which messages arrived too early, because they were queued before their link's fault was known. */
@@ -186,10 +186,8 @@ export class Network {
     this.changes ??= [];
     const changes = this.changes[node] ?? new BandwidthChanges();
     this.changes[node] = changes;
-    if (this.secondsPerByte(node) > 0 && (this.siteLinks !== null || this.connections?.hasWindows)) {
-      this.held ??= [];
-      this.held[node] ??= new HeldBytes(changes, this.isShared);
-    }
+    const queuedUntil = this.egressFree[node];
+    const busyBefore = this.egressBusy[node] - Math.max(0, queuedUntil - now);
     const links = [
       [this.egressFree, this.egressBusy],
       [this.ingressFree, this.ingressBusy],
@@ -203,6 +201,14 @@ export class Network {
       this.sparedSeconds += owed;
     }
     const { connections, siteLinks } = this;
+    const known = this.held?.[node];
+    if (known !== undefined) known.extend(queuedUntil, this.egressFree[node]);
+    else if (this.secondsPerByte(node) > 0 && (siteLinks !== null || connections?.hasWindows)) {
+      const added = new HeldBytes(changes, this.isShared, busyBefore);
+      added.inherit(now, this.egressFree[node]);
+      this.held ??= [];
+      this.held[node] = added;
+    }
     const held = Math.max(connections?.bytesAfter(node, now) ?? 0, siteLinks?.bytesAfter(node, now) ?? 0);
     if (held === 0) return;
     const due = Math.max(
@@ -280,7 +286,11 @@ export class Network {
       transmission = this.transmission;
     }
     if (held !== undefined) {
-      left = Math.max(left, this.sendHeld(held, from, to, bytes, time, usual, lane));
+      const release = this.releaseOf(from, to, bytes, time);
+      left = Math.max(left, held.send(connectionKey(to, lane), time, usual, release));
+      // A faster link does not shorten a message that its window spreads out.
+      transmission = Math.max(transmission, Math.min(usual, release.seconds - release.lead));
+      this.longest = Math.max(this.longest, transmission);
       connections?.crossOwnLink(from, held.latest, left, transmission);
       this.egressWait = Math.max(0, left - time - transmission);
     }
@@ -305,23 +315,18 @@ export class Network {
     return arrival;
   }
 
-  /** Passes the latest message through its sender's link, as its window and the link between sites release it. */
-  private sendHeld(
-    held: HeldBytes,
-    from: number,
-    to: number,
-    bytes: number,
-    time: number,
-    usual: number,
-    lane: Lane,
-  ): number {
-    const release = this.connections?.releaseOfLatest(time) ?? { end: time, seconds: 0, lead: 0 };
+  /** Returns how its window and the link between sites release the latest message. */
+  private releaseOf(from: number, to: number, bytes: number, time: number): Release {
+    const release: Release = this.connections?.releaseOfLatest(time) ?? { end: time, seconds: 0, lead: 0 };
     const seconds = this.wireBytes(bytes) * (this.siteLinks?.secondsPerByte(from, to) ?? 0);
     if (seconds > 0) {
-      release.end = Math.max(release.end, (this.siteLinks as SiteLinks).crossed);
+      const links = this.siteLinks as SiteLinks;
+      if (links.crossed >= release.end && seconds >= release.seconds)
+        release.unused = links.idleBetween(from, to, time, links.crossed - seconds);
+      release.end = Math.max(release.end, links.crossed);
       release.seconds = Math.max(release.seconds, seconds);
     }
-    return held.send(connectionKey(to, lane), time, usual, release);
+    return release;
   }
 
   private orderOfSecond(): LinkOrder {
@@ -351,7 +356,9 @@ export class Network {
     if (perByte === 0) return left;
     const connections = from < this.nodes ? this.connections : null;
     // On a link that is shared fairly, the first bit does not wait for other connections.
-    const start = own > 0 && !connections?.latest ? this.egressFree[from] - own : time;
+    const turn = own > 0 && !connections?.latest ? this.egressFree[from] - own : time;
+    // Held bytes do not fill a slowed link, so `HeldBytes` decides how much longer the message waits for it.
+    const start = Math.min(turn, Math.max(time, this.held?.[from]?.usualFree ?? turn));
     const crossed = Math.max(left, links.send(from, to, start, seconds, lane));
     connections?.crossSites(from, links.latest, crossed, this.transmission);
     this.longest = Math.max(this.longest, seconds);
@@ -364,7 +371,7 @@ export class Network {
     this.order?.pass(now);
     this.secondOrder?.pass(now);
     for (const link of this.siteLinks?.links.values() ?? []) link.pass(now);
-    for (const held of this.held ?? []) held?.link.pass(now);
+    for (const held of this.held ?? []) held?.pass(now);
   }
 
   /**
@@ -373,6 +380,8 @@ export class Network {
    * that the NIC idles between those messages as much as it has so far.
    */
   sentUntil(time: number, node: number, cpuFree: number, cpuBusy: number): number {
+    const held = this.held?.[node];
+    if (held !== undefined) return held.busyUntil(time);
     const [free, busy] = [this.egressFree[node], this.egressBusy[node]];
     if (free <= time) return busy;
     const ahead = Math.max(0, Math.min(free, cpuFree) - time);

@@ -32,18 +32,18 @@ export class SiteLink {
   /** The idle periods before `free` that a message can still use, in order. */
   private gaps: { readonly from: number; to: number }[] = [];
   private readonly shared = new SharedLink();
+  private readonly changes: BandwidthChanges | undefined;
   /** The interleaved messages that have not started, in the order in which they will. */
   private readonly waiting: Crossing[] = [];
 
   constructor(label: string, changes?: BandwidthChanges) {
     this.label = label;
-    this.shared.changes = changes;
+    this.changes = changes;
   }
 
   /** Books the earliest `seconds` of idle time from `start` on, and returns when they end. */
   book(start: number, seconds: number): number {
-    const { gaps } = this;
-    const { changes } = this.shared;
+    const { gaps, changes } = this;
     this.busy += seconds;
     let left = seconds;
     for (let at = firstAfter(gaps, start, (gap) => gap.to); at < gaps.length; ) {
@@ -53,13 +53,36 @@ export class SiteLink {
       if (from < start) gaps[at++].to = start;
       else gaps.splice(at, 1);
       if (end < to) gaps.splice(at, 0, { from: end, to });
+      const rest = end <= to ? 0 : (changes?.carried(to, end) ?? end - to);
+      if (changes !== undefined) this.busy += Math.min(end, to) - begin - (left - rest);
       if (end <= to) return end;
-      left = changes?.carried(to, end) ?? end - to;
+      left = rest;
     }
     if (start > this.free) gaps.push({ from: this.free, to: start });
     this.free = Math.max(this.free, start);
-    this.free += changes?.stretch(this.free, left) ?? left;
+    const stretched = changes?.stretch(this.free, left) ?? left;
+    this.busy += stretched - left;
+    this.free += stretched;
     return this.free;
+  }
+
+  /** Returns the idle seconds between two times. Stops counting once there are `enough`. */
+  idleBetween(start: number, end: number, enough: number): number {
+    const { gaps } = this;
+    let idle = Math.max(0, end - Math.max(start, this.free));
+    for (let at = firstAfter(gaps, start, (gap) => gap.to); idle < enough && gaps[at]?.from < end; at++)
+      idle += Math.min(gaps[at].to, end) - Math.max(gaps[at].from, start);
+    return idle;
+  }
+
+  /** Returns the seconds that the link would normally need for the bytes that are booked after `time`. */
+  workAfter(time: number): number {
+    const work = (from: number, to: number): number =>
+      this.changes?.carried(from, to) ?? Math.max(0, to - from);
+    return this.gaps.reduce(
+      (left, { from, to }) => left - work(Math.max(from, time), to),
+      work(time, this.free),
+    );
   }
 
   /** Returns the seconds that are booked after `time`. */
@@ -170,6 +193,11 @@ export class SiteLinks {
     this.latest = from < this.nodes && to < this.nodes ? crossing : null;
     this.crossed = this.latest === null ? inTurn : route.end;
     return this.crossed;
+  }
+
+  /** Returns the seconds for which the link between two endpoints is idle between two times. */
+  idleBetween(from: number, to: number, start: number, end: number): number {
+    return end > start ? this.linkOf(from, to).idleBetween(start, end, end - start) : 0;
   }
 
   /** Estimates the bytes of a node that have yet to cross their links at `time`. */
