@@ -47,7 +47,9 @@ export function plannedLengths(
 ): Pick<PointPlan, "operations" | "warmUp" | "duration" | "warmUpUntil" | "isSpread"> {
   const { warmUpUntil, ...lengths } = lengthsAt(plan, settings, quantiles, rate);
   const warmUp = warmUpOf(settings.warmUp, lengths.warmUp);
-  const maySpread = settings.duration === undefined && settings.operations === null;
+  // Runs of equal numbers of requests would overweight the slow phases of a closed loop, which sends fewer in them.
+  const isOpen = plan.workload.arrivals.process !== "closed";
+  const maySpread = isOpen && settings.duration === undefined && settings.operations === null;
   const isSpread = maySpread && rate !== null && !changes(plan.workload) && needsSpreading(plan.system, rate);
   return {
     ...lengths,

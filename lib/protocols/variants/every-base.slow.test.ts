@@ -23,7 +23,11 @@ for (const [name, base] of protocolIndex)
       defineProtocol({ ...base, name: `copy-of-${name}` }),
     ];
     const expected = runOf(name);
-    for (const { protocol } of copies) assert.deepEqual(runOf(protocol.name), expected);
+    for (const { protocol } of copies) {
+      // Only a user's protocol has its random draws counted.
+      const { draws: _, ...run } = runOf(protocol.name);
+      assert.deepEqual(run, expected);
+    }
   });
 
 test("the fault-free run of check waits for slow protocols", () => {
