@@ -3,12 +3,12 @@ import { test } from "node:test";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { faultFreeLines } from "../../scenario/check/replay.ts";
 import { readSystem } from "../../scenario/systems.ts";
-import { simulateRun } from "../../simulation/timed/run.ts";
+import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import { defineProtocol } from "../define-protocol.ts";
 import { protocolIndex } from "../index.ts";
 import { extendProtocol } from "./extend-protocol.ts";
 
-function runOf(name: string): object {
+function runOf(name: string): RunResult {
   const { protocol, system, workload } = readSystem("test", name, []);
   const options = { seed: 1, operations: 40, history: "keep", guard: "sample" } as const;
   return hasClients(workload)

@@ -13,7 +13,7 @@ import type { Distribution } from "../../../core/distributions.ts";
 import { distributionFrom } from "../../../core/distributions.ts";
 import { ExponentialBlock } from "../../../core/random/exponential-block.ts";
 import type { RandomStream } from "../../../core/random/random.ts";
-import { longestRtt, meanDelays } from "../../../core/spec/longest-rtt.ts";
+import { longestRtt } from "../../../core/spec/longest-rtt.ts";
 import type { NetworkSpec, NodeMachine } from "../../../core/spec/system.ts";
 import { sharesLinks } from "../../../core/spec/tcp.ts";
 import { BandwidthChanges } from "./bandwidth-changes.ts";
@@ -23,6 +23,7 @@ import { HeldBytes, type Release } from "./held-bytes.ts";
 import { IdleGaps } from "./idle-gaps.ts";
 import { connectionKey, type Lane } from "./lanes.ts";
 import { LinkOrder } from "./link-order.ts";
+import { simpleDelays } from "./simple-delays.ts";
 import { SiteLinks } from "./site-links.ts";
 import { SlowDelays } from "./slow-delays.ts";
 import { Traffic } from "./traffic.ts";
@@ -490,29 +491,4 @@ function perNodeNics(
         ports.ingress[node] = BITS_PER_BYTE / bandwidth;
       }
   return ports;
-}
-
-/** Returns the constant and the mean jitter of each link. Both are NaN unless all links have that form. */
-function simpleDelays(oneWay: NetworkSpec["oneWay"]): [Float64Array, Float64Array] {
-  const [constant, jitter] = [meanDelays(oneWay).slice(), new Float64Array(oneWay.length ** 2)];
-  let at = 0;
-  for (const row of oneWay)
-    for (const link of row) {
-      if (link.distribution !== "deterministic") {
-        const parts = constantAndJitter(distributionFrom(link));
-        if (parts === null) return [constant.fill(Number.NaN), jitter.fill(Number.NaN)];
-        [constant[at], jitter[at]] = parts;
-      }
-      at++;
-    }
-  return [constant, jitter];
-}
-
-/** Splits a delay into [constant, mean exponential jitter]. Returns null if it does not have that form. */
-function constantAndJitter({ spec, mean }: Distribution): [number, number] | null {
-  if (spec.distribution === "deterministic") return [mean, 0];
-  if (spec.distribution === "exponential") return [0, mean];
-  if (spec.distribution === "shifted" && spec.of.distribution === "exponential")
-    return [spec.by, spec.of.mean];
-  return null;
 }
