@@ -27,6 +27,7 @@ export interface OwnSystem {
 /** The analyses and charts that Explore never uses. */
 const UNUSED = [
   "analyses/crossover/crossover",
+  "study/calibrate-study",
   "study/closed-study",
   "study/derive-study",
   "study/place-study",
@@ -35,7 +36,9 @@ const UNUSED = [
   "views/plots/load-plot",
   "views/plots/replayed-plots",
   "views/plots/timeline-plot",
+  "views/replay/samples",
   "views/rows/unsimulated-plot",
+  "views/tables/score-table",
   "analyses/sensitivity/sensitivity",
   "analyses/sweep/over-time",
   "analyses/where-it-holds/gap",
