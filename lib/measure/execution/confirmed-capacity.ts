@@ -58,13 +58,15 @@ const DIAGNOSIS = { measures: [], precision: 0.05, level: CAPACITY_LEVEL, canLen
 interface Probe extends Saturation {
   /** Offered requests per second. */
   readonly rate: number;
-  /** Whether they lose a notable fraction of their requests. */
-  readonly loses?: boolean;
+  /** Fraction of their requests that succeed. */
+  readonly served?: number;
   /** Mean number of successful requests in the system. */
   readonly inFlight?: number;
   /** Number of events per request. */
   readonly events?: number;
 }
+
+const loses = ({ served = 1 }: Probe): boolean => served < 1 - NOTABLE_LOSS;
 
 /** A computation that yields the runs it needs, so that either this thread or a worker can make them. */
 type Steps<Result> = Generator<StudyTask, Result, TaskResult>;
@@ -82,14 +84,14 @@ function openRun({ system, workload: mix }: CapacityTask, like: SaturatedRun, ra
  * it first lowers the rate to twice that of the successes, so that the same requests span more time.
  *
  * @param before runs at a lower rate. These runs have collapsed if they need far more events per request.
- * @param mayLose whether runs that lose requests count. Otherwise, their capacity is 0.
+ * @param leastServed the fraction of successful requests below which the runs have a capacity of 0
  */
 function* probe(
   task: CapacityTask,
   like: SaturatedRun,
   rate: number,
   before?: Probe,
-  mayLose = true,
+  leastServed = 0,
 ): Steps<Probe> {
   const run = openRun(task, like, rate);
   const { stalled, omits: _, ...lengths } = run;
@@ -105,15 +107,15 @@ function* probe(
   }
   const e = evidenceOf({ ...lengths, ...DIAGNOSIS, system, summaries });
   const { state } = stateOf(e);
-  const loses = sum(summaries.map(({ ok }) => ok)) < (1 - NOTABLE_LOSS) * e.counts.requests;
-  if (state === "unstable" || (loses && !mayLose)) return { run, rate, capacity: 0, limit: null };
+  const served = sum(summaries.map(({ ok }) => ok)) / e.counts.requests;
+  if (state === "unstable" || served < leastServed) return { run, rate, capacity: 0, limit: null };
   const uneven = isUneven(summaries, e.counts.requests);
   const drifts = (level?: number): boolean => uneven || lossesDrift(e) || driftingIn(e, level).length > 0;
   if (drifts(SUSPICION) && 4 * summaries[0].events <= MAX_EVENTS) {
     const lower = rate * Math.max(1 / 16, 2 * average(summaries.map(({ successRate = 1 }) => successRate)));
     if (uneven && lower < REACHED * rate && lower > MIN_RATE) return yield* probe(task, run, lower);
     const long = { ...longer(run, 4), warmUp: 4 * run.operations + run.warmUp };
-    if (long.operations <= MAX_OPERATIONS) return yield* probe(task, long, rate, undefined, mayLose);
+    if (long.operations <= MAX_OPERATIONS) return yield* probe(task, long, rate, undefined, leastServed);
   }
   const { mean, halfWidth } = replicationInterval(
     summaries.map(({ scalars }) => scalars.throughput),
@@ -123,7 +125,7 @@ function* probe(
     ...{ run, rate, capacity: mean * (1 - (stalled?.fraction ?? 0)), margin: halfWidth / mean },
     lead: leadOf(summaries),
     limit: limitIn({ load: summaries[0].load ?? null }),
-    loses,
+    served,
     events: summaries[0].events / requests,
     inFlight: mean * e.latency.mean || 0,
     ...(drifts() && { doubt: "drifts" }),
@@ -145,7 +147,7 @@ function* peakUnderOverload(task: CapacityTask, below: Probe, closed: number, en
     const rate = factor * Math.max(best.capacity, closed);
     const next = yield* probe(task, { ...below.run, operations, warmUp }, rate, best);
     const gain = next.capacity / best.capacity - 1;
-    if (!next.loses || gain < -NOISE) break;
+    if (!loses(next) || gain < -NOISE) break;
     best = next;
     if (gain < NOISE) break;
   }
@@ -153,17 +155,23 @@ function* peakUnderOverload(task: CapacityTask, below: Probe, closed: number, en
 }
 
 /**
- * Looks for more successes at rates between the successes of `from` and a rate that is too high. A system that punishes
- * an overload has its peak there, just before its losses start. One probe rules that out for other systems.
+ * Looks for more successes at rates between the successes of `from` and the first rate that sheds load, or else `highest`.
+ * A system that punishes an overload has its peak there. Two probes rule that out for other systems.
  */
-function* peakBeforeLosses(task: CapacityTask, from: Probe, tooHigh: number): Steps<Probe> {
-  const first = (1 + 2 * NOISE) * from.capacity;
+function* peakBeforeLosses(task: CapacityTask, from: Probe, highest: number): Steps<Probe> {
+  // Some requests may fail at any rate. A light load shows their fraction, up to three standard errors.
+  const brief = { ...from.run, operations: MIN_OPERATIONS, warmUp: MIN_OPERATIONS };
+  const usual = (yield* probe(task, brief, from.capacity / 2)).served || 1;
+  const least = (1 - NOTABLE_LOSS) * usual - 3 * Math.sqrt((usual * (1 - usual)) / MIN_OPERATIONS);
+  const sheds = ({ served = 1 }: Probe): boolean => served < least;
+  const tooHigh = sheds(from) ? from.rate : highest;
+  const first = ((1 + 2 * NOISE) * from.capacity) / usual;
   if (first >= tooHigh) return from;
   let best = yield* probe(task, from.run, first, from);
   if (best.doubt || best.capacity < (1 + NOISE) * from.capacity) return from;
   for (let high = tooHigh; high > (1 + NOISE) * best.rate; ) {
     const rate = Math.min(2 * best.rate, Math.sqrt(best.rate * high));
-    const next = yield* probe(task, from.run, rate, best, best.loses);
+    const next = yield* probe(task, from.run, rate, best, sheds(best) ? 0 : least);
     if (next.rate === rate && next.capacity > best.capacity && !next.doubt) best = next;
     else high = rate;
   }
@@ -193,19 +201,19 @@ export function* confirming(task: CapacityTask, found: Saturation): Steps<Satura
   const rate = SERVED * found.capacity;
   const below = yield* probe(task, { ...found.run, operations }, rate);
   const reached = REACHED * found.capacity;
-  const closed = below.capacity > reached && !below.loses ? found : sustained(task, found, below.run);
+  const closed = below.capacity > reached && !loses(below) ? found : sustained(task, found, below.run);
   const enough = closed === found && isFull(found) ? reached : Number.POSITIVE_INFINITY;
   let open = yield* peakUnderOverload(task, below, closed.capacity, enough);
   // A probe lowers its rate only if it loses most requests.
-  if ((open.loses || open.rate < rate) && open.capacity > (1 + NOISE) * closed.capacity) {
-    const peak = yield* peakBeforeLosses(task, open, open.loses ? open.rate : rate);
+  if ((loses(open) || open.rate < rate) && open.capacity > (1 + NOISE) * closed.capacity) {
+    const peak = yield* peakBeforeLosses(task, open, rate);
     // `leadOf` misses a window that is as long as a part of the runs. Doubling them keeps its bias within the noise.
-    return peak.loses && isUserDefined ? { ...peak, run: longer(peak.run, 2) } : peak;
+    return loses(peak) && isUserDefined ? { ...peak, run: longer(peak.run, 2) } : peak;
   }
   if (closed.capacity === 0) return { ...found, doubt: below.doubt ?? "collapses" };
   if (closed !== found) return closed;
   // If a fixed fraction of the requests fails, the same successes take a higher rate.
-  if (below.loses && below.capacity > 0 && open.capacity <= reached)
+  if (loses(below) && below.capacity > 0 && open.capacity <= reached)
     open = yield* probe(task, below.run, rate * (rate / below.capacity));
   const doubt = open.capacity > reached ? below.doubt : "collapses";
   return { ...found, ...(doubt && { doubt }) };

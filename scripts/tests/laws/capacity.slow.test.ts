@@ -201,27 +201,39 @@ for (const shape of [...WINDOWS, ...Array.from({ length: sized(0, 16) }, (_, see
     assert.ok(!found.warnings.some(({ code }) => code === "unreached-capacity"));
   });
 
-/** A bucket that refills at 100 tokens per second. Once it is empty, all requests are rejected for `penalty` seconds. */
-const banning = simulation("banning", { size: 200, penalty: 10 }, (sim) => {
-  const { size, penalty } = sim.settings;
+/**
+ * A bucket that refills at 100 tokens per second. Once it is empty, all requests are rejected for `penalty` seconds. The
+ * fraction `fails` of the admitted requests fails at any rate.
+ */
+const banning = simulation("banning", { size: 200, penalty: 10, fails: 0 }, (sim) => {
+  const { size, penalty, fails } = sim.settings;
   const [tokens, cpu] = [sim.stock("tokens", size, { limit: size, refill: 100 }), sim.resource("cpu", 4)];
   let bannedUntil = 0;
   sim.arrivals(function* () {
     if (sim.now >= bannedUntil && !tokens.tryTake()) bannedUntil = sim.now + penalty;
     if (sim.now < bannedUntil) return sim.fail();
     yield* cpu.use(0.005);
+    if (fails > 0 && sim.random.bernoulli(fails)) sim.fail();
   });
 });
 
+const BANS = sized(
+  [
+    [5, 0],
+    [30, 0],
+    [30, 0.2],
+  ],
+  [...[1, 3, 5, 10, 30, 300].map((penalty) => [penalty, 0]), [30, 0.02], [30, 0.2], [5, 0.6]],
+);
 for (const size of sized([200], [100, 200, 1000]))
-  for (const penalty of sized([5, 30], [1, 3, 5, 10, 30, 300]))
-    test(`a bucket of ${size} with a penalty of ${penalty} s: the capacity is the peak before the losses`, async () => {
-      const system = study(scenario(banning, { size, penalty, rate: 10 }));
+  for (const [penalty, fails] of BANS)
+    test(`a bucket of ${size}, a penalty of ${penalty} s, and ${100 * fails}% failures: the capacity is the peak before the ban`, async () => {
+      const system = study(scenario(banning, { size, penalty, fails, rate: 10 }));
       const found = await system.run({ ...QUIET, seed: 1, operations: 100, measure: "capacity" });
       const { estimate, low, high } = found.record({}, "capacity");
       // Poisson arrivals at 95/s almost never empty the bucket, and no rate sustains more than its refill.
-      assert.ok(Math.abs(estimate / 97.5 - 1) < 0.05, String(estimate));
-      assert.ok(low <= 100 && high >= 95, `${low} to ${high}`);
+      assert.ok(Math.abs(estimate / (97.5 * (1 - fails)) - 1) < 0.05, String(estimate));
+      assert.ok(low <= 100 * (1 - fails) && high >= 95 * (1 - fails), `${low} to ${high}`);
       assert.ok(!found.warnings.some(({ code }) => code === "unreached-capacity"));
     });
 
