@@ -24,10 +24,11 @@ test("difference and sensitivity name a simulation's response time, and keep its
   assert.equal(sensitivity.effects[0].measure, "clientLatency");
 });
 
-test("difference and sensitivity of a protocol use the name that its sweep shows first", async () => {
+test("difference and sensitivity say response time only where it is the client latency", async () => {
   const cases = [
     [scenario("station", { rate: "100/s" }), "serviceTime", /response ?time/i],
-    [scenario("raft", { nodes: 3, rate: "100/s" }), "rtt", /commit ?latency/i],
+    // The tail commits a write before the client hears of it.
+    [scenario("chain", { nodes: 3, rate: "100/s" }), "rtt", /client ?latency/i],
     [scenario("raft", { nodes: 3, rate: "100/s", clients: "LAN" }), "rtt", /client ?latency/i],
   ] as const;
   for (const [system, setting, name] of cases) {

@@ -28,7 +28,7 @@ interface ComparisonData {
   readonly designs: readonly SimulatedDesign[];
   readonly differences: readonly DesignDifference[];
   readonly protocols: readonly string[];
-  /** Whether text calls the client latency by the name of the commit latency or response time, which is the same. */
+  /** Whether text calls the client latency by the name of the response time, which is the same. */
   readonly isOneLatency?: boolean;
   readonly level: number;
   readonly seed: number;

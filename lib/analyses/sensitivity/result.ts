@@ -38,7 +38,7 @@ interface SensitivityData {
   readonly shares: readonly VarianceShare[] | string | null;
   readonly models: readonly string[];
   readonly protocol: string;
-  /** Whether text calls the client latency by the name of the commit latency or response time, which is the same. */
+  /** Whether text calls the client latency by the name of the response time, which is the same. */
   readonly isOneLatency?: boolean;
   readonly level: number;
   readonly seed: number;

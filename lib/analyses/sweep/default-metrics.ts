@@ -142,14 +142,12 @@ export function withClientLatencies(
 }
 
 /**
- * Returns whether a sweep of these systems shows only the commit latency or response time, because the client
- * latency is the same. Distant clients, faults, and retries make the two differ. Several protocols share a name
- * for it only if they commit nothing.
+ * Returns whether the client latency of these systems is their response time. Distant clients, faults, and retries
+ * make the two differ. So may a commit, which can come before the reply.
  */
 export const hasOneLatency = (cases: Parameters<typeof withClientLatencies>[1]): boolean =>
   cases.every((one) => !withClientLatencies([COMMIT], [one], true).includes(CLIENT)) &&
-  (cases.every(({ system }) => system.protocol === cases[0].system.protocol) ||
-    cases.every(({ system }) => findProtocol(system.protocol)?.commits === false));
+  cases.every(({ system }) => findProtocol(system.protocol)?.commits === false);
 
 /** Returns the metric under whose name text shows a result. Its key in JSON stays `reference`. */
 export const namedMetric = (reference: MeasureReference, isOneLatency = false): MeasureReference =>
