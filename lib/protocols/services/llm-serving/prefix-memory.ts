@@ -3,7 +3,7 @@
  * use it.
  *
  * A prompt can have two shared parts: a prefix and a repeated question. Unused parts are evicted in LRU
- * order, and a question is evicted before its prefix. Source: vLLM, "Automatic Prefix Caching".
+ * order and from their ends, so a question goes before its prefix. Source: vLLM, "Automatic Prefix Caching".
  */
 
 /** A part of a prompt that other requests may share. */
@@ -13,7 +13,8 @@ export interface SharedPart {
 }
 
 interface CachedPart {
-  readonly tokens: number;
+  /** Number of this part's tokens that have not been overwritten. */
+  tokens: number;
   /** Number of this part's tokens that have been prefilled. */
   read: number;
   users: number;
@@ -54,9 +55,9 @@ export class PrefixMemory {
   use(prompt: readonly SharedPart[]): void {
     for (let i = prompt.length - 1; i >= 0; i--) {
       const { id, tokens } = prompt[i];
-      const known = this.parts.get(id);
-      const held = known ?? { tokens, read: 0, users: 0 };
-      if (known === undefined) this.tokens += tokens;
+      const held = this.parts.get(id) ?? { tokens: 0, read: 0, users: 0 };
+      this.tokens += tokens - held.tokens;
+      held.tokens = tokens;
       if (held.users++ === 0) this.pinned += tokens;
       this.parts.delete(id);
       this.parts.set(id, held);
@@ -81,13 +82,16 @@ export class PrefixMemory {
     }
   }
 
-  /** Evicts unused parts until the cache fits in `room` tokens. */
+  /** Overwrites unused parts until the cache fits in `room` tokens. */
   shrink(room: number): void {
     if (this.tokens <= room) return;
-    for (const [id, { tokens, users }] of this.parts) {
-      if (users > 0) continue;
-      this.parts.delete(id);
-      this.tokens -= tokens;
+    for (const [id, held] of this.parts) {
+      if (held.users > 0) continue;
+      const lost = Math.min(held.tokens, this.tokens - room);
+      this.tokens -= lost;
+      held.tokens -= lost;
+      held.read = Math.min(held.read, held.tokens);
+      if (held.tokens === 0) this.parts.delete(id);
       if (this.tokens <= room) return;
     }
   }

@@ -97,8 +97,8 @@ test("a preempted request's own tokens are overwritten before its prefix, and ar
     prefilled({ prompt: 100, answer: 11 + steps }, second, { memory: 219 }) - 200;
   assert.equal(after(5), 5 + 1);
   assert.equal(after(69), 69 + 1);
-  // A prefix is evicted whole.
-  assert.equal(after(70), 109 + 1);
+  // The prefix is overwritten from its end, too.
+  for (const steps of [70, 90, 108]) assert.equal(after(steps), steps + 1);
 });
 
 test("a chunk that no longer fits preempts its request", () => {
