@@ -53,6 +53,26 @@ test("a variant adds state and messages, and calls the base handler", () => {
   assert.equal(variant.protocol.demands, undefined);
 });
 
+test("a variant's second connection lets the base's messages overtake a copy", () => {
+  const latency = (secondConnection: string[]): ReturnType<typeof runOwn> =>
+    runOwn(
+      extendProtocol("raft", {
+        name: "copying",
+        secondConnection,
+        bytes: (message: MessageOf<"raft"> | { kind: "copy" }, _settings, base) =>
+          message.kind === "copy" ? 1e6 : base(),
+        request(_node, _operation, context, base) {
+          context.send(1, { kind: "copy" });
+          base();
+        },
+        messages: { copy() {} },
+      }),
+      ["nodes=2", "rtt=10ms", "linkSharing=fair"],
+    );
+  assertTakes(latency([]), 10 + 8);
+  assertTakes(latency(["copy"]), 10);
+});
+
 test("mistakes in an extension are named", () => {
   const rejects = (base: string, fields: object, error: RegExp): void =>
     assert.throws(() => runOwn(extendProtocol(base, { name: "bad", ...fields })), error);

@@ -40,7 +40,7 @@ const CONTEXT_POSITION: Readonly<Record<string, number>> = {
   timers: 1,
   commands: 2,
 };
-const BEHAVIOR = ["rules", "state", ...Object.keys({ ...FUNCTIONS, ...TABLES })];
+const BEHAVIOR = ["rules", "state", "secondConnection", ...Object.keys({ ...FUNCTIONS, ...TABLES })];
 
 type MessageHandlers<Settings, Node, Message extends MessageShape> = {
   readonly [Kind in Message["kind"]]?: (
@@ -59,7 +59,7 @@ type MessageHandlers<Settings, Node, Message extends MessageShape> = {
 export interface ProtocolExtension<Settings, Node extends object, Message extends MessageShape>
   extends Pick<
     ProtocolDefinition<ParameterTable, Node, Message>,
-    (typeof REPLACED)[number] | "always" | "sometimes" | "measures"
+    (typeof REPLACED)[number] | "always" | "sometimes" | "measures" | "secondConnection"
   > {
   request?(
     node: Node,
@@ -160,7 +160,7 @@ export function variantOf(baseName: string, extension: object): AnyDefinition {
     title: undefined,
     refuses: base.refuses ?? false,
   };
-  for (const field of REPLACED) if (field in given) variant[field] = given[field];
+  for (const field of [...REPLACED, "secondConnection"]) if (field in given) variant[field] = given[field];
   for (const field of ADDED) if (field in given) variant[field] = { ...base[field], ...given[field] };
   if (state !== undefined) {
     mustBeFunction(name, "state", state);
