@@ -52,6 +52,13 @@ test("overlapping bandwidth faults multiply, and a backlog drains at full speed 
   );
 });
 
+test("a later bandwidth fault has its own factor", () => {
+  const changes = new BandwidthChanges();
+  changes.add(0.5, [0, 1], 0);
+  changes.add(0.25, [2, 10], 2);
+  assert.equal(changes.stretch(2, 1), 4);
+});
+
 test("machine sets one node's bandwidth", () => {
   assert.deepEqual(run({ machine: "node 1: cores=2, bandwidth=80Mbit/s" }).latencies, [12, 12, 12]);
 });

@@ -12,7 +12,7 @@ export interface SiteLinkOptions {
    * unlimited. Traffic within a site is not limited.
    */
   readonly siteBandwidth?: BandwidthInput | null | readonly (readonly (BandwidthInput | null)[])[];
-  /** `shared` (the default) divides that bandwidth among a site's nodes. `per-connection` gives it to each pair. */
+  /** `shared` (the default) divides that bandwidth among a site's nodes. `per-connection` gives it to each connection. */
   readonly siteLinks?: SiteLinksSpec["sharing"];
 }
 

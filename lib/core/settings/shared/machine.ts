@@ -109,7 +109,7 @@ export const MACHINE_SETTINGS = {
     choices: ["shared", "per-connection"],
     shadowable: true,
     meaning:
-      "whether the nodes of a site share the bandwidth to another site (shared, the default), or each pair of nodes has all of it",
+      "whether the nodes of a site share the bandwidth to another site (shared, the default), or each connection has all of it",
   },
   transport: {
     choices: ["ideal", "tcp"],

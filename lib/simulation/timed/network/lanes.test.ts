@@ -68,7 +68,7 @@ test("the connections share a fair link, but queue together on a FIFO link", () 
   assert.deepEqual(arrivals({ egress: 8 * BATCH, linkSharing: "fifo" }), [HELD[0], HELD[0]]);
 });
 
-test("the connections share a link between sites", () => {
+test("the connections share a link between sites, or each has its own", () => {
   const [[delay]] = FAR.oneWay;
   const bandwidth = [
     [null, 8 * BATCH],
@@ -79,6 +79,7 @@ test("the connections share a link between sites", () => {
     arrivals({ ...sites, linkSharing: "fair", siteLinks: { bandwidth, sharing: "shared" } }),
     HELD,
   );
+  assert.deepEqual(arrivals({ ...sites, siteLinks: { bandwidth, sharing: "per-connection" } }), HELD);
 });
 
 test("each connection keeps its own order", () => {

@@ -287,7 +287,7 @@ export class Network {
       transmission = this.transmission;
     }
     if (held !== undefined) {
-      const release = this.releaseOf(from, to, bytes, time);
+      const release = this.releaseOf(from, to, bytes, time, lane);
       left = Math.max(left, held.send(connectionKey(to, lane), time, usual, release));
       // A faster link does not shorten a message that its window spreads out.
       transmission = Math.max(transmission, Math.min(usual, release.seconds - release.lead));
@@ -317,13 +317,13 @@ export class Network {
   }
 
   /** Returns how its window and the link between sites release the latest message. */
-  private releaseOf(from: number, to: number, bytes: number, time: number): Release {
+  private releaseOf(from: number, to: number, bytes: number, time: number, lane: Lane): Release {
     const release: Release = this.connections?.releaseOfLatest(time) ?? { end: time, seconds: 0, lead: 0 };
     const seconds = this.wireBytes(bytes) * (this.siteLinks?.secondsPerByte(from, to) ?? 0);
     if (seconds > 0) {
       const links = this.siteLinks as SiteLinks;
       if (links.crossed >= release.end && seconds >= release.seconds)
-        release.unused = links.idleBetween(from, to, time, links.crossed - seconds);
+        release.unused = links.idleBetween(from, to, lane, time, links.crossed - seconds);
       release.end = Math.max(release.end, links.crossed);
       release.seconds = Math.max(release.seconds, seconds);
     }

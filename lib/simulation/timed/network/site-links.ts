@@ -175,7 +175,7 @@ export class SiteLinks {
   send(from: number, to: number, start: number, seconds: number, lane: Lane): number {
     const connection = connectionKey(from * this.rows.length + to, lane);
     const route = this.routes.get(connection) ?? {
-      link: this.linkOf(from, to),
+      link: this.linkOf(from, to, lane),
       from,
       to,
       busy: 0,
@@ -196,8 +196,8 @@ export class SiteLinks {
   }
 
   /** Returns the seconds for which the link between two endpoints is idle between two times. */
-  idleBetween(from: number, to: number, start: number, end: number): number {
-    return end > start ? this.linkOf(from, to).idleBetween(start, end, end - start) : 0;
+  idleBetween(from: number, to: number, lane: Lane, start: number, end: number): number {
+    return end > start ? this.linkOf(from, to, lane).idleBetween(start, end, end - start) : 0;
   }
 
   /** Estimates the bytes of a node that have yet to cross their links at `time`. */
@@ -220,13 +220,15 @@ export class SiteLinks {
     return queued;
   }
 
-  private linkOf(from: number, to: number): SiteLink {
-    const { names, nodes, spec } = this;
+  private linkOf(from: number, to: number, lane: Lane): SiteLink {
+    const { names, nodes, rows } = this;
+    const isShared = this.spec.sharing === "shared";
     const [source, target] = [from, to].map((end) =>
-      spec.sharing === "shared" ? names[end] : `${end < nodes ? `node ${end}` : "clients"} in ${names[end]}`,
+      isShared ? names[end] : `${end < nodes ? `node ${end}` : "clients"} in ${names[end]}`,
     );
-    const key = spec.sharing === "shared" ? `${this.rows[from]} ${this.rows[to]}` : `${from} ${to}`;
-    const link = this.links.get(key) ?? new SiteLink(`link from ${source} to ${target}`);
+    const key = isShared ? `${rows[from]} ${rows[to]}` : `${from} ${to} ${lane}`;
+    const kind = isShared || lane === 0 ? "link" : "second connection";
+    const link = this.links.get(key) ?? new SiteLink(`${kind} from ${source} to ${target}`);
     this.links.set(key, link);
     return link;
   }
