@@ -16,11 +16,12 @@ const baseName = (): string => (notebookPath() || decodeURI(location.pathname)).
 
 /** Adds the buttons to each chart in `container` that lacks them. */
 export function offerDownloads(container: HTMLElement, complain: (text: string) => void): void {
-  for (const chart of container.querySelectorAll(`.figure > svg, .picture > img[src^="${SVG_URL}"]`)) {
-    if (chart.parentElement?.querySelector(".downloads") !== null) continue;
+  for (const chart of container.querySelectorAll(`.figure > svg, .picture img[src^="${SVG_URL}"]`)) {
+    const frame = chart.closest(".figure, .picture");
+    if (frame?.querySelector(".downloads") !== null) continue;
     const button = (text: string, click: () => void): HTMLElement =>
       element("button", { type: "button", on: { click } }, text);
-    chart.parentElement.append(
+    frame.append(
       element(
         "div",
         { class: "downloads" },

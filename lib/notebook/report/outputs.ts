@@ -7,7 +7,7 @@ import { typeset, withTypesetFormulas } from "../../charts/export/typeset.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME, type PlotlyFigure } from "../mime.ts";
 import { joined, type MultilineText, type Output } from "../notebook-file.ts";
-import { FALSE_CLAIM } from "../summary-outputs.ts";
+import { FALSE_CLAIM, NARROW_MIME } from "../summary-outputs.ts";
 import { pageFigure } from "./figures.ts";
 import type { MarkdownRenderer } from "./markdown.ts";
 import { ignoredAttributes } from "./older-figures.ts";
@@ -121,7 +121,15 @@ function stillFigure(figure: PlotlyFigure, data: MimeBundle): string {
   const title = escapeHtml(titleOf(figure) ?? "Figure");
   return still === undefined
     ? `<div class="html" data-plotly="${escapeHtml(JSON.stringify(pageFigure(figure)))}">${title}: open the report to see this interactive chart.</div>\n`
-    : `<figure class="picture">${still}${figcaption(figure)}</figure>\n`;
+    : `<figure class="picture">${withNarrowSource(still, data)}${figcaption(figure)}</figure>\n`;
+}
+
+/** Lets a narrow window show the chart's narrow layout, if it has one. */
+function withNarrowSource(image: string, data: MimeBundle): string {
+  const { svg } = (data[NARROW_MIME] ?? {}) as { readonly svg?: unknown };
+  if (typeof svg !== "string") return image;
+  const url = `data:image/svg+xml;base64,${Buffer.from(svg).toString("base64")}`;
+  return `<picture><source media="(max-width: 36rem)" srcset="${url}">${image}</picture>`;
 }
 
 function figcaption(figure: PlotlyFigure): string {

@@ -49,7 +49,7 @@ await withLab(async (lab) => {
     bypassCSP: true,
   });
   const page = await context.newPage();
-  await page.goto(lab.address);
+  await context.request.get(lab.address);
   await page.setViewportSize({ width: WIDTH, height: 1200 });
   copyFileSync(NOTEBOOK, join(lab.folder, "start-here.ipynb"));
   const key = readNotebook(NOTEBOOK).cells.find(({ metadata }) => metadata.tags?.includes(KEY_CHART_TAG));
