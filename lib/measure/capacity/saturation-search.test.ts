@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { readSystem } from "../../scenario/systems.ts";
+import { slow } from "../../slow.fixture.ts";
+import { saturationOf } from "../execution/capacities.ts";
+import { boundsOf, type Saturation } from "./saturation-search.ts";
+
+test("the bounds of a capacity combine the resolution of the search with the noise", () => {
+  const errorOf = (utilization: number, more: Partial<Saturation> = {}): number => {
+    const run = { workload: { arrivals: { process: "closed" } } };
+    const { low, high } = boundsOf({ run, capacity: 1000, limit: { utilization }, ...more } as Saturation);
+    assert.ok(Math.abs(low + high - 2000) < 1e-9);
+    return Math.round(high - 1000);
+  };
+  assert.deepEqual(
+    [errorOf(1), errorOf(0.9), errorOf(0.9, { margin: 0.04 }), errorOf(1, { lead: 0.02 })],
+    [10, 30, 50, 30],
+  );
+});
+
+slow("the capacity of a system that rejects requests has the noise of the runs that found it", () => {
+  const { system, workload } = readSystem("x", "station", ["servers=10", "places=10", "serviceTime=10 ms"]);
+  const { capacity, margin = 0, run } = saturationOf(system, workload);
+  assert.equal(run.workload.arrivals.process, "poisson");
+  assert.ok(Math.abs(capacity / 1000 - 1) < 0.05 && margin > 0 && margin < 0.1, `${capacity}, ${margin}`);
+});
