@@ -240,6 +240,9 @@ function balanced(subject: Subject, users: number, best: Trial | undefined): Tri
   const run = closedLoop(subject, users, best?.result.throughput ?? 0);
   const result = attempt(subject, run, best?.result);
   if (result === null) return null;
+  // A small quota can run out during the warm-up. Its successes still give a first rate for the longer runs.
+  if (subject.pauses && best === undefined && result.throughput === 0)
+    return { run, result: { ...result, throughput: result.operations.ok / (result.load?.to ?? Infinity) } };
   const isLagging = result.load?.resources.some((resource) => fallsBehind(resource, result, users, system));
   // The queue of a few users changes by chance. So does a long run's, which cannot raise its throughput by much.
   const mayMislead =
@@ -318,7 +321,9 @@ function withoutLockstep(subject: Subject, closed: Trial): Saturation {
     const atFull = low * Math.max(1.02, FULL / busiestIn(best.result));
     const factor: number = Math.min(Math.sqrt(low * high), 4 * low, atFull);
     const trial = sustained(factor);
-    if (trial === null) high = factor;
+    // A system that rejects the extra requests keeps up with any rate.
+    if (trial === null || trial.result.throughput < (COLLAPSE * factor * best.result.throughput) / low)
+      high = factor;
     else [low, best] = [factor, trial];
   }
   return saturationIn(best);

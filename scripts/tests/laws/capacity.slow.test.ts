@@ -179,6 +179,7 @@ const WINDOWS = [
   { way: "clock", quota: 500, period: 10, busy: 0.125, cores: 2, varies: false },
   { way: "clock", quota: 670, period: 10, busy: 0.125, cores: 2, varies: false },
   { way: "timer", quota: 300, period: 60, busy: 0.01, cores: 1, varies: true },
+  { way: "timer", quota: 10, period: 3600, busy: 0.001, cores: 1, varies: false },
   { way: "sliding", quota: 500, period: 86_400, busy: 1e-5, cores: 4, varies: false },
 ] as const;
 const randomWindow = (seed: number) => {
