@@ -379,6 +379,12 @@ function belowLimit(
   }
 }
 
+/** Returns null if a run ends in rejections, on which its users may even spend all events in one instant. */
+function servingRun({ protocol, system }: Subject, run: SaturatedRun, seed: number): SaturatedResult | null {
+  const result = orElse([LimitError], null, () => runSaturated(protocol, system, run, seed));
+  return result?.load?.byArrival.lost.at(-1) === 1 ? null : result;
+}
+
 /**
  * Repeats the run with other seeds, because the search favors a run that was lucky.
  *
@@ -386,16 +392,15 @@ function belowLimit(
  * total time by their relative variance. The runs are lengthened until that bias is negligible.
  */
 export function refined(subject: Subject, found: Saturation): Saturation {
-  const { protocol, system } = subject;
   const values: number[] = [];
   const errorOf = (all: number[]): number => sampleStandardDeviation(all) / mean(all) / Math.sqrt(all.length);
   // A few runs can agree by chance, so they must agree more closely.
   const target = (): number => STANDARD_ERROR * Math.min(1, values.length / MIN_RUNS);
   let events = 0;
   do {
-    const result = runSaturated(protocol, system, found.run, values.length + 1);
+    const result = servingRun(subject, found.run, values.length + 1);
     // More runs cannot refine a rate that ends in rejections. Its confirmation replaces it.
-    if (result.load?.byArrival.lost.at(-1) === 1) return found;
+    if (result === null) return found;
     values.push(capacityIn(found.run, result));
     events += result.events;
   } while (
@@ -408,8 +413,8 @@ export function refined(subject: Subject, found: Saturation): Saturation {
   const factor = Math.floor(Math.min((2 * bias) / MAX_BIAS, affordable));
   if (factor >= 2) {
     const run = longer(found.run, factor);
-    const capacity = capacityIn(run, runSaturated(protocol, system, run, 0));
-    return refined(subject, { ...found, run, capacity });
+    const result = servingRun(subject, run, 0);
+    return result === null ? found : refined(subject, { ...found, run, capacity: capacityIn(run, result) });
   }
   const { halfWidth } = replicationInterval([found.capacity, ...values], CAPACITY_LEVEL);
   return { ...found, capacity: mean(values), margin: halfWidth / mean(values) };

@@ -155,16 +155,16 @@ function* peakUnderOverload(task: CapacityTask, below: Probe, closed: number, en
 }
 
 /**
- * Looks for more successes at rates between the successes of `from` and the first rate that sheds load, or else `highest`.
+ * Looks for more successes at rates between the successes of `from` and the first rate that sheds load.
  * A system that punishes an overload has its peak there. Two probes rule that out for other systems.
  */
-function* peakBeforeLosses(task: CapacityTask, from: Probe, highest: number): Steps<Probe> {
+function* peakBeforeLosses(task: CapacityTask, from: Probe): Steps<Probe> {
   // Some requests may fail at any rate. A light load shows their fraction, up to three standard errors.
   const brief = { ...from.run, operations: MIN_OPERATIONS, warmUp: MIN_OPERATIONS };
   const usual = (yield* probe(task, brief, from.capacity / 2)).served || 1;
   const least = (1 - NOTABLE_LOSS) * usual - 3 * Math.sqrt((usual * (1 - usual)) / MIN_OPERATIONS);
   const sheds = ({ served = 1 }: Probe): boolean => served < least;
-  const tooHigh = sheds(from) ? from.rate : highest;
+  const tooHigh = sheds(from) ? from.rate : Number.POSITIVE_INFINITY;
   const first = ((1 + 2 * NOISE) * from.capacity) / usual;
   if (first >= tooHigh) return from;
   let best = yield* probe(task, from.run, first, from);
@@ -206,7 +206,7 @@ export function* confirming(task: CapacityTask, found: Saturation): Steps<Satura
   let open = yield* peakUnderOverload(task, below, closed.capacity, enough);
   // A probe lowers its rate only if it loses most requests.
   if ((loses(open) || open.rate < rate) && open.capacity > (1 + NOISE) * closed.capacity) {
-    const peak = yield* peakBeforeLosses(task, open, rate);
+    const peak = yield* peakBeforeLosses(task, open);
     // `leadOf` misses a window that is as long as a part of the runs. Doubling them keeps its bias within the noise.
     return loses(peak) && isUserDefined ? { ...peak, run: longer(peak.run, 2) } : peak;
   }
