@@ -91,6 +91,7 @@ type OptionalFields<
   | "isUserDefined"
   | "processes"
   | "clientMessages"
+  | "observedByParts"
   | "rules"
   | "bytes"
   | "commands"
@@ -221,8 +222,8 @@ const TEXT_FIELDS = [
   "latencyTitle",
   "firstNodeTitle",
 ] as const;
-/** Fields that `defineProtocol` adds, and that a copy of its result therefore has. */
-const GENERATED = ["isUserDefined", "clientMessages", "bugs"];
+/** Fields that `defineProtocol` and `withParts` add, and that a copy of their result therefore has. */
+const GENERATED = ["isUserDefined", "clientMessages", "observedByParts", "bugs"];
 const KEYS = [
   "name",
   ...REQUIRED_FUNCTIONS,

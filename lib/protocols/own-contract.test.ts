@@ -5,6 +5,7 @@ import { networks } from "../core/spec/networks.ts";
 import { workload } from "../core/spec/workloads.ts";
 import { campaign } from "../fuzzing/campaign.ts";
 import { metricTitle } from "../measure/metrics/metrics.ts";
+import { observed } from "../simulation/custom-metrics.ts";
 import type { Operation } from "../simulation/protocol.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { slow } from "../slow.fixture.ts";
@@ -94,6 +95,51 @@ test("a user-defined protocol can embed Raft groups and use Calls", () => {
   // Both groups replicate, to two followers each.
   assert.ok(run.messages.byKind["append"] > 400, `${run.messages.byKind["append"]}`);
 });
+
+slow(
+  "of an embedded protocol's observed metrics, a run reports those that the enclosing one declares",
+  () => {
+    const ownMetrics = (inner: string, declared: readonly string[], observes?: string) => {
+      const embedding = withParts(
+        {
+          name: "on-a-ledger",
+          answers: "none",
+          boot: (_context, _disk, parts): Holder => ({ parts }),
+          bytes: (_message: PartAnswer) => 64,
+          request(node, operation, context) {
+            if (observes !== undefined) context.observed?.(observes, 1);
+            partIn(node, 0)?.request(operation, context);
+          },
+          messages: {
+            replied: (_node, { operation, value }, _from, context) => context.reply(operation, value),
+            turnedAway: (_node, { operation, leader }, _from, context) => context.refuse(operation, leader),
+          },
+        },
+        inGroups(inner, { members: [[0, 1, 2, 3]] }),
+      );
+      const measures = Object.fromEntries(
+        declared.map((name) => [name, observed({ title: name, meaning: name })]),
+      );
+      const ledger = defineProtocol({ ...embedding, measures });
+      const system = ledger({ network: networks.lan({ nodes: 4, rtt: 0.001 }) });
+      return simulateRun(ledger.protocol, system, workload.poisson(20), { seed: 1, operations: 60 }).own;
+    };
+    for (const inner of ["narwhal", "hotstuff", "pbft", "tendermint", "mysticeti"])
+      assert.deepEqual(ownMetrics(inner, []), {}, inner);
+    // These two were all that Narwhal observed in 0.4.0.
+    const some = ownMetrics("narwhal", ["orderTime", "certificateTime"]);
+    const { firstCommitTime, ...rest } = ownMetrics("narwhal", [...Object.keys(some), "firstCommitTime"]);
+    assert.deepEqual(some, rest);
+    assert.ok(
+      firstCommitTime > some.orderTime && some.orderTime > some.certificateTime,
+      `${firstCommitTime}`,
+    );
+    assert.throws(
+      () => ownMetrics("narwhal", ["wait"], "wiat"),
+      /unknown observed metric "wiat" \(known: wait/,
+    );
+  },
+);
 
 slow("a user-defined protocol can embed a service station and set its own latency title", async () => {
   const jobs = defineProtocol({

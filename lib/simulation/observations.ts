@@ -10,6 +10,7 @@
 import { UsageError, unknownName } from "../core/errors.ts";
 import type { RoleSpec } from "../core/spec/system.ts";
 import type { OwnMeasure } from "./custom-metrics.ts";
+import type { AnyProtocol } from "./protocol.ts";
 import { metricsOfGroup, type RequestGroup } from "./request-groups.ts";
 import { roleLatencies, roleLatency } from "./role-names.ts";
 
@@ -81,9 +82,11 @@ export class Observations {
   private readonly protocol: string;
   private readonly onSample: Observation | null;
   private readonly seen = new Map<string, MetricState>();
+  /** The names whose samples are dropped if they are not declared. Any other undeclared name is an error. */
+  private readonly optional: readonly string[];
   /** Cache of the last lookup, because consecutive samples usually belong to the same metric. */
   private lastName: string | null = null;
-  private last: MetricState | null = null;
+  private last: MetricState | undefined = undefined;
   private isMeasuring: boolean;
 
   constructor(
@@ -91,7 +94,9 @@ export class Observations {
     names: readonly string[],
     isMeasuring: boolean,
     onSample: Observation | null,
+    optional: readonly string[] = [],
   ) {
+    this.optional = optional;
     this.protocol = protocol;
     this.onSample = onSample;
     this.isMeasuring = isMeasuring;
@@ -105,24 +110,24 @@ export class Observations {
 
   /** Starts a duration. If the ID is already open, the earlier start time is kept. */
   began(name: string, id: number, time: number): void {
-    const { open } = this.stateOf(name);
-    if (this.isMeasuring) open.begin(id, time);
+    const seen = this.stateOf(name);
+    if (this.isMeasuring) seen?.open.begin(id, time);
   }
 
   /** Ends a duration. Does nothing if no start was recorded. */
   ended(name: string, id: number, time: number): void {
-    const since = this.stateOf(name).open.end(id);
+    const since = this.stateOf(name)?.open.end(id) ?? Number.NaN;
     if (since <= time) this.observed(name, time - since);
   }
 
   /** Discards a duration that will never end. It yields no sample and does not count as unfinished. */
   abandon(name: string, id: number): void {
-    this.stateOf(name).open.end(id);
+    this.stateOf(name)?.open.end(id);
   }
 
   observed(name: string, value: number): void {
     const seen = this.stateOf(name);
-    if (!this.isMeasuring) return;
+    if (!this.isMeasuring || seen === undefined) return;
     seen.count++;
     seen.sum += value;
     this.onSample?.(name, value);
@@ -138,10 +143,10 @@ export class Observations {
     return Object.fromEntries([...this.seen].map(([name, { open }]) => [name, open.size]));
   }
 
-  private stateOf(name: string): MetricState {
-    if (name === this.lastName) return this.last as MetricState;
+  private stateOf(name: string): MetricState | undefined {
+    if (name === this.lastName) return this.last;
     const seen = this.seen.get(name);
-    if (seen === undefined) throw this.undeclared(name);
+    if (seen === undefined && !this.optional.includes(name)) throw this.undeclared(name);
     this.lastName = name;
     this.last = seen;
     return seen;
@@ -161,14 +166,15 @@ export class Observations {
  * measuring starts immediately.
  */
 export function observationsOf(
-  { name, measures }: { readonly name: string; readonly measures?: Readonly<Record<string, OwnMeasure>> },
+  { name, measures, observedByParts }: Pick<AnyProtocol, "name" | "measures" | "observedByParts">,
   clients: ObservedClients | null,
   take: Observation | null,
 ): Observations {
   const roles = clients?.roles ?? [];
   const groups = (clients?.groups ?? []).map((group) => (group === null ? [] : metricsOfGroup(group)));
   const split = [...roleLatencies(roles), ...groups.flat()];
-  const observations = new Observations(name, [...observedNames(measures), ...split], clients === null, take);
+  const names = [...observedNames(measures), ...split];
+  const observations = new Observations(name, names, clients === null, take, observedByParts);
   if (clients !== null && split.length > 0)
     clients.ofGroup = (role, group, client, commit) => {
       if (role !== undefined) observations.observed(roleLatency(role), client);

@@ -114,6 +114,8 @@ interface Generated {
   readonly bugs?: Readonly<Record<string, AnyProtocol>>;
   /** The message kinds that clients handle. `defineProtocol` sets this field if `request` runs at the client. */
   readonly clientMessages?: readonly string[];
+  /** Set by `withParts`: the `observed` metrics of embedded protocols. A run reports only those in `measures`. */
+  readonly observedByParts?: readonly string[];
   /** Set by `defineProtocol`. Drivers then watch for messages that change after they are sent. */
   readonly isUserDefined?: true;
   /** Set by `simulation`. The timed engine then runs these processes. */

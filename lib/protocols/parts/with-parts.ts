@@ -9,6 +9,7 @@
 import { DomainError } from "../../core/errors.ts";
 import { type ParameterTable, readParameters, type ValuesOf } from "../../core/settings/parameters.ts";
 import { storedKey } from "../../core/settings/preferred-names.ts";
+import { observedNames } from "../../simulation/observations.ts";
 import type {
   AnyProtocol,
   Context,
@@ -118,10 +119,15 @@ export function withParts<
   const several = parts.groups !== undefined;
   const rejectionKind =
     "rejected" in own.messages && !("turnedAway" in own.messages) ? "rejected" : "turnedAway";
+  const observedByParts = parts.protocols.flatMap((one) => [
+    ...observedNames(one.measures),
+    ...(one.observedByParts ?? []),
+  ]);
   return {
     executes: parts.protocols.some(({ executes }) => executes),
     ...own,
     ...combinedDeclarations(own, parts, innerOf),
+    ...(observedByParts.length > 0 && { observedByParts }),
     // Messages of the embedded protocols are the most frequent, so list them first for faster dispatch.
     messages: {
       ...tableForParts(own, parts, "messages", (kind) => handlerOf(kind, parts)),
