@@ -53,6 +53,7 @@ function poissonAtLeast(mean: number, count: number): Float64Array {
  */
 export function gather(rate: number, delay: number, batchMax: number): Gathered {
   if (delay === 0 || batchMax === 1) return NO_BATCHING;
+  if (rate === 0) return { ...NO_BATCHING, wait: delay, longest: delay };
   const mean = rate * delay;
   // Larger Poisson counts have negligible probability, so a higher batch size limit would not change the
   // result.

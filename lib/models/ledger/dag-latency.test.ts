@@ -40,3 +40,30 @@ test("a small batch waits for the batches that fill its packet, which is half em
   const expected = (interval * 1448) / 2 / bytes;
   assert.ok(Math.abs(modeled(interval, bytes) / expected - 1) < 0.01, `${modeled(interval, bytes)} s`);
 });
+
+test("a batch leaves with the request that fills it, or when its timer fires", () => {
+  const at = (arrivalRate: number, batchSize: number) =>
+    narwhalLatency({
+      oneWay: Array(4).fill(Array(4).fill(ROUND_TRIP / 2)),
+      clients: [{ replica: 0, share: 1, roundTrip: null }],
+      arrivalRate,
+      payload: 1000,
+      headerBytes: 0,
+      batchSize,
+      batchDelay: 0.2,
+      nagle: "on",
+    });
+  // In a batch of two, only the first request waits, and only until the second arrives.
+  const joined = 1 - Math.exp(-5 * 0.2);
+  for (const [rate, batchSize, wait] of [
+    [5, 0, 0],
+    [5, 1000, 0],
+    [5, 1001, joined / 5 / (1 + joined)],
+    [5, 1e6, 0.15],
+    [1000, 10_000, 9 / 1000 / 2],
+  ]) {
+    const { batchWait, commitLatency } = at(rate, batchSize);
+    assert.ok(Math.abs(batchWait - wait) < 1e-9, `${batchWait} s at ${rate}/s and ${batchSize} B`);
+    assert.ok(commitLatency > batchWait);
+  }
+});

@@ -3,6 +3,7 @@
 import { DomainError } from "../../core/errors.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { ETHERNET } from "../../core/spec/tcp.ts";
+import { gather } from "../consensus/batching.ts";
 import { type Cluster, defineCycleModel, shareAt } from "../flow/cycle-model.ts";
 import { countInput, overClients, timeInput } from "../flow/flow-inputs.ts";
 import { replyTime } from "../flow/flow-load.ts";
@@ -115,6 +116,7 @@ export const narwhalLatency = defineCycleModel({
     "batches and headers are independent in time, and ordering takes only propagation delays",
     "headers, votes, and certificates never wait behind batches, which have their own connections",
     "no certificate arrives too late for the next round, as those of a distant node can",
+    "no node fills its header before the others propose theirs, which costs its requests up to a round",
   ],
   own: {
     rule: certifiedRounds.inputs.rule,
@@ -140,29 +142,21 @@ export const narwhalLatency = defineCycleModel({
   saturation: (cluster) => busiestNode(cluster),
   solve(cluster, { rule, batchSize, batchDelay, headerSize, headerDelay, nagle }) {
     const { costs, delays, rate, clients } = cluster;
-    const byteRate = (node: number): number => rate * shareAt(cluster, node) * costs.payload;
-    const open = (node: number): number =>
-      byteRate(node) * batchDelay > batchSize ? batchSize / byteRate(node) : batchDelay;
-    // A batch's first request starts the timer and waits for all of it. Later requests wait for half, on average.
-    const untilSent = (node: number): number =>
-      open(node) < batchDelay
-        ? open(node) / 2
-        : (batchDelay * (1 + 1 / (1 + rate * shareAt(cluster, node) * batchDelay))) / 2;
+    const most = batchSize > costs.payload ? Math.ceil(batchSize / costs.payload) : 1;
+    const batches = delays.map((_, node) => {
+      const arrivals = rate * shareAt(cluster, node);
+      const { batch, wait } = gather(arrivals, batchDelay, most);
+      return { wait, interval: batch / arrivals, bytes: costs.headerBytes + batch * costs.payload };
+    });
     // A round needs the headers of a quorum, so the nodes with few requests set the pace.
-    const filled = delays.map((_, node) =>
-      shareAt(cluster, node) > 0 || headerSize === 0
-        ? Math.ceil(headerSize / DIGEST_BYTES) * open(node)
-        : headerDelay,
-    );
+    const digests = Math.ceil(headerSize / DIGEST_BYTES);
+    const filled = batches.map(({ interval }) => (digests === 0 ? 0 : digests * interval));
     const pace = Math.min(headerDelay, quorumTime(filled, 0, 0));
     const round = roundTime(rule, delays, pace);
     return {
-      batchWait: overClients(clients, ({ replica }) => untilSent(replica)),
+      batchWait: overClients(clients, ({ replica }) => batches[replica].wait),
       dissemination: overClients(clients, ({ replica }) => {
-        const bytes = costs.headerBytes + byteRate(replica) * open(replica);
-        // After a timer has sealed a batch, the next one opens with the next request.
-        const interval =
-          open(replica) + (open(replica) < batchDelay ? 0 : 1 / (rate * shareAt(cluster, replica)));
+        const { bytes, interval } = batches[replica];
         const acks = delays.map((row, node) => {
           const roundTrip = node === replica ? 0 : delays[replica][node].mean + row[replica].mean;
           const held = nagle === "on" ? heldTail(roundTrip, interval, bytes) : 0;
