@@ -111,13 +111,17 @@ function markCells(): void {
   update.hidden = !list.cells.some((cell) => cell.outOfDate);
 }
 
-/** Runs cells without code, which removes their outputs. */
-function clearOutputs(cells: readonly Cell[]): void {
+/** Runs cells without code, which removes their outputs. Like any run, it ends once the recovery copy has it. */
+async function clearOutputs(cells: readonly Cell[]): Promise<void> {
+  if (cells.length === 0) return;
   for (const cell of cells) {
     cell.show("");
     cell.isUnconfirmed = false;
+    cell.box.classList.add("queued");
   }
-  if (cells.length > 0) changed();
+  changed();
+  await notebook.keep();
+  for (const cell of cells) cell.box.classList.remove("queued");
 }
 
 function changed(): void {
@@ -261,12 +265,12 @@ async function run(cell: Cell): Promise<void> {
 }
 
 function runAll(): Promise<Cell | undefined> {
-  clearOutputs(emptied());
+  void clearOutputs(emptied());
   return runCells((code) => ({ ids: code.map(({ id }) => id), done: "All cells ran" }));
 }
 
 function runOutOfDate(): Promise<Cell | undefined> {
-  clearOutputs(emptied());
+  void clearOutputs(emptied());
   return runCells((code) => ({ ids: freshness.toRun(code, outOfDate()), done: UP_TO_DATE }));
 }
 

@@ -150,6 +150,15 @@ describe("saving in the workbench", { skip }, () => {
       assert.equal(await close(page), false);
     });
 
+  test("the outputs that a run removes from an emptied cell stay away after an immediate reload", async () => {
+    const page = await newEditor(lab, "emptied.ipynb", { a: "6 * 7" });
+    await run(page, 0);
+    await write(page, 0, "");
+    await run(page, 0);
+    await unchangedBy(page, () => page.reload());
+    await page.close();
+  });
+
   test("after a restart, Save writes the page's outputs, and marks those of a run that the restart cut off", async () => {
     const page = await newEditor(lab, "restart.ipynb", { a: "6 * 7" });
     await run(page, 0);
