@@ -238,29 +238,30 @@ for (const size of sized([200], [100, 200, 1000]))
       assert.ok(!found.warnings.some(({ code }) => code === "unreached-capacity"));
     });
 
-/** A server for 100 requests per second. It also does the work of requests that time out, or that then fail. */
-const wasteful = simulation("wasteful", { deadline: 0.1, tries: 1, fails: 0 }, (sim) => {
-  const [{ deadline, tries, fails }, server] = [sim.settings, sim.resource("server")];
+/** A server that takes `work` seconds per request. It also does the work of requests that time out, or that then fail. */
+const wasteful = simulation("wasteful", { deadline: 0.1, tries: 1, fails: 0, work: 0.01 }, (sim) => {
+  const [{ deadline, tries, fails, work }, server] = [sim.settings, sim.resource("server")];
   sim.arrivals(function* () {
     for (let i = 0; i < tries; i++) {
-      const reply = yield* sim.within(deadline, sim.spawn(server.use(sim.random.exponential(0.01))));
+      const reply = yield* sim.within(deadline, sim.spawn(server.use(sim.random.exponential(work))));
       if (reply && !sim.random.bernoulli(fails)) return;
     }
     sim.fail();
   });
 });
 
-for (const [deadline, tries, fails, isReached] of [
-  [0.1, 1, 0, false],
-  [0.1, 3, 0, false],
-  [100, 1, 0.3, true],
-  [100, 1, 0.7, true],
+for (const [deadline, tries, fails, work, isReached] of [
+  [0.1, 1, 0, 0.01, false],
+  [0.1, 3, 0, 0.01, false],
+  [100, 1, 0.3, 0.01, true],
+  [100_000, 1, 0.7, 10, true],
+  [100, 1, 0.7, 0.01, true],
 ] as const)
-  test(`wasted work warns only if open arrivals miss the capacity: ${[deadline, tries, fails].join(", ")}`, async () => {
-    const system = study(scenario(wasteful, { deadline, tries, fails, rate: 5 }));
+  test(`wasted work warns only if open arrivals miss the capacity: ${[deadline, tries, fails, work].join(", ")}`, async () => {
+    const system = study(scenario(wasteful, { deadline, tries, fails, work, rate: 0.05 / work }));
     const found = await system.run({ ...QUIET, seed: 1, operations: 100, measure: "capacity" });
     const capacity = found.record({}, "capacity").estimate;
-    assert.ok(Math.abs(capacity / (100 * (1 - fails)) - 1) < 0.05, String(capacity));
+    assert.ok(Math.abs((capacity * work) / (1 - fails) - 1) < 0.05, String(capacity));
     assert.equal(!found.warnings.some(({ code }) => code === "unreached-capacity"), isReached);
   });
 
