@@ -119,15 +119,10 @@ export function withParts<
   const several = parts.groups !== undefined;
   const rejectionKind =
     "rejected" in own.messages && !("turnedAway" in own.messages) ? "rejected" : "turnedAway";
-  const observedByParts = parts.protocols.flatMap((one) => [
-    ...observedNames(one.measures),
-    ...(one.observedByParts ?? []),
-  ]);
   return {
     executes: parts.protocols.some(({ executes }) => executes),
     ...own,
     ...combinedDeclarations(own, parts, innerOf),
-    ...(observedByParts.length > 0 && { observedByParts }),
     // Messages of the embedded protocols are the most frequent, so list them first for faster dispatch.
     messages: {
       ...tableForParts(own, parts, "messages", (kind) => handlerOf(kind, parts)),
@@ -181,7 +176,7 @@ export function withParts<
 }
 
 /** The declarations that hold for a node if they hold for the enclosing protocol or for any part. */
-type Declarations<Settings> = Pick<AnyProtocol, "secondConnection" | "readsPayload"> & {
+type Declarations<Settings> = Pick<AnyProtocol, "secondConnection" | "readsPayload" | "observedByParts"> & {
   readonly nagle?: (settings: Settings) => readonly string[];
   readonly driftBound?: (settings: Settings) => number;
   readonly stay?: (settings: Settings) => number;
@@ -198,6 +193,10 @@ function combinedDeclarations<Settings>(
   const inners = (settings: Settings): Inner[] =>
     Array.from({ length: parts.groups?.(settings) ?? 1 }, (_, group) => innerOf(settings, group));
   const secondConnection = [own, ...parts.protocols].flatMap((one) => one.secondConnection ?? []);
+  const observedByParts = parts.protocols.flatMap((one) => [
+    ...observedNames(one.measures),
+    ...(one.observedByParts ?? []),
+  ]);
   const nagle = (outer: Settings): string[] => [
     ...new Set([
       ...(own.nagle?.(outer) ?? []),
@@ -216,6 +215,7 @@ function combinedDeclarations<Settings>(
     );
   return {
     ...(has("secondConnection") && { secondConnection }),
+    ...(observedByParts.length > 0 && { observedByParts }),
     ...(has("readsPayload") && { readsPayload: true }),
     ...(has("nagle") && { nagle }),
     ...(has("driftBound") && { driftBound }),
