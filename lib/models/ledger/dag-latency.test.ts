@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { narwhalLatency } from "./dag-latency.ts";
+import { DIGEST_BYTES } from "./signed-messages.ts";
 
 const ROUND_TRIP = 0.04;
 
@@ -66,4 +67,22 @@ test("a batch leaves with the request that fills it, or when its timer fires", (
     assert.ok(Math.abs(batchWait - wait) < 1e-9, `${batchWait} s at ${rate}/s and ${batchSize} B`);
     assert.ok(commitLatency > batchWait);
   }
+});
+
+test("a round lasts until a quorum has filled its headers, or until the timer fires", () => {
+  const round = (busy: number, digests: number): number =>
+    2 *
+    narwhalLatency({
+      oneWay: Array(4).fill(Array(4).fill(0)),
+      clients: Array.from({ length: busy }, (_, replica) => ({ replica, share: 1 / busy, roundTrip: null })),
+      arrivalRate: 1000 * busy,
+      payload: 1000,
+      batchSize: 2000,
+      headerSize: digests * DIGEST_BYTES,
+      headerDelay: 0.2,
+    }).headerWait;
+  // A busy node sends a batch every 2 ms.
+  assert.ok(Math.abs(round(3, 10) - 0.02) < 1e-9, `${round(3, 10)} s`);
+  assert.ok(Math.abs(round(2, 10) - 0.2) < 1e-9, `${round(2, 10)} s`);
+  assert.equal(round(2, 0), 0);
 });
