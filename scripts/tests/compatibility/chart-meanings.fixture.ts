@@ -72,7 +72,17 @@ export function meaningsIn(folder: string, load?: (path: string) => StudyResult)
 }
 
 /** The recorded releases, newest first. */
-const RELEASES = ["faf54f4", "b19407f", "9e1acf9", "8065473", "53764d1", "b74c64b", "5918ee1", "67cb453"];
+const RELEASES = [
+  "a37526f",
+  "faf54f4",
+  "b19407f",
+  "9e1acf9",
+  "8065473",
+  "53764d1",
+  "b74c64b",
+  "5918ee1",
+  "67cb453",
+];
 
 /** The corrected faults of a release, as patterns of `SWEEP | CHART | AXIS`. The release before it decides there. */
 const FAULTS: Readonly<Record<string, readonly RegExp[]>> = {

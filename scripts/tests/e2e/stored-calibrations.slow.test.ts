@@ -1,13 +1,15 @@
 /**
  * Checks that a saved calibration keeps its format and finds its system in later versions.
  *
- * `experiments.json` has the digests that a release gave to each of its systems under `SETUPS`. Never regenerate it.
+ * `experiments.json` has the digests that a release gave to each of its systems under `SETUPS`. From version 0.5.0, it has
+ * the whole experiments, with the names of their settings. Never regenerate it.
  */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { ParameterTable } from "../../../lib/core/settings/parameters.ts";
+import type { Calibration } from "../../../lib/core/spec/calibration.ts";
 import { defineProtocol, scenario, study } from "../../../lib/index.ts";
 import { sampleFiles } from "../../../lib/input/sample-files.fixture.ts";
 import { redefining } from "../../../lib/protocols/registry.ts";
@@ -20,18 +22,23 @@ const STORED = join("data", "golden", "stored");
 const SETUPS = [{}, { testbed: "lan", users: 8, fsync: "1 ms" }];
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 50, warmUp: 5 };
 
-const digestsOf = (release: string): Record<string, number[]> =>
+type Stored = number | NonNullable<Calibration["experiment"]>;
+
+const digestsOf = (release: string): Record<string, Stored[]> =>
   JSON.parse(readFileSync(join(STORED, release, "experiments.json"), "utf8"));
 
-function isRecognized(name: string, settings: object, digest: number): boolean {
+function isRecognized(name: string, settings: object, stored: Stored): boolean {
   const made = study(scenario(name, settings as never));
   const [system, workload] = [made.systemAt({}), made.workloadAt({})];
-  const experiment = { protocol: system.protocol, nodes: system.network.placement.length, digest };
+  const experiment =
+    typeof stored === "number"
+      ? { protocol: system.protocol, nodes: system.network.placement.length, digest: stored }
+      : stored;
   return isExperiment({ metric: "throughput", experiment }, { system, workload });
 }
 
 test("every released system is still recognized by the digest that its release stored", () => {
-  for (const release of ["b19407f", "faf54f4"]) {
+  for (const release of ["b19407f", "faf54f4", "a37526f7"]) {
     const lost = Object.entries(digestsOf(release)).filter(([name, digests]) =>
       digests.some((digest, i) => !isRecognized(name, SETUPS[i], digest)),
     );

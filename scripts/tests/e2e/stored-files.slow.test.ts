@@ -5,10 +5,20 @@
  * charts and report, a complete and a truncated journal, and an executed notebook. Its subfolder `8065473` has
  * that release's result and journal of the same study, an imported deployment, and a testbed file. `b19407f` has a
  * calibration, and the list of written files from its folder. `faf54f4` has calibrations with and without a
- * distribution, and the result of a user's simulation. Both have `experiments.json`, for `stored-calibrations.slow.test.ts`.
+ * distribution, and the result of a user's simulation. `a37526f7` has a calibration of format 2, a result with closed
+ * forms, and a recovery copy of the executed notebook. The last three have `experiments.json`, for
+ * `stored-calibrations.slow.test.ts`.
  */
 import assert from "node:assert/strict";
-import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -16,8 +26,9 @@ import type { Calibration } from "../../../lib/core/spec/calibration.ts";
 import { removeIfUnedited } from "../../../lib/files/output-folder.ts";
 import { WRITTEN_FILES } from "../../../lib/files/written-files.ts";
 import { readDataFile } from "../../../lib/input/data-file.ts";
+import { RecoveryCopies } from "../../../lib/lab/server/recovery-copies.ts";
 import type { RunSummary } from "../../../lib/measure/estimation/task.ts";
-import { notebookText, parseNotebook, readNotebook } from "../../../lib/notebook/notebook-file.ts";
+import { joined, notebookText, parseNotebook, readNotebook } from "../../../lib/notebook/notebook-file.ts";
 import { notebookReport } from "../../../lib/notebook/report/report.ts";
 import { readJournal, storedRunAt } from "../../../lib/runs/journal.ts";
 import { scenario } from "../../../lib/scenario/scenario.ts";
@@ -194,12 +205,13 @@ test("a stored deployment and a stored testbed give the latencies that the relea
   }
 });
 
-test("calibrations of versions 0.3.0 and 0.4.0 give the values that they were fitted to, at their fitted points", async () => {
+test("calibrations of versions 0.3.0 to 0.5.0 give the values that they were fitted to, at their fitted points", async () => {
   const light = { rate: "10/s", rtt: "1 ms" };
   const stored = [
     ["b19407f/calibration.json", { users: 8, rtt: "1 ms" }],
     ["faf54f4/calibration.json", { users: 8, rtt: "1 ms" }],
     ["faf54f4/varying-calibration.json", light],
+    ["a37526f7/varying-calibration.json", light],
   ] as const;
   for (const [name, settings] of stored) {
     const calibration = join(STORED, name);
@@ -227,6 +239,30 @@ test("a result of version 0.4.0 keeps its distributions, its computed column, an
   assert.match(String(result.table()), /doubled \[ms\] +stay \[ms\].*\n.*\n +1 +29 ± 13 +14\.3 ± 6\.3 /);
   // The simulation is not defined here, so the curves can only come from the field `kept`.
   assert.match(result.cdfPlot({ y: "stay" }).caption, /250 simulated samples/);
+});
+
+test("a result of version 0.5.0 keeps its closed forms, its lag, and its computed column", () => {
+  const path = join(STORED, "a37526f7", "result.json");
+  const stored = readJson(path);
+  const result = readStoredResult(path);
+  holds(JSON.parse(JSON.stringify(result)), stored, "result");
+  holds(result.closedForms, stored["closedForms"], "closedForms");
+  assert.ok(result.agrees({ metrics: "commitLatency" }));
+  const [{ measures }] = stored["rows"] as { readonly measures: Record<string, { mean: number }> }[];
+  for (const metric of ["replicaLag", "perNode"])
+    assert.equal(result.record({ nodes: 3 }, metric).estimate, measures[metric].mean);
+});
+
+test("a recovery copy of version 0.5.0 is offered with its edit and its outputs", () => {
+  const own = mkdtempSync(join(folder, "recovered-"));
+  const file = join(own, "notes.ipynb");
+  const copies = join(own, ".protolab", "recovery", "notes.ipynb");
+  mkdirSync(copies, { recursive: true });
+  copyFileSync(join(STORED, "executed.ipynb"), file);
+  copyFileSync(join(STORED, "a37526f7", "recovery-copy.ipynb"), join(copies, "tab.ipynb"));
+  const [title, ...others] = new RecoveryCopies(file).read("tab")?.notebook.cells ?? [];
+  assert.equal(joined(title.source), "# An unsaved title");
+  assert.deepEqual(others, readNotebook(file).cells.slice(1));
 });
 
 test("a list of written files of version 0.3.0 still tells Protolab's files from edited ones", () => {
