@@ -23,6 +23,6 @@ export function codeOnly(text: string): string {
     .replace(/`(?:[^`\\]|\\.)*`/g, "``");
 }
 
-/** Counts the lines that are not comments, so that a length limit never discourages documentation. */
+/** Counts the lines that are not comments, so that documentation never makes code look long. */
 export const codeLines = (text: string): number =>
   text.split("\n").filter((line) => !/^\s*(?:\/\/|\/\*|\*(?:\s|\/|$))/.test(line)).length;

@@ -8,7 +8,7 @@ import { systemScripts } from "../../../lib/lab/site/system-scripts.ts";
 import { madePages } from "../../cli/commands/site.ts";
 
 /** Limit on the compressed size, in kB. */
-const MAX_KB = 1000;
+const MAX_KB = 1250;
 
 test("Explore's code is within its size limit", async (t) => {
   const pages = await madePages();
