@@ -4,7 +4,7 @@ import { longestRtt } from "../core/spec/longest-rtt.ts";
 import type { WorkloadSpec } from "../core/spec/system.ts";
 import type { Note } from "../core/warning.ts";
 import { UTILIZATION } from "../measure/metrics/load-metrics.ts";
-import { CAPACITY_HINT, ownMetricsOf } from "../measure/metrics/metrics.ts";
+import { CAPACITY_HINT, loadAmong } from "../measure/metrics/metrics.ts";
 import type { StudyRow } from "./row.ts";
 
 /** Round-trip time from which sites count as far apart, in seconds. */
@@ -28,7 +28,9 @@ export function loadNotes(rows: readonly StudyRow[]): Note[] {
       text: "Load is a fraction of each point's own measured capacity, so equal loads are different rates",
     });
   const measured = rows.filter(
-    ({ measures, system }) => measures[UTILIZATION] && !ownMetricsOf(system.protocol).includes(UTILIZATION),
+    ({ measures, system }) =>
+      measures[UTILIZATION] &&
+      loadAmong([{ measure: UTILIZATION, statistic: "mean" }], system.protocol).length > 0,
   );
   const busiest = [...new Set(measured.flatMap((row) => row.busiest ?? row.bottleneck?.resource ?? []))];
   if (busiest.length > 0) {

@@ -2,6 +2,7 @@
 
 import { DomainError, orElse, show, UsageError } from "../../core/errors.ts";
 import { RESPONSE_TIME } from "../../core/general-metrics.ts";
+import { sharedRow } from "../../core/settings/shared-settings.ts";
 import { type Dimension, dimensionOfSiUnit } from "../../core/units.ts";
 import type { Note } from "../../core/warning.ts";
 import { type EquationModel, equationModel, isEquation } from "../../formula/short-equations.ts";
@@ -20,6 +21,7 @@ import {
   readMetric,
   referenceText,
 } from "../../measure/metrics/metrics.ts";
+import { findProtocol } from "../../protocols/index.ts";
 import type { ResultData, RunFacts } from "../../results/result-data.ts";
 import type { StudyRow } from "../../results/row.ts";
 import type { Interval } from "../../statistics/interval.ts";
@@ -42,9 +44,23 @@ interface Column {
   readonly factor: number;
 }
 
+/**
+ * Whether a name in a column is the user's, although a metric has it too. A metric of load gives way to any setting or
+ * equation. Any other gives way to a parameter that the user named, unless the user's protocol also has that metric.
+ */
+function isUsersName(name: string, { point, system }: StudyRow, defined: readonly string[]): boolean {
+  const { parameters = {}, measures = {}, isUserDefined } = findProtocol(system.protocol) ?? {};
+  const isSetting = Object.hasOwn(parameters, name);
+  if (isLoad(name)) return isSetting || name in point || defined.includes(name);
+  if (isSetting) return isUserDefined === true && !Object.hasOwn(measures, name);
+  return name in point && sharedRow(name) === undefined;
+}
+
 function readColumn({ rows }: ResultData, text: string, units: Readonly<Record<string, Dimension>>): Column {
   const named = new Map<string, MeasureReference>();
+  const defined = statementsOf(text).flatMap((one) => /^(\w+)\s*=(?!=)/.exec(one)?.[1] ?? []);
   const plain = text.replace(NAME, (name) => {
+    if (isUsersName(name, rows[0], defined)) return name;
     const reference = (metricNamed(name) || isLoad(name)) && readMetric(WHERE, name);
     if (!reference || !rows.some(({ measures }) => reference.measure in measures)) return name;
     named.set(name.replaceAll(".", "_"), reference);
@@ -154,9 +170,14 @@ export function withComputedColumn(
   const text = `Computed as ${meaning}${bare === 0 ? "" : `, with no valid confidence interval at ${bare} of ${estimates.length} points`}`;
   const notes: Note[] = [...(facts.notes ?? []), { code: "column", text, brief: text, metric: name }];
   const shown = facts.settings.measures === null ? facts.measures.slice(0, 1) : facts.measures;
-  const measures = [{ measure: name, statistic: "mean" }, ...shown];
+  const measures = [{ measure: name, statistic: "mean" }, ...shown.filter(({ measure }) => measure !== name)];
   return {
-    rows: result.rows.map((row, i) => ({ ...row, measures: { ...row.measures, [name]: estimates[i] } })),
+    rows: result.rows.map((row, i) => ({
+      ...row,
+      measures: { ...row.measures, [name]: estimates[i] },
+      // The column may replace a metric of load, on which models were judged.
+      comparisons: row.comparisons.filter(({ measure }) => measure !== name),
+    })),
     facts: {
       ...{ ...facts, measures, notes, modelNotes: notes.map((note) => note.text) },
       settings: { ...facts.settings, measures },
