@@ -89,6 +89,7 @@ import { unsimulatedPlot } from "../views/rows/unsimulated-plot.ts";
 import { attributionTable, comparisonTable } from "../views/tables/detail-tables.ts";
 import { extremeOf } from "../views/tables/record-methods.ts";
 import {
+  largestErrorOf,
   longRecords,
   type RecordOptions,
   type ResultRecord,
@@ -219,7 +220,8 @@ export class StudyResult<P extends PointShape = PointShape>
   }
 
   /**
-   * Returns whether the verdict is `agrees` for every compared metric at every selected point.
+   * Returns whether the verdict is `agrees` for every compared metric at every selected point. If you added a model,
+   * this claim, `differs`, and `largestError` are about yours, and not about the default ones.
    *
    * @throws UsageError if there is no verdict
    */
@@ -238,15 +240,7 @@ export class StudyResult<P extends PointShape = PointShape>
 
   /** Returns the largest magnitude of a model's relative error. It is NaN if a selected point has no error. */
   largestError(options: RecordOptions<P> = {}): number {
-    // A computed column that no model predicts gives way to the metric behind it.
-    const { columns, measures } = this.facts;
-    const main = this.mainMeasure.measure;
-    const isJudged = this.rows.some(({ comparisons }) => comparisons.some(({ measure }) => measure === main));
-    const simulated = columns?.[main] && !isJudged && measures.find(({ measure }) => !columns[measure]);
-    return this.records({ ...(simulated && { metrics: referenceText(simulated) }), ...options }).reduce(
-      (most, { error }) => Math.max(most, Math.abs(error)),
-      0,
-    );
+    return largestErrorOf(this, options);
   }
 
   /**

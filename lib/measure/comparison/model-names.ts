@@ -16,3 +16,14 @@ export function chosenModelId(where: string, compared: readonly CompareSpec[], c
   if (found === undefined) throw unknownName(where, "model", String(name), models.map(modelLabel));
   return found.id;
 }
+
+/** Returns the models that a result's claims are about: the user's own, or else the default ones. */
+export function claimedModels(compared: readonly CompareSpec[]): readonly CompareSpec[] {
+  const own = compared.filter(({ protocols }) => protocols === undefined);
+  return own.length > 0 ? own : compared;
+}
+
+/** Lists the user's models before the default ones, whenever they were added. */
+export const usersFirst = (compared: readonly CompareSpec[]): CompareSpec[] => [
+  ...new Set([...claimedModels(compared), ...compared]),
+];

@@ -10,6 +10,7 @@ import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
 import { type Note, notesOn } from "../../core/warning.ts";
 import type { Comparison } from "../../measure/comparison/comparison.ts";
+import { usersFirst } from "../../measure/comparison/model-names.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
 import {
   type MeasureReference,
@@ -72,7 +73,7 @@ interface Chosen {
 }
 
 function chooseComparison(where: string, result: ResultData, choice: ComparisonChoice): Chosen {
-  const { compared } = result.study;
+  const compared = usersFirst(result.study.compared);
   if (compared.length === 0)
     throw new UsageError(`${where} needs a model to compare, got none; add one with compareWith`);
   const ids = compared.map((spec) => spec.model.id);

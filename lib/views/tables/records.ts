@@ -2,8 +2,13 @@
 
 import { checkNames, show, UsageError } from "../../core/errors.ts";
 import { SI_UNIT } from "../../core/units.ts";
-import type { Comparison } from "../../measure/comparison/comparison.ts";
-import { chosenModelId, type ModelChoice } from "../../measure/comparison/model-names.ts";
+import type { CompareSpec, Comparison } from "../../measure/comparison/comparison.ts";
+import {
+  chosenModelId,
+  claimedModels,
+  type ModelChoice,
+  usersFirst,
+} from "../../measure/comparison/model-names.ts";
 import { countsOf, sampleOf } from "../../measure/estimation/estimates.ts";
 import { openIn, requestsIn } from "../../measure/estimation/requests.ts";
 import type { RunSummary } from "../../measure/estimation/task.ts";
@@ -37,7 +42,7 @@ export interface RecordOptions<P = PointShape> {
   readonly metrics?: MetricName | readonly MetricName[] | undefined;
   /** Keeps only some points, such as `{ nodes: [3, 5], bandwidth: "1 Gbit/s" }` or `(p) => p.nodes > 3`. */
   readonly where?: PointSelector<P>;
-  /** The compared model that predicts, or its name or ID. Defaults to the first one that applies at each point. */
+  /** The compared model that predicts, or its name or ID. Defaults to the first one that applies at each point, with yours before the default ones. */
   readonly model?: ModelChoice;
   /** Whether to return a record for each run, with `run` and `value`. The runs are simulated again. */
   readonly runs?: boolean;
@@ -101,6 +106,16 @@ export const withSettings = <Fields extends object>(settings: PointShape, fields
   ...fields,
 });
 
+/** Returns a row's comparison of a metric with the first of some models that applies. */
+function firstComparison(
+  { comparisons }: StudyRow,
+  metric: string,
+  models: readonly CompareSpec[],
+): Comparison | undefined {
+  const judged = comparisons.filter(({ measure, verdict }) => measure === metric && verdict !== null);
+  return models.flatMap(({ model: { id } }) => judged.filter(({ model }) => model === id))[0];
+}
+
 /** Builds the record of one metric in a row. */
 export function recordOf(
   result: ResultData,
@@ -115,9 +130,10 @@ export function recordOf(
     throw new UsageError(`${WHERE}: ${metric} was not measured; name it in the run's option measure`);
   const { dimension } = metricInfo(reference.measure, [row.system.protocol]);
   const { mean = Number.NaN, low = Number.NaN, high = Number.NaN } = simulatedAt(row, reference) ?? {};
-  const compared = row.comparisons.find(
-    (one) => one.measure === metric && (model === undefined ? one.verdict !== null : one.model === model),
-  );
+  const compared =
+    model === undefined
+      ? firstComparison(row, metric, usersFirst(result.study.compared))
+      : row.comparisons.find((one) => one.measure === metric && one.model === model);
   const measured = result.measurements.find(
     (one) => one.metric === metric && pointKey(one.point) === row.key,
   );
@@ -212,13 +228,49 @@ export function longRecords<P>(result: ResultData, options: RecordOptions<P>): R
   return shownAs(records, () => rowTable(records as never));
 }
 
-/** Returns the verdicts at the selected points, by default for all compared metrics. */
-export function verdictsOf<P>(result: ResultData, options: RecordOptions<P>): ResultRecord["verdict"][] {
-  const compared = result.rows
+/** Returns the IDs of the models that a claim is about, and the metrics on which they have a verdict. */
+function claimOf<P>(
+  { study, rows }: ResultData,
+  { model }: RecordOptions<P>,
+): Record<"ids" | "metrics", string[]> {
+  const ids =
+    model === undefined
+      ? claimedModels(study.compared).map((spec) => spec.model.id)
+      : [chosenModelId(WHERE, study.compared, model)];
+  const judged = rows
     .flatMap(({ comparisons }) => comparisons)
-    .filter(({ model, verdict }) => verdict !== null && model === (options.model ?? model));
-  const metrics = compared.length > 0 ? [...new Set(compared.map(({ measure }) => measure))] : undefined;
-  const verdicts = longRecords(result, { metrics, ...options }).map(({ verdict }) => verdict);
+    .filter((one) => one.verdict !== null && ids.includes(one.model));
+  return { ids, metrics: [...new Set(judged.map(({ measure }) => measure))] };
+}
+
+/** Returns the records of a claim. A default model stands in only for a metric that none of the claim's models predicts. */
+function claimedRecords<P>(
+  result: ResultData,
+  options: RecordOptions<P>,
+): Pick<ResultRecord, "verdict" | "error">[] {
+  const { ids, metrics } = claimOf(result, options);
+  return longRecords(result, options).map((record) =>
+    metrics.includes(record.metric) && !ids.includes(String(record.model))
+      ? { verdict: null, error: Number.NaN }
+      : record,
+  );
+}
+
+/** Returns the verdicts at the selected points, by default for all metrics on which the claimed models are judged. */
+export function verdictsOf<P>(result: ResultData, options: RecordOptions<P>): ResultRecord["verdict"][] {
+  const { metrics } = claimOf(result, options);
+  const all = { ...(metrics.length > 0 && { metrics }), ...options };
+  const verdicts = claimedRecords(result, all).map(({ verdict }) => verdict);
   if (verdicts.some(Boolean)) return verdicts;
   throw new UsageError("study: no model has a verdict at the selected points; add one with compareWith");
+}
+
+/** Implements `StudyResult.largestError`. The default metric is the first main one that the claimed models predict. */
+export function largestErrorOf<P>(result: ResultData, options: RecordOptions<P>): number {
+  const { metrics: judged } = claimOf(result, options);
+  const metrics = result.facts.measures.map(referenceText).find((name) => judged.includes(name)) ?? judged[0];
+  return claimedRecords(result, { metrics, ...options }).reduce(
+    (most, { error }) => Math.max(most, Math.abs(error)),
+    0,
+  );
 }
