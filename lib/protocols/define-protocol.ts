@@ -1,5 +1,6 @@
 /** `defineProtocol`, which validates and registers a user-defined protocol. */
 import { checkNames, checkNestedKeys, DomainError, show, UsageError } from "../core/errors.ts";
+import { DIRECTIONS } from "../core/general-metrics.ts";
 import type { GivenFor, ParameterTable, ValuesOf } from "../core/settings/parameters.ts";
 import { SHARED_KEYS } from "../core/settings/shared-settings.ts";
 import { IS_GIVEN } from "../core/spec/setting-values.ts";
@@ -373,11 +374,13 @@ function checkDeclarations({ name, parameters = {}, ...definition }: AnyDefiniti
       "dimension",
       "title",
       "meaning",
+      "better",
       "of",
       "moment",
       "isObserved",
     ]);
     checkNames(name, `dimension of measures.${key}`, [String(measure.dimension)], Object.keys(SI_UNIT));
+    checkNames(name, `better of measures.${key}`, [String(measure.better ?? "lower")], DIRECTIONS);
     mustBeFunction(name, `measures.${key}.of`, measure.of);
   }
   if (durable !== undefined) checkNestedKeys(name, "durable", durable, ["empty", "store"]);

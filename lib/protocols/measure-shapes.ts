@@ -17,6 +17,7 @@ export const leaderMeasures: Readonly<Record<string, OwnMeasure>> = {
   leaderChanges: {
     dimension: "one",
     title: "leader changes",
+    better: "lower",
     meaning: "number of times that a node became leader",
     of: total("timesLed"),
   },
@@ -27,6 +28,7 @@ export const fastPathMeasures: Readonly<Record<string, OwnMeasure>> = {
   fastPathShare: {
     dimension: "one",
     title: "fast-path fraction",
+    better: "higher",
     meaning: "fraction of committed commands that took the fast path",
     of: shareOf("fastCommits", "slowCommits"),
   },
@@ -39,6 +41,7 @@ export const fastPathMeasures: Readonly<Record<string, OwnMeasure>> = {
 export const timeToCommit: OwnMeasure = {
   dimension: "time",
   title: "time to commit",
+  better: "lower",
   meaning:
     "mean time from a command's proposal to its commit at the proposing replica; unlike commit latency, it excludes waiting for dependencies to execute; a command that is still uncommitted at the end of the run counts if it has waited longer than the rpcTimeout setting",
   of: perOther("commitSeconds", "ownCommits"),
@@ -53,18 +56,21 @@ export const lockMeasures: Readonly<Record<"lateWrites" | "refusedWrites" | "aba
     lateWrites: {
       dimension: "one",
       title: "late writes",
+      better: "lower",
       meaning: "writes that the resource accepted after a write from a later lock holder",
       of: total("late"),
     },
     refusedWrites: {
       dimension: "one",
       title: "rejected writes",
+      better: "lower",
       meaning: "writes that fencing rejected",
       of: total("refused"),
     },
     abandonedVisits: {
       dimension: "one",
       title: "abandoned critical sections",
+      better: "lower",
       meaning: "critical sections in which the client noticed that it had lost the lock and did not write",
       of: total("abandoned"),
     },
@@ -76,6 +82,7 @@ export const lockMeasures: Readonly<Record<"lateWrites" | "refusedWrites" | "aba
 export const refusedShare = (refused: string, requested: string): OwnMeasure => ({
   dimension: "one",
   title: "rejected requests",
+  better: "lower",
   meaning: "fraction of client requests that were rejected, on arrival or because their last attempt failed",
   of: partOf(refused, requested),
 });
@@ -87,6 +94,7 @@ export const refusedShare = (refused: string, requested: string): OwnMeasure => 
 export const busiestShare = (served: string): OwnMeasure => ({
   dimension: "one",
   title: "load on the busiest server",
+  better: "lower",
   meaning: "fraction of all requests that the busiest server handled",
   of: largestShare(served),
 });
@@ -96,6 +104,7 @@ export const stalenessMeasures: Readonly<Record<"staleShare" | "versionsBehind" 
   staleShare: {
     dimension: "one",
     title: "stale reads",
+    better: "lower",
     meaning:
       "fraction of reads that returned a stale value; a value is stale if a write that is newer in the store's version order had completed before the read began",
     of: partOf("staleReads", "reads"),
@@ -103,12 +112,14 @@ export const stalenessMeasures: Readonly<Record<"staleShare" | "versionsBehind" 
   versionsBehind: {
     dimension: "one",
     title: "versions behind",
+    better: "lower",
     meaning: "mean number of completed, newer writes that a read missed, over all reads",
     of: perOther("versionsMissed", "reads"),
   },
   staleAge: {
     dimension: "time",
     title: "age of stale reads",
+    better: "lower",
     meaning:
       "mean time for which a stale read's value had been out of date, measured from the completion of the first write that the read missed",
     of: perOther("secondsStale", "staleReads"),
@@ -123,6 +134,7 @@ export const stalenessMeasures: Readonly<Record<"staleShare" | "versionsBehind" 
 export const mistakeRateMeasure: OwnMeasure = {
   dimension: "rate",
   title: "mistake rate",
+  better: "lower",
   meaning: "rate at which a live node is falsely suspected, per node that monitors it",
   of: perOther("mistakes", "watched"),
 };
@@ -131,6 +143,7 @@ export const mistakeRateMeasure: OwnMeasure = {
 export const messageRateMeasure: OwnMeasure = {
   dimension: "rate",
   title: "messages per node per second",
+  better: "lower",
   meaning: "messages sent per second, averaged over all nodes",
   of: (counts, seconds) => meanOfNodes("sent")(counts, seconds) / seconds,
 };
@@ -142,6 +155,7 @@ export const blockingMeasures: Readonly<Record<"blockedShare" | "blockedTime", O
   blockedShare: {
     dimension: "one",
     title: "fraction blocked",
+    better: "lower",
     meaning:
       "fraction of yes votes after which the participant was blocked, meaning that it requested the outcome twice without a reply; includes participants that are still blocked at the end of the run",
     of: partOf("blocked", "resolved"),
@@ -149,6 +163,7 @@ export const blockingMeasures: Readonly<Record<"blockedShare" | "blockedTime", O
   blockedTime: {
     dimension: "time",
     title: "blocked time",
+    better: "lower",
     meaning: "mean time from a blocked participant's yes vote until it learns the outcome or the run ends",
     of: perOther("secondsBlocked", "blocked"),
   },
@@ -158,6 +173,7 @@ export const blockingMeasures: Readonly<Record<"blockedShare" | "blockedTime", O
 export const restartsMeasure: OwnMeasure = {
   dimension: "one",
   title: "restarts",
+  better: "lower",
   meaning: "restarts per committed transaction",
   of: perOther("restarts", "committed"),
 };
@@ -174,12 +190,14 @@ export const lockWaitMeasures: Readonly<Record<"lockWaitShare" | "lockWait", Own
   lockWaitShare: {
     dimension: "one",
     title: "contended locks",
+    better: "lower",
     meaning: "fraction of lock requests that had to wait",
     of: partOf("waits", "lockings"),
   },
   lockWait: {
     dimension: "time",
     title: "lock wait time",
+    better: "lower",
     meaning:
       "mean wait of contended lock requests that were granted; a request that is still waiting at the end of the run counts if it has waited longer than rpcTimeout",
     of: perOther("secondsWaited", "waited"),
@@ -192,6 +210,7 @@ export const lockWaitMeasures: Readonly<Record<"lockWaitShare" | "lockWait", Own
 export const anomalyShareMeasure: OwnMeasure = {
   dimension: "one",
   title: "transactions with an anomaly",
+  better: "lower",
   meaning:
     "fraction of transactions with an anomaly that serializability forbids, such as write skew or a lost update",
   of: partOf("anomalous", "transactions"),

@@ -7,7 +7,7 @@
  * of its state, so this module saves them first.
  */
 import { DomainError } from "../core/errors.ts";
-import { GENERAL_NAMES, RESPONSE_TIME } from "../core/general-metrics.ts";
+import { type Direction, GENERAL_NAMES, RESPONSE_TIME } from "../core/general-metrics.ts";
 import type { ParameterTable, ValuesOf } from "../core/settings/parameters.ts";
 import type { Dimension } from "../core/units.ts";
 import type { AnyProtocol } from "./protocol.ts";
@@ -46,6 +46,8 @@ export interface OwnMeasure {
   /** Short label for chart axes and tables. */
   readonly title: string;
   readonly meaning: string;
+  /** The direction in which it improves. It decides a target without an operator, and the winner of a crossover. */
+  readonly better?: Direction;
   /** Computes the metric from each node's counters over `seconds`. Returns NaN if there is no data. */
   of(counts: readonly Counts[], seconds: number): number;
   /** True if the metric accumulates over time, like machine hours. By default, it is a mean. */
@@ -76,7 +78,7 @@ export interface OwnMeasure {
 export const timeUntil = <Node extends object>(
   share: number,
   is: (node: Node) => boolean,
-  said: Pick<OwnMeasure, "title" | "meaning">,
+  said: Pick<OwnMeasure, "title" | "meaning" | "better">,
 ): OwnMeasure => ({
   dimension: "time",
   ...said,
@@ -93,7 +95,7 @@ export const timeUntil = <Node extends object>(
  * @example observed({ title: "time to first token", meaning: "from the request to the first token" }).dimension; // => "time"
  */
 export const observed = (
-  said: Pick<OwnMeasure, "title" | "meaning"> & Partial<Pick<OwnMeasure, "dimension">>,
+  said: Pick<OwnMeasure, "title" | "meaning" | "better"> & Partial<Pick<OwnMeasure, "dimension">>,
 ): OwnMeasure => ({ dimension: "time", ...said, of: () => Number.NaN, isObserved: true });
 
 /** The events that a metric counted in one run, and the total that they are measured against. */

@@ -4,6 +4,8 @@
  * A metric's name includes its subject, as in `latency(GET /cart)`, so tables and stored results need no
  * registry.
  */
+
+import type { MetricInfo } from "../core/general-metrics.ts";
 import type { NetworkSpec, NodeId, SystemSpec } from "../core/spec/system.ts";
 import type { Warning } from "../core/warning.ts";
 import type { OfferedLoad } from "./capacity.ts";
@@ -66,13 +68,11 @@ export function endpointOfMeasure(name: string): string | undefined {
 export const isServiceUtilization = (name: string): boolean => NAME.exec(name)?.[1] === "utilization";
 
 /** Describes the metric of an endpoint or service. Returns undefined for other metrics. */
-export function deploymentInfo(
-  name: string,
-): Pick<OwnMeasure, "dimension" | "title" | "meaning"> | undefined {
+export function deploymentInfo(name: string): MetricInfo | undefined {
   const [, kind, subject] = NAME.exec(name) ?? [];
   if (kind === undefined) return undefined;
   const [dimension, title, meaning] = KINDS[kind as keyof typeof KINDS];
-  return { dimension, title: `${title} ${subject}`, meaning };
+  return { dimension, title: `${title} ${subject}`, meaning, better: "lower" };
 }
 
 /** Returns all of a protocol's own metrics under the given settings. */

@@ -6,9 +6,9 @@
  * The name fully describes the metric, so studies, tables, and stored results need no registry.
  */
 import { UsageError, unknownName } from "../core/errors.ts";
+import type { MetricInfo } from "../core/general-metrics.ts";
 import type { FaultSpec } from "../core/spec/fault-types.ts";
 import type { SystemSpec } from "../core/spec/system.ts";
-import type { Dimension } from "../core/units.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
 /** The parts of a recovery metric's name. */
@@ -77,9 +77,7 @@ const CONDITION_TITLES: ReadonlyMap<string, string> = new Map([
 const words = (name: string): string => name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
 /** Returns the dimension, title, and meaning of a recovery metric, or undefined for other metrics. */
-export function recoveryMetricInfo(
-  name: string,
-): { readonly dimension: Dimension; readonly title: string; readonly meaning: string } | undefined {
+export function recoveryMetricInfo(name: string): MetricInfo | undefined {
   const moment = readRecoveryMetric(name);
   if (moment === undefined) return undefined;
   const from = moment.ends ? `end of ${moment.fault}` : moment.fault;
@@ -88,11 +86,13 @@ export function recoveryMetricInfo(
     ? {
         dimension: "one",
         title: `not reached after ${from}: ${until}`,
+        better: "lower",
         meaning: `fraction of runs that never reached "${until.trim()}" after the first ${from}`,
       }
     : {
         dimension: "time",
         title: `time from ${from} until ${until}`,
+        better: "lower",
         meaning: `time from the first ${from} in a run until "${until.trim()}" holds`,
       };
 }

@@ -4,8 +4,9 @@
  *
  * The name includes the role, so studies, tables, and stored results need no registry.
  */
+
+import type { MetricInfo } from "../core/general-metrics.ts";
 import type { RoleSpec } from "../core/spec/system.ts";
-import type { Dimension } from "../core/units.ts";
 
 const PREFIX = "latencyOf";
 
@@ -22,15 +23,14 @@ export function roleOfMeasure(name: string): string | undefined {
   return first === undefined ? undefined : `${first.toLowerCase()}${rest}`;
 }
 
-/** Returns the dimension, title, and meaning of a per-role latency metric, or undefined for other metrics. */
-export function roleInfo(
-  name: string,
-): { readonly dimension: Dimension; readonly title: string; readonly meaning: string } | undefined {
+/** Returns the description of a per-role latency metric, or undefined for other metrics. */
+export function roleInfo(name: string): MetricInfo | undefined {
   const role = roleOfMeasure(name);
   if (role === undefined) return undefined;
   return {
     dimension: "time",
     title: `latency of ${role}`,
+    better: "lower",
     meaning: `time that clients with the role ${role} wait for a reply; successful operations only`,
   };
 }

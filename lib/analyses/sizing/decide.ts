@@ -137,6 +137,8 @@ export class Search {
       isOrdered &&
       !highest &&
       !this.question.isOneOfMany &&
+      // The capacity does not depend on the load.
+      requirements.some(({ reference }) => reference.measure !== "capacity") &&
       hasClients(from.workloadAt(points[0]));
     const withMoreLoad = checksHeadroom ? { load: HEADROOM_FACTOR, index: await this.headroom(index) } : null;
     const shown = index ?? this.count - 1;

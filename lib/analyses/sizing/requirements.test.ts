@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { scenario, study } from "../../index.ts";
 import { slow } from "../../slow.fixture.ts";
 import { readRequirements, requirementText, type Targets } from "./requirements.ts";
 import { targets } from "./sizing.fixture.ts";
@@ -20,8 +21,31 @@ test("the operator decides whether a limit is a maximum or a minimum", () => {
     }
 });
 
-slow("without an operator, only a throughput is a minimum", () => {
-  assert.deepEqual(read({ throughput: 5, clientLatency: "2 s" }), "throughput >= 5/s, clientLatency <= 2 s");
+test("without an operator, a target follows its metric's direction", () => {
+  const limits = { throughput: 5, capacity: "450/s", clientLatency: "2 s", utilization: 0.7 };
+  assert.equal(
+    read(limits),
+    "throughput >= 5/s, capacity >= 450/s, clientLatency <= 2 s, utilization <= 0.7",
+  );
+  const [hits, wait] = readRequirements("test", { prefixHits: 0.9, firstToken: "1 s" }, "llm-serving");
+  assert.deepEqual([hits.isUpper, wait.isUpper, hits.notes, wait.notes], [false, true, undefined, undefined]);
+});
+
+test("a metric without a direction keeps an upper limit, and a note names the other operator", () => {
+  const [open] = readRequirements("test", { running: 8 }, "llm-serving");
+  assert.equal(open.isUpper, true);
+  assert.match(String(open.notes), /is an upper limit\. For a lower one, write "running >= 8"/);
+  assert.equal(readRequirements("test", { running: "<= 8" }, "llm-serving")[0].notes, undefined);
+});
+
+slow("five servers of 10 ms meet a capacity of 450/s", async () => {
+  const pool = study(scenario("station", { serviceTime: "10 ms", rate: 50 }));
+  const found = await pool.size(
+    { servers: [1, 8] },
+    { meet: { capacity: "450/s" }, seed: 1, workers: 1, progress: false },
+  );
+  assert.deepEqual(found.answer, { servers: 5 });
+  assert.doesNotMatch(String(found), /headroom/);
 });
 
 test("a limit may be zero unless it is a maximum time, and may never be negative", () => {

@@ -14,7 +14,8 @@ import { profileOf } from "../../simulation/profile.ts";
 
 /**
  * The targets (SLOs) that a system must meet. Give a string such as `"clientLatency.p99 <= 100 ms"`, an array
- * of such strings, or an object such as `{ "clientLatency.p99": ms(100) }`.
+ * of such strings, or an object such as `{ "clientLatency.p99": ms(100) }`. A limit without an operator is a minimum
+ * if a higher value is better, as for the capacity or a hit rate, and otherwise a maximum.
  */
 export type Targets = string | readonly string[] | Readonly<Record<string, number | string>>;
 
@@ -25,14 +26,11 @@ export interface Requirement {
   /** True if the limit is a maximum, and false if it is a minimum. */
   readonly isUpper: boolean;
   readonly limit: number;
-  /** Says which quantity a target without one is about, if the system's table shows another. */
-  readonly note?: string;
+  /** Say how the target was read, if it leaves its metric or its direction open. */
+  readonly notes?: readonly string[];
 }
 
 const EXAMPLE = '"clientLatency.p99 <= 100 ms"';
-
-/** Metrics for which a limit without a comparison operator is a minimum rather than a maximum. */
-const MORE_IS_BETTER = ["throughput"];
 
 /**
  * Parses and validates the targets of a search.
@@ -72,30 +70,33 @@ function fromEntry(
 ): Requirement {
   const match = typeof limit === "string" ? /^\s*(<=|>=|<|>|≤|≥)\s*(.+)$/.exec(limit) : null;
   if (match !== null) return requirement(where, [name, match[2]], /^[<≤]/.test(match[1]), protocol);
-  return requirement(
-    where,
-    [name, limit],
-    !MORE_IS_BETTER.includes(readMetric(where, name).measure),
-    protocol,
-  );
+  return requirement(where, [name, limit], undefined, protocol);
 }
 
+/** @param statedUpper whether the operator makes the limit a maximum. Without one, the metric's direction decides. */
 function requirement(
   where: string,
   [name, given]: readonly [string, number | string],
-  isUpper: boolean,
+  statedUpper: boolean | undefined,
   protocol: string,
 ): Requirement {
   const { main, hasArrivals, quantities } = profileOf(findProtocol(protocol));
   const isBare = main !== undefined && (quantileOfLabel(name) !== undefined || name === "mean");
   const reference = readMetric(where, isBare ? `${hasArrivals ? "responseTime" : main}.${name}` : name);
-  const { dimension } = metricInfo(reference.measure, [protocol]);
+  const { dimension, better } = metricInfo(reference.measure, [protocol]);
+  const isUpper = statedUpper ?? better !== "higher";
   const limit = parseQuantity(`${where}: ${name}`, given, dimension);
   const hasSign = reference.measure in quantities && limit < 0;
   if (!(limit >= 0 || hasSign) || (isUpper && limit === 0 && dimension === "time"))
     throw new DomainError(`${where}: ${name} must be > 0, got ${show(given)}`);
   const found = { reference, dimension, isUpper, limit };
-  if (!isBare || !hasArrivals) return found;
+  const notes =
+    statedUpper === undefined && better === undefined
+      ? [
+          `The target for ${name} has no operator, so it is an upper limit. For a lower one, write "${requirementText({ ...found, isUpper: false })}".`,
+        ]
+      : [];
+  if (!isBare || !hasArrivals) return notes.length > 0 ? { ...found, notes } : found;
   const { kind, dimension: own } = quantities[main];
   const example =
     kind === "sample" && own === "time"
@@ -103,7 +104,9 @@ function requirement(
       : `${main} <= …`;
   return {
     ...found,
-    note: `The ${name} is that of responseTime, the lifetime of a request's process. For ${main}, write "${example}".`,
+    notes: [
+      `The ${name} is that of responseTime, the lifetime of a request's process. For ${main}, write "${example}".`,
+    ],
   };
 }
 

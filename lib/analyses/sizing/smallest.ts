@@ -308,7 +308,7 @@ export function problemOf(
     { system, workload: from.workloadAt(points[0]) },
   );
   return {
-    notes: [...new Set(requirements.flatMap(({ note }) => note ?? []))],
+    notes: [...new Set(requirements.flatMap(({ notes = [] }) => notes))],
     from,
     name,
     points,

@@ -68,7 +68,13 @@ const TRAFFIC: Readonly<Record<string, TrafficMetric>> = Object.fromEntries(
   Object.entries(SCOPES).flatMap(([scope, [after, meaning]]) =>
     Object.entries(QUANTITIES).map(([quantity, { what, title, ...own }]) => [
       SHORT_NAMES[scope + quantity] ?? scope + quantity,
-      { ...own, scope: scope as TrafficMetric["scope"], title: title + after, meaning: `${what} ${meaning}` },
+      {
+        ...own,
+        scope: scope as TrafficMetric["scope"],
+        title: title + after,
+        better: "lower",
+        meaning: `${what} ${meaning}`,
+      },
     ]),
   ),
 );
@@ -77,6 +83,7 @@ export const LOAD_METRICS: Readonly<Record<string, MetricInfo>> = {
   [UTILIZATION]: {
     dimension: "one",
     title: "utilization of the busiest resource",
+    better: "lower",
     meaning:
       "fraction of the measured time that the busiest CPU, link, disk, or resource of the protocol was busy",
   },
@@ -84,11 +91,13 @@ export const LOAD_METRICS: Readonly<Record<string, MetricInfo>> = {
   [MEAN_LAG]: {
     dimension: "time",
     title: "replica lag",
+    better: "lower",
     meaning: "age of the oldest committed write that a running replica has not applied, averaged over time",
   },
   [MAX_LAG]: {
     dimension: "time",
     title: "maximum replica lag",
+    better: "lower",
     meaning: "highest replica lag in a run",
   },
 };

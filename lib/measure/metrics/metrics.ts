@@ -21,6 +21,7 @@ import { ownProtocols } from "../../protocols/registry.ts";
 import type { MetricSuffixes } from "../../protocols/settings/names.ts";
 import type { OwnMeasure, TalliedMeasure } from "../../simulation/custom-metrics.ts";
 import { deploymentInfo, endpointLatency, endpointOfMeasure } from "../../simulation/deployment.ts";
+import type { QuantityInfo } from "../../simulation/processes/model.ts";
 import { QUANTITY_SUFFIXES } from "../../simulation/processes/model.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import { readRecoveryMetric, recoveryMetricInfo, timeName } from "../../simulation/recovery-metric-names.ts";
@@ -41,12 +42,14 @@ export const COSTS = {
   monthlyCost: {
     dimension: "one",
     title: "cost per month [$]",
+    better: "lower",
     meaning:
       "US dollars per month for machines, inter-site traffic, and requests at this load, if the system has prices",
   },
   costPerMillion: {
     dimension: "one",
     title: "cost per million requests [$]",
+    better: "lower",
     meaning: "US dollars per million requests served, if the system has prices",
   },
 } as const satisfies Readonly<Record<string, MetricInfo>>;
@@ -59,6 +62,7 @@ const ON_REQUEST = {
   capacity: {
     dimension: "rate",
     title: "capacity",
+    better: "higher",
     meaning:
       "highest sustained rate of successful operations, for the workload's mix of requests and clients",
   },
@@ -118,15 +122,24 @@ function groupInfo(name: string): MetricInfo | undefined {
       title: `fraction of ${label}`,
       meaning: `${label}: fraction of successful requests`,
     };
-  const { dimension, title, meaning } = LATENCIES[latency as LatencyName];
-  return { dimension, title: `${title} of ${label}`, meaning: `${label}: ${meaning}` };
+  const whole = LATENCIES[latency as LatencyName];
+  return { ...whole, title: `${whole.title} of ${label}`, meaning: `${label}: ${whole.meaning}` };
 }
+/** A wait should be short, and so should a queue. The direction of any other quantity of processes is unknown. */
+const directionOf = (
+  name: string,
+  { isElapsed, isAutomatic }: Partial<QuantityInfo> = {},
+): Pick<MetricInfo, "better"> =>
+  isElapsed || (isAutomatic && !name.includes(".level")) ? { better: "lower" } : {};
 const ownMeasure = (protocol: string, name: string): MetricInfo[] => {
   const all = [learnedMetrics(protocol), findProtocol(protocol)?.measures ?? {}];
   return all
     .filter((measures) => Object.hasOwn(measures, name))
     .slice(0, 1)
-    .map((measures) => measures[name]);
+    .map((measures) => ({
+      ...directionOf(name, profileOf(findProtocol(protocol)).quantities[name]),
+      ...measures[name],
+    }));
 };
 /**
  * Returns true if a metric has quantiles: a latency, a role's latency, or a value that a protocol observes

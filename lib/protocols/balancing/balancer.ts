@@ -208,6 +208,7 @@ export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = 
     attemptsPerRequest: {
       dimension: "one",
       title: "attempts per request",
+      better: "lower",
       meaning:
         "number of attempts sent to servers per request, including fan-out, retries, and hedged or tied copies",
       of: atLeastOnePer("attempts", "requests"),
@@ -216,6 +217,7 @@ export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = 
     rejectedShare: {
       dimension: "one",
       title: "attempts rejected",
+      better: "lower",
       meaning: "fraction of attempts rejected because the server's queue was full",
       of: partOf("rejected", "attempts"),
     },

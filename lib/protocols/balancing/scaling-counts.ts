@@ -99,6 +99,7 @@ export const scalingMeasures: Readonly<Record<string, OwnMeasure>> = {
   machineTime: {
     dimension: "time",
     title: "machine time",
+    better: "lower",
     meaning: "total time for which servers were in use or starting (machine hours); only with an autoscaler",
     addsUp: true,
     of: whenScaled("scaledSeconds"),
@@ -106,6 +107,7 @@ export const scalingMeasures: Readonly<Record<string, OwnMeasure>> = {
   serversInUse: {
     dimension: "one",
     title: "servers in use",
+    better: "lower",
     meaning:
       "mean number of servers or pods that are in use or starting, and therefore billed; only with an autoscaler",
     of: (nodes, seconds) =>
@@ -114,6 +116,7 @@ export const scalingMeasures: Readonly<Record<string, OwnMeasure>> = {
   timeAboveTarget: {
     dimension: "time",
     title: "time above target",
+    better: "lower",
     meaning: "time for which utilization exceeded the autoscaler's target plus its tolerance",
     addsUp: true,
     of: whenScaled("secondsAbove"),
@@ -121,6 +124,7 @@ export const scalingMeasures: Readonly<Record<string, OwnMeasure>> = {
   scalingReversals: {
     dimension: "one",
     title: "scaling reversals",
+    better: "lower",
     meaning: "number of times that the autoscaler switched between scaling up and scaling down (flapping)",
     addsUp: true,
     of: whenScaled("reversals"),

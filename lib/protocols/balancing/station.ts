@@ -242,6 +242,7 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
     readResponseTime: {
       dimension: "time",
       title: "response time of reads",
+      better: "lower",
       meaning:
         "mean time that a read spends queued and in service at a station, excluding waits for a paused node or its CPU",
       of: perOther("readSeconds", "reads"),
@@ -249,6 +250,7 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
     writeResponseTime: {
       dimension: "time",
       title: "response time of writes",
+      better: "lower",
       meaning:
         "mean time that a write spends queued and in service at a station, excluding waits for a paused node or its CPU",
       of: perOther("writeSeconds", "writes"),
@@ -256,6 +258,7 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
     busyServers: {
       dimension: "one",
       title: "busy servers",
+      better: "lower",
       meaning: "mean number of busy servers, summed over all stations",
       of: (counts, seconds) => counts.reduce((sum, count) => sum + count.busySeconds, 0) / seconds,
     },

@@ -283,6 +283,7 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
   measures: {
     untilAllSent: timeUntil(1, ({ hasSentAll }: CausalNode) => hasSentAll, {
       title: "time until all messages are sent",
+      better: "lower",
       meaning: "time from the start of the run until every node has sent all its messages",
     }),
     concurrentShare: fractionMetric(
@@ -293,14 +294,18 @@ export const causalMessages: Protocol<typeof parameters, CausalNode, CausalMessa
     hybridAhead: {
       dimension: "time",
       title: "hybrid clock lead",
+      better: "lower",
       meaning: "mean amount by which a hybrid timestamp is ahead of the node's physical clock",
       of: counted.per("secondsAhead", "events"),
     },
-    hybridWithinSkew: fractionMetric(
-      "hybrid timestamps within the skew",
-      "fraction of events whose hybrid timestamp is ahead of the node's physical clock by no more than the skew setting",
-      counted.part("withinSkew", "events"),
-    ),
+    hybridWithinSkew: {
+      dimension: "one",
+      title: "hybrid timestamps within the skew",
+      better: "higher",
+      meaning:
+        "fraction of events whose hybrid timestamp is ahead of the node's physical clock by no more than the skew setting",
+      of: counted.part("withinSkew", "events"),
+    },
     hybridCounter: fractionMetric(
       "hybrid clock counter",
       "mean logical counter of the hybrid timestamps",

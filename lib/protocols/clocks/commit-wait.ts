@@ -215,12 +215,14 @@ const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> =
     commitWait: {
       dimension: "time",
       title: "commit wait",
+      better: "lower",
       meaning: "mean time from the commit of a transaction's log entry until its reply",
       of: counted.per("secondsWaited", "answered"),
     },
     outOfOrder: {
       dimension: "one",
       title: "out-of-order commits",
+      better: "lower",
       meaning:
         "fraction of commits whose timestamp is not later than that of every commit that completed before they started",
       of: counted.part("outOfOrder", "stamped"),

@@ -252,12 +252,14 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   mistakeDuration: {
     dimension: "time",
     title: "mistake duration",
+    better: "lower",
     meaning: "mean time until a false suspicion is corrected, or until the run ends",
     of: perOther("mistaken", "mistakes"),
   },
   queryAccuracy: {
     dimension: "one",
     title: "query accuracy probability",
+    better: "higher",
     meaning: "fraction of time during which a live node is trusted",
     of: tallied(
       (counts, seconds) => 1 - perOther("mistaken", "watched")(counts, seconds),

@@ -164,15 +164,18 @@ export const gossip: Protocol<typeof parameters, GossipNode, GossipMessage> = {
   measures: {
     untilAllKnow: timeUntil(1, knows, {
       title: "time until all know",
+      better: "lower",
       meaning: "time from the start until every node knows the rumor",
     }),
     untilHalfKnow: timeUntil(0.5, knows, {
       title: "time until half know",
+      better: "lower",
       meaning: "time from the start until half of the nodes know the rumor",
     }),
     messagesPerNode: {
       dimension: "one",
       title: "messages per node",
+      better: "lower",
       meaning: "mean number of messages sent per node",
       of: meanOfNodes("sent"),
     },

@@ -222,6 +222,7 @@ export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMess
     residue: {
       dimension: "one",
       title: "residue",
+      better: "lower",
       meaning: "fraction of nodes that never receive the rumor",
       of: tallied(
         ifComplete((counts, seconds) => 1 - meanOfNodes("knows")(counts, seconds)),
@@ -233,23 +234,27 @@ export const rumourMongering: Protocol<typeof parameters, RumourNode, RumourMess
     traffic: {
       dimension: "one",
       title: "traffic",
+      better: "lower",
       meaning: "mean number of times that a node sends the rumor",
       of: ifComplete(meanOfNodes("told")),
     },
     timeToHear: {
       dimension: "time",
       title: "time to hear",
+      better: "lower",
       meaning: "mean time from the start until a node receives the rumor, among nodes that receive it",
       of: ifComplete(perOther("heard", "knows")),
     },
     lastToHear: {
       dimension: "time",
       title: "time until the last node hears",
+      better: "lower",
       meaning: "time from the start until the last node receives the rumor, among nodes that receive it",
       of: ifComplete((counts) => counts.reduce((last, { heard = 0 }) => Math.max(last, heard), 0)),
     },
     untilQuiet: timeUntil(1, ({ tells }: RumourNode) => tells === 0, {
       title: "time until quiet",
+      better: "lower",
       meaning: "time from the start until all nodes have stopped spreading the rumor",
     }),
   },

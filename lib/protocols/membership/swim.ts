@@ -279,6 +279,7 @@ export const swim: Protocol<typeof parameters, SwimNode, SwimMessage, object, Sw
     failedProbes: {
       dimension: "one",
       title: "failed probes",
+      better: "lower",
       meaning: "fraction of probes that get neither a direct nor an indirect ack",
       of: partOf("unanswered", "probes"),
     },

@@ -4,6 +4,7 @@ import { type Counts, type OwnMeasure, partOf } from "../../simulation/custom-me
 export const lostWrites: OwnMeasure = {
   dimension: "one",
   title: "lost writes",
+  better: "lower",
   isLoss: true,
   meaning:
     "fraction of acknowledged writes lost in a failover, counted when the old primary rejoins or the run ends",

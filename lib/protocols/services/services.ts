@@ -297,6 +297,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
     busiestWorkers: {
       dimension: "one",
       title: "worker utilization, busiest server",
+      better: "lower",
       meaning:
         "mean fraction of the busiest server's workers that are in use, including those blocked on calls",
       of: (nodes, seconds) =>
@@ -305,18 +306,21 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
     attemptsPerCall: {
       dimension: "one",
       title: "attempts per call",
+      better: "lower",
       meaning: "retry amplification: number of attempts sent per call, including retries and hedged requests",
       of: perOther("attempts", "calls"),
     },
     abandonedShare: {
       dimension: "one",
       title: "late replies",
+      better: "lower",
       meaning: "fraction of attempts whose reply arrived after the caller had stopped waiting",
       of: partOf("late", "attempts"),
     },
     lostMessageShare: {
       dimension: "one",
       title: "queued messages lost",
+      better: "lower",
       meaning:
         "fraction of the messages from queue steps that were rejected, failed, or were lost in a crash or on the network",
       isLoss: true,
@@ -325,6 +329,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
     cacheHitShare: {
       dimension: "one",
       title: "cache hits",
+      better: "higher",
       meaning: "cache hit rate: fraction of cache lookups that hit",
       of: (nodes) => countOf(nodes, "hits") / (countOf(nodes, "hits") + countOf(nodes, "misses")),
     },

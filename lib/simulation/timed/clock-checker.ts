@@ -114,6 +114,7 @@ const clockMetric =
 const time = (title: string, meaning: string, of: OwnMeasure["of"]): OwnMeasure => ({
   dimension: "time",
   title,
+  better: "lower",
   meaning,
   of,
 });
@@ -138,6 +139,7 @@ export const clockMeasures: Readonly<Record<string, OwnMeasure>> = {
   clockRight: {
     dimension: "one",
     title: "fraction of readings within the bound",
+    better: "higher",
     meaning: "fraction of clock readings whose interval contained the true time",
     of: partOf("right", "readings"),
   },

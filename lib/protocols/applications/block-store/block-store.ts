@@ -316,17 +316,20 @@ export const blockStore: Protocol<
   measures: {
     repairTime: observed({
       title: "re-replication time",
+      better: "lower",
       meaning: "time from a dead node's last heartbeat until a replica that it held has been re-created",
     }),
     atOneCopy: {
       dimension: "one",
       title: "blocks down to one replica",
+      better: "lower",
       meaning: "number of blocks that a node failure left with a single replica",
       of: total("atOneCopy"),
     },
     lostBlocks: {
       dimension: "one",
       title: "blocks with no replica",
+      better: "lower",
       meaning:
         "number of blocks that a node failure left with no replica, even if the node later recovered; includes the warm-up",
       of: total("lost"),

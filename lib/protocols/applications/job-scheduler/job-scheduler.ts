@@ -270,31 +270,37 @@ export const jobScheduler: Protocol<typeof parameters, JobNode, JobMessage, obje
   measures: {
     slotWait: observed({
       title: "slot wait time",
+      better: "lower",
       meaning: "time from when a task is ready to run until it gets a slot",
     }),
     firstStageTime: observed({
       title: "first stage duration",
+      better: "lower",
       meaning: "time from when a job's first stage is ready to run until its last task finishes",
     }),
     lastStageTime: observed({
       title: "last stage duration",
+      better: "lower",
       meaning: "time from when a job's last stage is ready to run until its last task finishes",
     }),
     wastedShare: {
       dimension: "one",
       title: "wasted work",
+      better: "lower",
       meaning: "fraction of busy slot time spent on attempts whose output was discarded or lost",
       of: (nodes) => countOf(nodes, "wastedSeconds") / countOf(nodes, "slotSeconds"),
     },
     secondAttemptsPerTask: {
       dimension: "one",
       title: "speculative attempts per task",
+      better: "lower",
       meaning: "number of speculative attempts per completed task",
       of: perOther("second", "tasks"),
     },
     remadePerTask: {
       dimension: "one",
       title: "recomputations per task",
+      better: "lower",
       meaning: "number of outputs recomputed after a worker was lost, per completed task",
       of: perOther("remade", "tasks"),
     },

@@ -263,18 +263,21 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
     "endToEndLatency",
     observed({
       title: "end-to-end latency",
+      better: "lower",
       meaning:
         "consumer lag, measured as the time from a client's request until a consumer has processed its records",
     }),
   ),
   consumerPause: observed({
     title: "rebalance pause",
+    better: "lower",
     meaning:
       "time for which a partition is not consumed during a rebalance, from revocation until it is assigned again",
   }),
   recordRate: {
     dimension: "rate",
     title: "records per second",
+    better: "higher",
     meaning: "produce throughput: records acknowledged to producers per second",
     of: acknowledgedRate,
   },
@@ -287,6 +290,7 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   lostRecords: {
     dimension: "one",
     title: "lost records",
+    better: "lower",
     isLoss: true,
     meaning: "fraction of the records acknowledged to clients that no consumer can ever read",
     of: counted.part("lost", "confirmed"),
@@ -294,6 +298,7 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   repeatedRecords: {
     dimension: "one",
     title: "records read twice",
+    better: "lower",
     meaning:
       "fraction of consumed records that were duplicates, because they had been processed before but their offsets were not committed",
     of: counted.part("repeated", "consumed"),

@@ -447,17 +447,20 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
   measures: {
     blockTime: observed({
       title: "time to commit a block",
+      better: "lower",
       meaning: "time from the first proposal of a nonempty block until the first node commits it",
     }),
     lostViewShare: {
       dimension: "one",
       title: "failed views",
+      better: "lower",
       meaning: "fraction of views that ended because a quorum timed out",
       of: counted.part("lost", "views"),
     },
     signaturesPerBlock: {
       dimension: "one",
       title: "signatures verified per block",
+      better: "lower",
       meaning: "number of signatures that a node verifies per committed block",
       of: counted.per("checked", "blocks"),
     },

@@ -341,17 +341,20 @@ export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, Myst
   measures: {
     blockTime: observed({
       title: "time to commit a block",
+      better: "lower",
       meaning: "time from the first proposal of a nonempty block until the first node commits it",
     }),
     skippedLeaderShare: {
       dimension: "one",
       title: "skipped leaders",
+      better: "lower",
       meaning: "fraction of leader slots that were skipped",
       of: counted.part("skipped", "leaders"),
     },
     signaturesPerBlock: {
       dimension: "one",
       title: "signatures verified per block",
+      better: "lower",
       meaning: "number of signatures that a node verifies per committed block",
       of: counted.per("checked", "blocks"),
     },

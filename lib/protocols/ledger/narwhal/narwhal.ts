@@ -165,26 +165,31 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
   measures: {
     firstCommitTime: observed({
       title: "time to the first commit",
+      better: "lower",
       meaning:
         "time from a transaction's arrival at a node until the first node commits it, which Narwhal's authors call end-to-end latency",
     }),
     orderTime: observed({
       title: "time to order a batch",
+      better: "lower",
       meaning: "time from the first header that includes a batch until the first node commits it",
     }),
     certificateTime: observed({
       title: "time to certify a header",
+      better: "lower",
       meaning: "time from a header's proposal until its author has a quorum of votes",
     }),
     skippedLeaderShare: {
       dimension: "one",
       title: "skipped leaders",
+      better: "lower",
       meaning: "fraction of leader slots that were skipped",
       of: counted.part("skipped", "leaders"),
     },
     signaturesPerHeader: {
       dimension: "one",
       title: "signatures verified per header",
+      better: "lower",
       meaning: "number of signatures that a node verifies per ordered header",
       of: counted.per("checked", "headers"),
     },

@@ -211,17 +211,20 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
   measures: {
     batchTime: observed({
       title: "time to commit a batch",
+      better: "lower",
       meaning: "time from a batch's pre-prepare until the first node executes it",
     }),
     viewChangesPerBatch: {
       dimension: "one",
       title: "view changes per batch",
+      better: "lower",
       meaning: "number of view changes that a node completes per executed batch",
       of: counted.per("views", "batches"),
     },
     signaturesPerBatch: {
       dimension: "one",
       title: "signatures verified per batch",
+      better: "lower",
       meaning: "number of signatures that a node verifies per executed batch",
       of: counted.per("checked", "batches"),
     },

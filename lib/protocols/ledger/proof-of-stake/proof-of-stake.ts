@@ -89,6 +89,7 @@ export const proofOfStake: Protocol<
   measures: {
     finalityTime: observed({
       title: "time until a block is final",
+      better: "lower",
       meaning: "time from a block's proposal until its proposer sees it finalized",
     }),
   },

@@ -168,12 +168,14 @@ export const proofOfWork: Protocol<
     staleBlockShare: {
       dimension: "one",
       title: "stale blocks",
+      better: "lower",
       meaning: "fraction of mined blocks that are not in their miner's best chain",
       of: partOf("stale", "found"),
     },
     blockRate: {
       dimension: "rate",
       title: "chain growth rate",
+      better: "higher",
       meaning: "blocks added to the main chain per second",
       of: tallied(
         (counts, seconds) => countOf(counts, "inChain") / seconds,
@@ -184,21 +186,25 @@ export const proofOfWork: Protocol<
     },
     propagationTime: observed({
       title: "block propagation time",
+      better: "lower",
       meaning:
         "time from a block's publication until another node has validated it, over all nodes that receive it",
     }),
     confirmationTime: observed({
       title: "time until a payment is final",
+      better: "lower",
       meaning: "time from a payment until its last required confirmation, as seen by a miner",
     }),
     reorganisationDepth: observed({
       dimension: "one",
       title: "reorg depth",
+      better: "lower",
       meaning: "number of blocks that a node discards when it switches to another chain",
     }),
     reversedShare: {
       dimension: "one",
       title: "final blocks reversed",
+      better: "lower",
       meaning: "fraction of the blocks that a node treated as final but later lost in a reorg",
       of: partOf("reversed", "final"),
     },
@@ -212,6 +218,7 @@ export const proofOfWork: Protocol<
     doubleSpendShare: {
       dimension: "one",
       title: "double spends that succeed",
+      better: "lower",
       meaning: "fraction of the attacker's double-spend attempts that reversed a final payment",
       of: partOf("successes", "attempts"),
     },

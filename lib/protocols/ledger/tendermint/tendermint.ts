@@ -405,21 +405,25 @@ export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, Ten
   measures: {
     blockTime: observed({
       title: "time to commit a block",
+      better: "lower",
       meaning: "time from the first proposal of a nonempty block until the first node commits it",
     }),
     blockInterval: observed({
       title: "block interval",
+      better: "lower",
       meaning: "time between consecutive decisions at a node",
     }),
     lostRoundShare: {
       dimension: "one",
       title: "failed rounds",
+      better: "lower",
       meaning: "fraction of rounds that were retries after an earlier round at the same height failed",
       of: counted.part("lost", "rounds"),
     },
     signaturesPerBlock: {
       dimension: "one",
       title: "signatures verified per block",
+      better: "lower",
       meaning: "number of signatures that a node verifies per committed block",
       of: counted.per("checked", "blocks"),
     },

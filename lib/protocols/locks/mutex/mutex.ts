@@ -187,12 +187,14 @@ export const mutex: Protocol<typeof parameters, MutexNode, MutexMessage, object,
     messagesPerEntry: {
       dimension: "one",
       title: "messages per entry",
+      better: "lower",
       meaning: "messages sent per entry into the critical section, excluding a node's messages to itself",
       of: counted.per("letters", "entries"),
     },
     timeToEnter: {
       dimension: "time",
       title: "time to enter",
+      better: "lower",
       meaning:
         "mean time from a node's request until it enters the critical section; a wait still open at the end of the run counts if it exceeds rpcTimeout",
       of: counted.per("secondsWaited", "waited"),
@@ -200,6 +202,7 @@ export const mutex: Protocol<typeof parameters, MutexNode, MutexMessage, object,
     synchronisationDelay: {
       dimension: "time",
       title: "synchronization delay",
+      better: "lower",
       meaning:
         "idle time of the critical section per entry; under contention, the time from one node's exit to the next node's entry",
       of: (counts, seconds) => {

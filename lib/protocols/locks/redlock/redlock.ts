@@ -181,6 +181,7 @@ export const redlock: Protocol<typeof parameters, RedlockNode, RedlockMessage, W
     triesPerVisit: {
       dimension: "one",
       title: "attempts per acquisition",
+      better: "lower",
       meaning: "mean number of attempts until a client acquires the lock or gives up",
       of: atLeastOnePer("tries", "visits"),
     },

@@ -299,6 +299,7 @@ export const abd: Abd = {
     writeBackShare: {
       dimension: "one",
       title: "reads written back",
+      better: "lower",
       meaning: "fraction of reads that needed a second round trip to write back their result",
       of: partOf("writtenBack", "answeredReads"),
     },

@@ -349,6 +349,7 @@ export const chain: ChainProtocol = {
     serversRemoved: {
       dimension: "one",
       title: "servers removed",
+      better: "lower",
       meaning: "number of times the master removed unresponsive servers from a chain",
       of: total("removals"),
     },

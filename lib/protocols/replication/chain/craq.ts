@@ -60,6 +60,7 @@ export const craq: ChainProtocol = {
     dirtyShare: {
       dimension: "one",
       title: "dirty reads",
+      better: "lower",
       meaning: "fraction of queries at non-tail servers that needed a version query to the tail",
       of: partOf("dirtyReads", "readsElsewhere"),
     },

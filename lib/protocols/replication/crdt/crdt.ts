@@ -264,6 +264,7 @@ export const crdt: Protocol<typeof parameters, CrdtNode, CrdtMessage, Map<number
     gossipTraffic: {
       dimension: "bandwidth",
       title: "gossip",
+      better: "lower",
       meaning: "total gossip traffic between replicas",
       of: (counts, seconds) => (8 * total("sent")(counts, seconds)) / seconds,
     },

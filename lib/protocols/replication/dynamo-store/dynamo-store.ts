@@ -264,12 +264,14 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   availability: {
     dimension: "one",
     title: "requests completed",
+    better: "higher",
     meaning: "fraction of requests that received a reply",
     of: partOf("answered", "asked"),
   },
   siblingsPerRead: {
     dimension: "one",
     title: "siblings per read",
+    better: "lower",
     meaning:
       "mean number of concurrent versions that a read returns; a key that was never written counts as 0",
     of: perOther("siblingsRead", "answeredReads"),
@@ -277,6 +279,7 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   lostUpdates: {
     dimension: "one",
     title: "lost updates",
+    better: "lower",
     meaning:
       "number of writes that were overwritten by a concurrent write, divided by the number of acknowledged writes",
     of: perOther("lost", "writes"),
@@ -284,6 +287,7 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
   repairTraffic: {
     dimension: "bandwidth",
     title: "repair traffic",
+    better: "lower",
     meaning: "total traffic for read repair, hinted handoff, and anti-entropy across all nodes",
     of: (counts, seconds) => (8 * total("repairBytes")(counts, seconds)) / seconds,
   },

@@ -324,15 +324,18 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
   measures: {
     firstToken: observed({
       title: "time to first token",
+      better: "lower",
       meaning: "TTFT: time from a request until its first output token",
     }),
     betweenTokens: observed({
       title: "time between tokens",
+      better: "lower",
       meaning: "time per output token (TPOT): mean time between consecutive tokens of one response",
     }),
     tokenRate: {
       dimension: "rate",
       title: "tokens per second",
+      better: "higher",
       meaning: "output tokens per second across all servers",
       of: (nodes, seconds) => countOf(nodes, "tokens") / seconds,
     },
@@ -345,18 +348,21 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
     busyShare: {
       dimension: "one",
       title: "GPU utilization",
+      better: "lower",
       meaning: "fraction of time that a server's GPU is running a step, averaged over the servers",
       of: (nodes, seconds) => countOf(nodes, "busy") / (nodes.length - 1) / seconds,
     },
     evictions: {
       dimension: "one",
       title: "preemptions per request",
+      better: "lower",
       meaning: "mean number of times that a request was preempted because the KV cache was full",
       of: perOther("evicted", "prompts"),
     },
     prefixHits: {
       dimension: "one",
       title: "prefix cache hit rate",
+      better: "higher",
       meaning: "fraction of prompts whose prefix was at least partly in the server's KV cache",
       of: partOf("hits", "prompts"),
     },

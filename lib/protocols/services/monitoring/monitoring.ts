@@ -352,16 +352,19 @@ export const monitoring: Protocol<
   measures: {
     alertDelay: observed({
       title: "time to alert",
+      better: "lower",
       meaning: "time from the start of a problem until its first notification; excludes missed problems",
     }),
     endDelay: observed({
       title: "time to resolved notification",
+      better: "lower",
       meaning:
         "time from the end of a problem until the notification that it has resolved; counts only problems whose alert was delivered",
     }),
     missedShare: {
       dimension: "one",
       title: "problems missed",
+      better: "lower",
       meaning:
         "fraction of problems that ended without their own notification, including those masked by an unresolved earlier alert for the same target",
       of: partOf("missed", "over"),
@@ -369,12 +372,14 @@ export const monitoring: Protocol<
     falseAlertShare: {
       dimension: "one",
       title: "false alerts",
+      better: "lower",
       meaning: "fraction of notified alerts that had no real problem behind them",
       of: partOf("falseAlerts", "alerts"),
     },
     repeatedPages: {
       dimension: "one",
       title: "repeated notifications",
+      better: "lower",
       meaning:
         "number of duplicate notifications per alert; a notification is a duplicate if nothing has changed and `repeatInterval` has not elapsed",
       of: perOther("repeated", "alerts"),

@@ -290,12 +290,14 @@ export const shardedStore: Store = {
     hitShare: {
       dimension: "one",
       title: "front cache hit rate",
+      better: "higher",
       meaning: "fraction of reads served by the front cache",
       of: partOf("hits", "reads"),
     },
     partsPerRequest: {
       dimension: "one",
       title: "shards per request",
+      better: "lower",
       meaning:
         "mean number of shards that a request was sent to; above 1 when scans span shards or requests are redirected",
       of: atLeastOnePer("parts", "requests"),
@@ -304,6 +306,7 @@ export const shardedStore: Store = {
     movedBytes: {
       dimension: "size",
       title: "bytes moved",
+      better: "lower",
       meaning: "bytes that servers copied during migrations, including retransmissions and recopied keys",
       of: total("sentBytes"),
     },

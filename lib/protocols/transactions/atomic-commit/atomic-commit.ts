@@ -160,12 +160,14 @@ export const atomicCommit: Protocol<typeof parameters, CommitNode, CommitMessage
     abortShare: {
       dimension: "one",
       title: "aborted",
+      better: "lower",
       meaning: "fraction of transactions that abort",
       of: counted.share("aborted", "committed"),
     },
     timeInDoubt: {
       dimension: "time",
       title: "time in doubt",
+      better: "lower",
       meaning:
         "mean time from a participant's yes vote until it learns the outcome, or until the run ends if it is still blocked",
       of: counted.per("secondsInDoubt", "resolved"),

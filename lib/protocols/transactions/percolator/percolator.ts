@@ -160,6 +160,7 @@ export const percolator: Protocol<
     readWaitShare: {
       dimension: "one",
       title: "reads that waited",
+      better: "lower",
       meaning: "mean number of times that a read waited for another transaction's lock",
       of: perOther("waits", "reads"),
     },

@@ -228,18 +228,21 @@ export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, S
     sagaTime: {
       dimension: "time",
       title: "saga duration",
+      better: "lower",
       meaning: "mean time until a saga has completed or been fully compensated",
       of: perOther("secondsTaken", "ended"),
     },
     compensatedShare: {
       dimension: "one",
       title: "sagas compensated",
+      better: "lower",
       meaning: "fraction of sagas in which a step failed and the earlier steps were compensated",
       of: shareOf("compensated", "committed"),
     },
     halfDoneTime: {
       dimension: "time",
       title: "time partially applied",
+      better: "lower",
       meaning: "time during which only some of a saga's steps are visible, averaged over all sagas",
       of: perOther("secondsHalfDone", "ended"),
     },

@@ -201,6 +201,7 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
     commitTime: {
       dimension: "time",
       title: "time to commit",
+      better: "lower",
       meaning:
         "mean time from a transaction's commit request, sent after all its reads, until the commit is confirmed",
       of: perOther("secondsCommitting", "commits"),
