@@ -12,6 +12,7 @@ import { type Executor, inThisThread } from "../../runs/executor.ts";
 import { runInParts } from "../../runs/run-in-parts.ts";
 import { watchRun } from "../../runs/run-progress.ts";
 import { runSeeds, type Task, type Work } from "../../runs/task.ts";
+import { scenario } from "../../scenario/scenario.ts";
 import { slow } from "../../slow.fixture.ts";
 import { raftSystem } from "../../study/study.fixture.ts";
 import { study } from "../../study/study.ts";
@@ -288,4 +289,25 @@ test("the notice names waiting users and timeout if a run with a fault goes far 
   assert.match(causeAt(80_000), /users who still wait for a reply.* 80,000 requests .* 350.*set timeout/);
   assert.match(causeAt(300), /lower operations/);
   assert.match(causeAt(80_000, 1), /lower operations/);
+});
+
+slow("a slow search for a capacity, which has no arrivals, does not end the estimate", async (t) => {
+  t.mock.method(performance, "now", () => {
+    now += 1000;
+    return now;
+  });
+  const sides = study(scenario("station", { serviceTime: "5 ms" })).sweep({ servers: [1, 2] });
+  const over = { serviceTime: ["5 ms", "10 ms"] } as const;
+  const found = await sides.crossover({
+    over,
+    measure: "capacity",
+    grid: 2,
+    seed: 1,
+    workers: 1,
+    progress: false,
+  });
+  assert.deepEqual(
+    found.rows.map(({ winner }) => winner),
+    ["servers = 2", "servers = 2"],
+  );
 });

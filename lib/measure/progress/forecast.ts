@@ -137,8 +137,9 @@ class Forecaster implements Forecast {
     },
     reuse: inner.reuse,
     run: async (work, task, signal) => {
-      // Trials are too short to count, and are no runs of their point.
-      if (this.isTold || task.kind === "trials") return inner.run(work, task, signal);
+      // Trials and searches for a capacity are no runs of their point, and have no known length.
+      if (this.isTold || task.kind === "trials" || task.kind === "capacity")
+        return inner.run(work, task, signal);
       const one = this.submit(task, inner);
       try {
         const outcomes = await withRunProgress(
