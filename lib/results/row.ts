@@ -154,7 +154,12 @@ function simulatedRow(
 ): StudyRow {
   const { plan, summaries, diagnosis } = outcome;
   const { state, reason, warnings, bottleneck, unfinished } = diagnosis;
-  const busiest = busiestUnderFaults(summaries);
+  const busiest = busiestUnderFaults({
+    system: plan.system,
+    workload: plan.workload,
+    summaries,
+    level: settings.level,
+  });
   const hasSuccesses = summaries.length >= 2 && summaries.every((r) => r.ok > 0);
   const hasWorkload = hasClients(plan.workload);
   const measured = hasSuccesses ? estimate(summaries, settings.quantiles, settings.level) : null;

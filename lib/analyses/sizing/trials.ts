@@ -7,7 +7,7 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
-import { offeredLoad, overloadText, provenOverload } from "../../measure/diagnosis/demand.ts";
+import { overloadText, provenOverload } from "../../measure/diagnosis/demand.ts";
 import type { Bottleneck, Diagnosis } from "../../measure/diagnosis/diagnose.ts";
 import { warningsFor } from "../../measure/diagnosis/relevance.ts";
 import { hasMeans, type LoadState } from "../../measure/diagnosis/state.ts";
@@ -20,6 +20,7 @@ import {
   readAnalysisOptions,
   type SharedRunOptions,
 } from "../../measure/planning/analysis-options.ts";
+import { offeredLoad } from "../../measure/planning/offered-load.ts";
 import type { RunSettings } from "../../measure/planning/options.ts";
 import { type PointPlan, planPoints, withOperations } from "../../measure/planning/plan.ts";
 import type { PointShape } from "../../measure/planning/points.ts";

@@ -3,7 +3,7 @@
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { type CompareSpec, predict } from "../../measure/comparison/comparison.ts";
 import { type Metrics, stabilityLimit } from "../../measure/comparison/operational-laws.ts";
-import { offeredLoad } from "../../measure/diagnosis/demand.ts";
+import { offeredLoad } from "../../measure/planning/offered-load.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import type { PairedSystems } from "../difference/session.ts";
 import type { Capacity, Simulator } from "./simulator.ts";

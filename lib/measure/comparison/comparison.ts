@@ -16,6 +16,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import type { Tolerance, Verdict } from "../../statistics/verdict.ts";
 import { UTILIZATION } from "../metrics/load-metrics.ts";
 import { LATENCY_NAMES, type MeasureReference, quantileOfLabel, referenceText } from "../metrics/metrics.ts";
+import { unsampledDemands } from "../planning/offered-load.ts";
 import { built, type PointPlan } from "../planning/plan.ts";
 import { errorAtPoint } from "../planning/point-function.ts";
 import type { PointSelector } from "../planning/point-selector.ts";
@@ -445,13 +446,12 @@ function answerOf(spec: CompareSpec, one: Case): Answer {
   const lacks = (metric: string): boolean =>
     !(names[metric] in answer.outputs) && map.some(({ output }) => output === names[metric]);
   const served = 1 - (answer.outputs[names.failedShare] ?? 0);
+  const load = model.loads && Math.max(...model.loads.map((name) => answer.outputs[name]));
+  const rate = "rate" in arrivals ? arrivals.rate : answer.outputs[names.throughput];
   const implied = {
     ...(lacks("throughput") && "rate" in arrivals && { throughput: arrivals.rate * served }),
     ...(lacks("capacity") && { capacity: impliedCapacity(spec, one) * served }),
-    ...(model.loads &&
-      !mayFillOthers(system) && {
-        [UTILIZATION]: Math.max(...model.loads.map((name) => answer.outputs[name])),
-      }),
+    ...(load !== undefined && !mayFillOthers(one, rate, load) && { [UTILIZATION]: load }),
   };
   const quantiles = map.flatMap(({ reference: { measure, statistic }, output }) => {
     const [probability, general] = [quantileOfLabel(statistic), quantileOutput(measure)];
@@ -482,11 +482,16 @@ export function* predictAll(
   return all;
 }
 
-/** Whether a disk, a state machine, or a link between sites may be busier than the CPUs and the nodes' links. */
-const mayFillOthers = ({ disk, cpu, network }: SystemSpec): boolean =>
-  (disk !== null && (disk.groupCommit === false || disk.bandwidth !== null)) ||
-  cpu.serialExecution === true ||
-  network.siteLinks !== undefined;
+/** Whether a disk, a state machine, a link between sites, or a pipeline may be busier than a model's `load` at a rate. */
+function mayFillOthers({ system, workload }: Case, rate: number, load: number): boolean {
+  const { disk, cpu, network } = system;
+  return (
+    (disk !== null && (disk.groupCommit === false || disk.bandwidth !== null)) ||
+    cpu.serialExecution === true ||
+    network.siteLinks !== undefined ||
+    unsampledDemands(system, workload).some(({ utilization }) => utilization * rate > load)
+  );
+}
 
 /** Adds the measured metrics that a model predicts, unless the user has mapped its outputs. */
 export function withMeasured(spec: CompareSpec, measures: readonly MeasureReference[]): CompareSpec {

@@ -8,7 +8,8 @@ import { NO_CLIENTS } from "../../core/spec/no-clients.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
-import { demandsOf, floodOf, offeredLoad, provenOverload } from "./demand.ts";
+import { offeredLoad } from "../planning/offered-load.ts";
+import { demandsOf, floodOf, provenOverload } from "./demand.ts";
 import { CLOSED, copies, demanding, PLAIN, SCHEDULED, startsAt, stub, withFaults } from "./runs.fixture.ts";
 
 const split = {

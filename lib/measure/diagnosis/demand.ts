@@ -5,18 +5,15 @@
  * Its backlog then grows with the square root of time, which is too slow for a run to detect.
  */
 
-import { distributionFrom, meanOf } from "../../core/distributions.ts";
+import { distributionFrom } from "../../core/distributions.ts";
 import { orElse, UsageError } from "../../core/errors.ts";
-import { hottestShare } from "../../core/random/key-popularity.ts";
-import { changes } from "../../core/spec/features.ts";
-import { hasClients } from "../../core/spec/no-clients.ts";
 import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { percent } from "../../core/words.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
-import { placeOf } from "../../simulation/timed/clients/clients.ts";
 import type { RunSummary } from "../estimation/task.ts";
-import { isPermanent, neverEnds } from "../planning/fault-cycles.ts";
+import type { During } from "../planning/offered-load.ts";
+import { offeredLoad } from "../planning/offered-load.ts";
 
 /** Allowance for rounding in products of rates and times. */
 export const ROUNDING = 1e-9;
@@ -25,9 +22,6 @@ export const ROUNDING = 1e-9;
  * fill memory with waiting requests.
  */
 const FLOOD_UTILIZATION = 1000;
-
-/** Which crashed nodes count as down: those that are down for the whole run, or all that never restart. */
-type During = "whole run" | "end";
 
 /**
  * Returns a lower bound on the demand for each resource, highest first. The list is empty for closed-loop and
@@ -78,38 +72,6 @@ export function floodOf(system: SystemSpec, workload: WorkloadSpec): Demand | nu
   // The run reports an invalid workload, and says at which point of the study it occurred.
   const overload = orElse([UsageError], null, () => provenOverload(system, workload));
   return Number(overload?.utilization) >= FLOOD_UTILIZATION ? overload : null;
-}
-
-/** Describes an open-loop load with a constant mean rate. Returns null for any other load. */
-export function offeredLoad(
-  system: SystemSpec,
-  workload: WorkloadSpec,
-  during: During = "whole run",
-): OfferedLoad | null {
-  const { arrivals, clients, reads, keys, popularity, payload } = workload;
-  if (!hasClients(workload) || arrivals.process === "closed" || changes(workload)) return null;
-  const { entry } = protocolNamed(system.protocol);
-  const rates = system.network.placement.map(() => 0);
-  for (const { at, share } of clients) rates[placeOf(system, at, entry).target] += share * arrivals.rate;
-  const isSkewed = popularity?.kind === "zipf" || popularity?.kind === "hot";
-  const hottestKey = isSkewed ? hottestShare(popularity, 1) : 1 / keys;
-  const load = {
-    rate: arrivals.rate,
-    rates,
-    reads,
-    keys,
-    hottestKey,
-    payload: meanOf(payload),
-    down: downIn(system, during),
-  };
-  return popularity === undefined ? load : { ...load, popularity };
-}
-
-function downIn({ faults = [] }: SystemSpec, during: During): NodeId[] {
-  return faults.flatMap((fault) => {
-    if (fault.fault !== "crash" || !(during === "end" ? neverEnds(fault) : isPermanent(fault))) return [];
-    return typeof fault.node === "number" ? [fault.node] : (fault.nodes ?? []);
-  });
 }
 
 /**

@@ -5,7 +5,7 @@ import type { Warning } from "../../core/warning.ts";
 import { percent } from "../../core/words.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { NEAR_SATURATION } from "../../simulation/deployment.ts";
-import { offeredLoad } from "./demand.ts";
+import { offeredLoad } from "../planning/offered-load.ts";
 import type { Evidence } from "./evidence.ts";
 import { CLIENTS } from "./regime.ts";
 import type { Rule } from "./rule.ts";

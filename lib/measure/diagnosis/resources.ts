@@ -2,14 +2,14 @@
 
 import { groupBy } from "../../core/collections/records.ts";
 import { average } from "../../core/math/sum.ts";
-import { hasClients } from "../../core/spec/no-clients.ts";
 import { percent } from "../../core/words.ts";
 import { MACHINE_RESOURCES, type NamedUse, type Pool } from "../../simulation/timed/load-watch.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
 import { jobsPerUnit } from "../capacity/saturated-run.ts";
 import { meanInterval } from "../estimation/estimates.ts";
-import { demandsOf, nodeText } from "./demand.ts";
+import { unsampledDemands, unsampledUse } from "../planning/offered-load.ts";
+import { nodeText } from "./demand.ts";
 import type { Runs } from "./state.ts";
 import { GROWTH, grows, type Trend, trendOf } from "./trend.ts";
 
@@ -61,10 +61,14 @@ function nameOf(uses: readonly NamedUse[], [{ quantities }]: Runs["summaries"]):
 }
 
 /** Names the resource that worked most in most runs with faults. It may be idle in their second halves. */
-export function busiestUnderFaults(summaries: Runs["summaries"]): string | undefined {
+export function busiestUnderFaults(runs: Parameters<typeof unsampledResources>[0]): string | undefined {
+  const { summaries } = runs;
   const uses = summaries.flatMap(({ load }) => load?.busiestUse ?? []);
   const [most] = [...groupBy(uses, kindOf).values()].sort((a, b) => b.length - a.length);
-  return most && nameOf(most, summaries);
+  if (most === undefined) return undefined;
+  const [other] = unsampledResources(runs);
+  const sampled = average(summaries.map(({ load }) => load?.busiest ?? 0));
+  return other !== undefined && other.utilization.mean > sampled ? other.resource : nameOf(most, summaries);
 }
 
 /**
@@ -112,21 +116,17 @@ export function measuredResources(
     .sort((a, b) => b.utilization.mean - a.utilization.mean);
 }
 
-/**
- * Returns the resources that runs do not sample, busiest first. Runs measure the serial ones. By the
- * utilization law, each of the others is busy for its demand per request times the throughput.
- */
-export function unsampledResources(runs: Runs): BusyResource[] {
-  const { system, workload, summaries, level } = runs;
-  const onePerSecond = { ...workload, arrivals: { process: "poisson", rate: 1 } } as const;
-  return (hasClients(workload) && summaries.length > 1 ? demandsOf(system, onePerSecond) : [])
-    .filter(({ isUnsampled }) => isUnsampled)
-    .map(({ resource, utilization, scope }) => {
-      const fractions = summaries.map(
-        ({ scalars, load }) =>
-          (scope && load?.serial?.[scope]) ?? Math.min(1, utilization * scalars.throughput),
-      );
-      return { resource, utilization: meanInterval(fractions, level, 1) };
+/** Returns the resources that runs do not sample, busiest first. */
+export function unsampledResources({
+  system,
+  workload,
+  summaries,
+  level,
+}: Pick<Runs, "system" | "workload" | "summaries" | "level">): BusyResource[] {
+  return (summaries.length > 1 ? unsampledDemands(system, workload) : [])
+    .map((demand) => {
+      const fractions = summaries.map(({ scalars, load }) => unsampledUse(demand, scalars.throughput, load));
+      return { resource: demand.resource, utilization: meanInterval(fractions, level, 1) };
     })
     .sort((a, b) => b.utilization.mean - a.utilization.mean);
 }

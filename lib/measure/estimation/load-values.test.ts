@@ -307,3 +307,26 @@ slow("the records of single runs have the metrics of load, and their mean is the
     assertNear(total / RUN.runs, result.record({}, metrics).estimate, 1e-9);
   }
 });
+
+slow("the utilization is that of the named resource, also if runs do not sample it", async () => {
+  const cases = [
+    ["raft", { pipeline: 1, rtt: "10 ms", rate: 60 }, [], "leader's pipeline"],
+    [
+      "raft",
+      { pipeline: 1, rtt: "10 ms", rate: 60, timeout: "1 s" },
+      ["crash node=2 at=1s"],
+      "leader's pipeline",
+    ],
+    ["mutex", { hold: "10 ms", rtt: "0.1 ms", keys: 1, rate: 60 }, [], "lock"],
+  ] as const;
+  for (const [system, settings, faults, resource] of cases) {
+    const result = await study(scenario(system, settings as never, [...faults])).run({
+      ...RUN,
+      measure: "utilization",
+    });
+    const { estimate, verdict } = result.record();
+    assertNear(estimate, 60 * 0.01, 0.08);
+    assert.equal(verdict, null, "a model of CPUs and links claims nothing here");
+    assert.match(String(result.table()), new RegExp(`The busiest resource is the ${resource}`));
+  }
+});

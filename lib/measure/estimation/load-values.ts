@@ -1,22 +1,29 @@
 /** Computes the metrics of load for a run, or for one of its batches. */
 import { sum } from "../../core/math/sum.ts";
+import type { Demand } from "../../simulation/capacity.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import type { Batch } from "../../simulation/timed/batches.ts";
 import { crossFitted } from "../../simulation/timed/load-watch.ts";
 import type { TrafficCounts } from "../../simulation/timed/network/traffic.ts";
 import { isLag, lagValues } from "../../simulation/timed/replica-lag.ts";
 import { type TrafficMetric, trafficMetric, UTILIZATION } from "../metrics/load-metrics.ts";
+import { unsampledUse } from "../planning/offered-load.ts";
 
-type Run = Pick<Batch, "load" | "utilisation" | "traffic" | "lag">;
+type Run = Pick<Batch, "load" | "utilisation" | "traffic" | "lag" | "throughput"> & {
+  readonly unsampled: readonly Demand[];
+};
 
 /** Returns the maximum. A large cluster has too many values to spread into `Math.max`. */
 export const largest = (values: readonly number[]): number =>
   values.reduce((most, value) => Math.max(most, value), Number.NEGATIVE_INFINITY);
 
 /** A run whose requests span no time has no samples of its resources, so only its CPUs and links count. */
-const utilizationOf = ({ load, utilisation: { cpu, egress, ingress } }: Run): number =>
-  (load && load.to > load.from ? load.busiest : null) ??
-  Math.min(1, largest([...cpu, ...egress, ...ingress]));
+const utilizationOf = ({ load, utilisation: { cpu, egress, ingress }, throughput, unsampled }: Run): number =>
+  Math.max(
+    (load && load.to > load.from ? load.busiest : null) ??
+      Math.min(1, largest([...cpu, ...egress, ...ingress])),
+    ...unsampled.map((demand) => unsampledUse(demand, throughput, load) || 0),
+  );
 
 function amountOf(
   halves: readonly TrafficCounts[],
@@ -40,7 +47,7 @@ function trafficOf({ traffic = [], utilisation }: Run, metric: TrafficMetric): n
 }
 
 /** Lists the metrics that a run has without a request: the utilization, which its samples already hold. Processes report their own. */
-export const usualLoad = ({ measures = {}, profile }: AnyProtocol, { load }: Run): string[] =>
+export const usualLoad = ({ measures = {}, profile }: AnyProtocol, { load }: Pick<Run, "load">): string[] =>
   load && profile === undefined && !(UTILIZATION in measures) ? [UTILIZATION] : [];
 
 /** Returns the value of each metric. It is NaN for one per request if no request ended, and for the lag without a log. */

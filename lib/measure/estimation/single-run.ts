@@ -29,6 +29,7 @@ import { capacityIn, runSaturated } from "../capacity/saturated-run.ts";
 import { costsOf } from "../costs/run-cost.ts";
 import { trafficMetric } from "../metrics/load-metrics.ts";
 import type { ScalarName } from "../metrics/metrics.ts";
+import { unsampledDemands } from "../planning/offered-load.ts";
 import { hungRequest } from "./hung-request.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
 import { largest, loadValues, usualLoad } from "./load-values.ts";
@@ -336,7 +337,10 @@ function summaryOf(
     ...recorder.observations,
     ...withOwn(measuresOf(protocol, run, counts), {
       ...costsOf(task.system, run),
-      ...loadValues([...usualLoad(protocol, run), ...(task.load ?? [])], run),
+      ...loadValues([...usualLoad(protocol, run), ...(task.load ?? [])], {
+        ...run,
+        unsampled: unsampledDemands(task.system, task.workload, protocol),
+      }),
       ...(saturated && { capacity: saturated.capacity }),
     }),
     halves: recorder.inOrder.means,
