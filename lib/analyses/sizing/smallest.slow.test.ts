@@ -8,6 +8,7 @@ import type { SystemSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { mmc } from "../../models/queueing/mmc.ts";
 import { raft, station } from "../../protocols/builders.ts";
+import { simulation } from "../../scenario/define-simulation.ts";
 import { study } from "../../study/study.ts";
 import type { SizingAnswer } from "./result.ts";
 import type { SizingOptions } from "./smallest.ts";
@@ -138,4 +139,26 @@ test("invalid options are rejected before anything is simulated", async () => {
       ),
     /servers has no effect, because 1 and 9 give the same system and workload/,
   );
+});
+
+test("noise in an almost empty queue does not end a search", async () => {
+  const pool = simulation("pool", { rate: "300/s", servers: 4 }, (sim) => {
+    const servers = sim.resource("servers", sim.settings.servers);
+    sim.arrivals(function* () {
+      const start = sim.now;
+      yield* servers.use("exponential(mean=10 ms)");
+      sim.record("response", sim.now - start);
+    });
+  });
+  const options = {
+    meet: { response: "15 ms" },
+    runs: 5,
+    operations: 500,
+    seed: 1,
+    workers: 1,
+    progress: false,
+  };
+  const { answer, confidence } = await study(pool).size({ servers: [1, 8] }, options);
+  // Erlang's formula gives 15.1 ms for 4 servers.
+  assert.ok(answer?.servers === 5 || (answer?.servers === 4 && confidence < 0.95), JSON.stringify(answer));
 });

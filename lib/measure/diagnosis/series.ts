@@ -95,6 +95,8 @@ export interface Reported extends Series, Omit<QuantityInfo, "dimension"> {
   readonly canGrow: boolean;
   /** Whether it describes one of many like resources, of which some grow by chance. */
   readonly isOfPool: boolean;
+  /** The mean of a level's maximum in each run. NaN for other quantities. */
+  readonly peak?: number;
 }
 
 export function reportedIn(runs: Runs): Reported[] {
@@ -117,6 +119,7 @@ export function reportedIn(runs: Runs): Reported[] {
         metricInfo(name, [runs.system.protocol]),
       ),
       canGrow: ["sample", "peak", "level"].includes(info.kind) && !name.includes(".utilization"),
+      peak: average(runs.summaries.map(({ own }) => own[`${name}.max`])),
       isOfPool: Number(kinds.get(kindOf(name))?.length) >= MIN_POOL,
     };
   });

@@ -109,7 +109,22 @@ export const countedAtCapacity = unknownOutcomes(
   () => "",
 );
 
-const isGrowing = (one: Reported): boolean => one.canGrow && !one.isOfPool && grows(one);
+/** Fraction of its usual size when it is not 0, below which a mean shows that a quantity is mostly 0. */
+const MOSTLY_ZERO = 0.1;
+
+/**
+ * Whether a quantity rises without bound. The mean of one that is mostly 0 comes from a few bursts, and easily triples
+ * by chance, so it needs stronger evidence. A queue with less than one job is often empty, and does not grow.
+ */
+function isGrowing(one: Reported, all: readonly Reported[]): boolean {
+  if (!one.canGrow || one.isOfPool || !grows(one)) return false;
+  const secondOf = (name: string): number => all.find((other) => other.name === name)?.second ?? Number.NaN;
+  const [resource, suffix] = one.name.split(".");
+  if (one.isAutomatic && suffix !== "level" && secondOf(`${resource}.waiting`) < 1) return false;
+  const usual = one.kind === "sample" ? one.decisive : Number(one.peak);
+  const isMostlyZero = Math.abs(one.second) < MOSTLY_ZERO * usual;
+  return !isMostlyZero || replicationInterval(one.changes, DRIFT_LEVEL).low > 0;
+}
 
 export const growingQuantity: Rule = {
   code: "growing-quantity",
@@ -118,7 +133,7 @@ export const growingQuantity: Rule = {
   check: ({ reported, overloaded, regime, slow, visits }) =>
     // The halves may have unequal numbers of pauses.
     (slow?.isRegular && 2 * visits < 1 ? [] : reported)
-      .filter((one) => overloaded === undefined && !one.part && isGrowing(one))
+      .filter((one) => overloaded === undefined && !one.part && isGrowing(one, reported))
       // In a run that ends by itself, samples such as the times of completion grow by nature.
       .filter(({ kind, isAutomatic }) => regime !== "ending" || (kind === "level" && !isAutomatic))
       .map((one) => {
@@ -145,7 +160,9 @@ export function driftingIn(e: Evidence, level = DRIFT_LEVEL): Reported[] {
   return (areAlike ? reported : [])
     .filter(
       (one) =>
-        (!one.isAutomatic || one.name.endsWith(".level")) && !one.part && (canLengthen || !isGrowing(one)),
+        (!one.isAutomatic || one.name.endsWith(".level")) &&
+        !one.part &&
+        (canLengthen || !isGrowing(one, reported)),
     )
     .filter((one) =>
       drifts(
@@ -190,7 +207,7 @@ export const unknownTime: Rule = {
 export function unboundedQuantities({ reported, regime, duration }: Evidence, state: LoadState): string[] {
   const unbounded =
     hasMeans(state) || state === "unsettled"
-      ? reported.filter((one) => regime === "constant" && !duration && isGrowing(one))
+      ? reported.filter((one) => regime === "constant" && !duration && isGrowing(one, reported))
       : reported.filter((one) => one.canGrow && (!staysLevel(one) || mayOmitWaiting(one)));
   return unbounded.map(({ name }) => name);
 }

@@ -9,6 +9,7 @@ import { readRunOptions } from "../../planning/options.ts";
 import { plannedLengths } from "../../planning/run-lengths.ts";
 import { diagnose } from "../diagnose.ts";
 import { evidenceOf } from "../evidence.ts";
+import { findingsIn } from "../rule.ts";
 import { findings, message } from "../rules.fixture.ts";
 import {
   copies,
@@ -24,6 +25,7 @@ import {
   stub,
   use,
 } from "../runs.fixture.ts";
+import type { Reported } from "../series.ts";
 import type { Runs } from "../state.ts";
 import { trendOf } from "../trend.ts";
 import { growingQuantity } from "./processes.ts";
@@ -214,4 +216,30 @@ test("a quantity that a few regular pauses decide does not count as growing", ()
   } as const;
   const slow = { what: "", longest: 60, period: 60, error: 0, mayBeIdle: false, isRegular: true };
   startsAt(0.5, (visits) => growingQuantity.check({ ...e, reported: [rising], slow, visits }, "steady"));
+});
+
+test("a quantity that is mostly 0 grows only beyond all doubt, and an almost empty queue never does", () => {
+  const e = evidenceOf(runs());
+  /** Five runs whose halves rise by a factor of about 3. The rise is clear at 95%, and at 99.9% only if it is even. */
+  const rising = (name: string, second: number, more: Partial<Reported> = {}, noise = 0.3): Reported => ({
+    ...e.latency,
+    ...trendOf(
+      [-2, -1, 0, 1, 2].map((step) => [second / 3, second * (1 + (step * noise) / 2)]),
+      0.95,
+    ),
+    name,
+    kind: "level",
+    canGrow: true,
+    isOfPool: false,
+    ...more,
+  });
+  const grown = (...reported: Reported[]): unknown[] =>
+    findingsIn(growingQuantity.check({ ...e, reported }, "steady")).flatMap(({ metrics }) => metrics ?? []);
+  const automatic = { isAutomatic: true } as const;
+  const wait = rising("pool.wait", 5, { ...automatic, kind: "sample", decisive: 5 }, 0);
+  startsAt(1, (jobs) => grown(rising("pool.waiting", jobs, automatic, 0), wait));
+  assert.deepEqual(grown(rising("pool.waiting", 2, automatic), wait), ["pool.waiting", "pool.wait"]);
+  startsAt(1, (depth) => grown(rising("depth", depth, { peak: 10 })));
+  startsAt(1, (mean) => grown(rising("wait", mean, { kind: "sample", decisive: 10 })));
+  assert.deepEqual(grown(rising("wait", 0.01, { kind: "sample", decisive: 10 }, 0.01)), ["wait"]);
 });
