@@ -4,15 +4,41 @@ import type { Dimension } from "./units.ts";
 export const DIRECTIONS = ["lower", "higher"] as const;
 export type Direction = (typeof DIRECTIONS)[number];
 
-/** Description of a metric. */
+/** The facts that a metric's owner declares. `Metric` in `lib/measure/metrics` completes them. */
 export interface MetricInfo {
   readonly dimension: Dimension;
-  /** Label for chart axes. */
+  /** Short label for chart axes and tables. */
   readonly title: string;
   readonly meaning: string;
-  /** The direction in which it improves. Absent if that is unknown, or depends on the question. */
+  /** The direction in which it improves. It decides a target without an operator, and the winner of a crossover. */
   readonly better?: Direction;
+  /** True for a fraction of the time, whose confidence interval ends at 1. */
+  readonly isUtilization?: true;
+  /** True if it rises with the rate of requests, whatever their latency. */
+  readonly followsRate?: true;
+  /** True for a fraction of requests that were rejected. A target on it permits rejections. */
+  readonly isRejection?: true;
 }
+
+/** The counters of a period from which the metrics of every protocol follow. */
+export interface GeneralCounters {
+  readonly throughput: number;
+  /** The fraction of the period for which each node's resource was busy. */
+  readonly utilisation: Readonly<Record<"cpu" | "egress" | "ingress" | "disk", readonly number[]>>;
+  /** The leader at the end of the period. */
+  readonly leader: number;
+  readonly messages: number;
+  readonly issued: number;
+}
+
+/** The outcomes of a period's requests. */
+export type RequestOutcomes = Readonly<Record<"ok" | "failed" | "unanswered", number>>;
+
+/** Returns the maximum. A large cluster has too many values to spread into `Math.max`. */
+export const largest = (values: readonly number[]): number =>
+  values.reduce((most, value) => Math.max(most, value), Number.NEGATIVE_INFINITY);
+
+const BUSY = { dimension: "one", better: "lower", isUtilization: true, followsRate: true } as const;
 
 /** Latency metrics, which have quantiles as well as a mean. */
 export const LATENCIES = {
@@ -32,58 +58,60 @@ export const LATENCIES = {
   },
 } as const satisfies Readonly<Record<string, MetricInfo>>;
 
-/** Metrics with a single value per run. */
+/** Metrics that follow from the counters of a period. */
 export const SCALARS = {
   throughput: {
     dimension: "rate",
     title: "throughput",
     better: "higher",
     meaning: "successful operations per second, starting at the first measured operation",
+    of: ({ throughput }) => throughput,
   },
   cpuUtilisation: {
-    dimension: "one",
+    ...BUSY,
     title: "CPU utilization of the leader",
-    better: "lower",
     meaning: "fraction of the measured time that the CPU of the leader (at the end of the run) was busy",
+    of: ({ utilisation, leader }) => utilisation.cpu[leader],
   },
   cpuUtilisationMax: {
-    dimension: "one",
+    ...BUSY,
     title: "highest CPU utilization",
-    better: "lower",
     meaning: "CPU utilization of the busiest node",
+    of: ({ utilisation }) => largest(utilisation.cpu),
   },
   egressUtilisation: {
-    dimension: "one",
+    ...BUSY,
     title: "egress utilization of the leader",
-    better: "lower",
     meaning:
       "fraction of the measured time that the egress link of the leader (at the end of the run) was busy",
+    of: ({ utilisation, leader }) => utilisation.egress[leader],
   },
   egressUtilisationMax: {
-    dimension: "one",
+    ...BUSY,
     title: "highest egress utilization",
-    better: "lower",
     meaning: "egress link utilization of the busiest node",
+    of: ({ utilisation }) => largest(utilisation.egress),
   },
   diskUtilisation: {
-    dimension: "one",
+    ...BUSY,
     title: "disk utilization of the leader",
-    better: "lower",
     meaning: "fraction of the measured time that the disk of the leader (at the end of the run) was busy",
+    of: ({ utilisation, leader }) => utilisation.disk[leader],
   },
   diskUtilisationMax: {
-    dimension: "one",
+    ...BUSY,
     title: "highest disk utilization",
-    better: "lower",
     meaning: "disk utilization of the busiest node",
+    of: ({ utilisation }) => largest(utilisation.disk),
   },
   messagesPerOperation: {
     dimension: "one",
     title: "messages per operation",
     better: "lower",
     meaning: "messages sent between nodes in the whole run, per operation issued",
+    of: ({ messages, issued }) => messages / issued,
   },
-} as const satisfies Readonly<Record<string, MetricInfo>>;
+} as const satisfies Readonly<Record<string, MetricInfo & { of(period: GeneralCounters): number }>>;
 
 /** Fractions of requests that did not succeed. Latencies exclude these requests. */
 export const SHARES = {
@@ -92,14 +120,17 @@ export const SHARES = {
     title: "requests without a reply",
     better: "lower",
     meaning: "fraction of measured requests that had no reply when the client gave up or the run ended",
+    events: ({ unanswered }) => unanswered,
   },
   failedShare: {
     dimension: "one",
     title: "requests rejected or aborted",
     better: "lower",
     meaning: "fraction of measured requests that were rejected or aborted, and so had no effect",
+    isRejection: true,
+    events: ({ failed }) => failed,
   },
-} as const satisfies Readonly<Record<string, MetricInfo>>;
+} as const satisfies Readonly<Record<string, MetricInfo & { events(outcomes: RequestOutcomes): number }>>;
 
 /** Names of the metrics that all protocols have. */
 export const GENERAL_NAMES: readonly string[] = Object.keys({ ...LATENCIES, ...SCALARS, ...SHARES });

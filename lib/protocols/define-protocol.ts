@@ -375,6 +375,7 @@ function checkDeclarations({ name, parameters = {}, ...definition }: AnyDefiniti
       "title",
       "meaning",
       "better",
+      "isRejection",
       "of",
       "moment",
       "isObserved",

@@ -84,6 +84,7 @@ export const refusedShare = (refused: string, requested: string): OwnMeasure => 
   title: "rejected requests",
   better: "lower",
   meaning: "fraction of client requests that were rejected, on arrival or because their last attempt failed",
+  isRejection: true,
   of: partOf(refused, requested),
 });
 

@@ -27,13 +27,18 @@ import { countRequests, type RequestCounts, unservedShare } from "../measure/est
 import { type RunRange, runRangesOf } from "../measure/estimation/run-ranges.ts";
 import type { PointOutcome } from "../measure/execution/point-run.ts";
 import { operationsIn } from "../measure/execution/rounds.ts";
-import { type ByMeasure, LATENCY_NAMES, SCALAR_NAMES, SHARE_NAMES } from "../measure/metrics/metrics.ts";
+import {
+  type ByMeasure,
+  LATENCY_NAMES,
+  metricInfo,
+  SCALAR_NAMES,
+  SHARE_NAMES,
+} from "../measure/metrics/metrics.ts";
 import type { RunSettings } from "../measure/planning/options.ts";
 import { timesOf } from "../measure/planning/plan.ts";
 import type { PointShape } from "../measure/planning/points.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { measuresUnder } from "../simulation/deployment.ts";
-import { observedNames } from "../simulation/observations.ts";
 import type { QuantityInfos } from "../simulation/processes/model.ts";
 import { profileOf } from "../simulation/profile.ts";
 import { readGroupMetric } from "../simulation/request-groups.ts";
@@ -237,14 +242,11 @@ const inputWarnings = (predictions: readonly Prediction[]): Warning[] =>
 const rateAtLoad = ({ load, arrivals }: WorkloadSpec): Pick<StudyRow, "rate"> =>
   load !== undefined && "rate" in arrivals ? { rate: arrivals.rate } : {};
 
-/**
- * Returns the names of the duration metrics that a protocol defines. Like latencies, they have no mean under
- * overload.
- */
-function observedTimes({ protocol, settings }: SystemSpec): string[] {
-  const measures = measuresUnder(protocolNamed(protocol), settings);
-  return observedNames(measures).filter((name) => measures[name].dimension === "time");
-}
+/** Lists the metrics of a protocol that can grow. Like latencies, they have no mean under overload. */
+const observedTimes = ({ protocol, settings }: SystemSpec): string[] =>
+  Object.keys(measuresUnder(protocolNamed(protocol), settings)).filter(
+    (name) => metricInfo(name, [protocol]).canGrow,
+  );
 
 /** Lists the own metrics that may grow with the length of a point's runs. */
 const unboundedAt = ({

@@ -7,9 +7,8 @@
  * of its state, so this module saves them first.
  */
 import { DomainError } from "../core/errors.ts";
-import { type Direction, GENERAL_NAMES, RESPONSE_TIME } from "../core/general-metrics.ts";
+import { GENERAL_NAMES, type MetricInfo, RESPONSE_TIME } from "../core/general-metrics.ts";
 import type { ParameterTable, ValuesOf } from "../core/settings/parameters.ts";
-import type { Dimension } from "../core/units.ts";
 import type { AnyProtocol } from "./protocol.ts";
 
 /** Names of the built-in metrics. Protocol-specific metrics cannot reuse them. */
@@ -41,13 +40,7 @@ export interface Moment {
 }
 
 /** The definition of a protocol-specific metric. */
-export interface OwnMeasure {
-  readonly dimension: Dimension;
-  /** Short label for chart axes and tables. */
-  readonly title: string;
-  readonly meaning: string;
-  /** The direction in which it improves. It decides a target without an operator, and the winner of a crossover. */
-  readonly better?: Direction;
+export interface OwnMeasure extends MetricInfo {
   /** Computes the metric from each node's counters over `seconds`. Returns NaN if there is no data. */
   of(counts: readonly Counts[], seconds: number): number;
   /** True if the metric accumulates over time, like machine hours. By default, it is a mean. */

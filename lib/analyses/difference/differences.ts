@@ -6,10 +6,9 @@ import type { RunSummary } from "../../measure/estimation/task.ts";
 import type { PointOutcome } from "../../measure/execution/point-run.ts";
 import {
   isLatency,
+  isScalar,
   type MeasureReference,
   quantileOfLabel,
-  SCALAR_NAMES,
-  type ScalarName,
 } from "../../measure/metrics/metrics.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { LatencyHistogram } from "../../statistics/histogram.ts";
@@ -24,7 +23,7 @@ function valuesOf(summaries: readonly RunSummary[], reference: MeasureReference)
   const { measure, statistic } = reference;
   const p = quantileOfLabel(statistic);
   if (p === undefined && isLatency(measure)) return latencyValues(summaries, measure);
-  if ((SCALAR_NAMES as string[]).includes(measure)) return scalarValues(summaries, measure as ScalarName);
+  if (isScalar(measure)) return scalarValues(summaries, measure);
   const samples = summaries.flatMap((one) => sampleOf(one, measure) ?? []);
   if (p === undefined || samples.length < summaries.length)
     return summaries.map((one) => valueIn(one, reference));

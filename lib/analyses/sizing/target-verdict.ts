@@ -12,7 +12,7 @@ import type { ControlVariates } from "../../measure/estimation/control-variates.
 import { intervalOf, isResult } from "../../measure/estimation/estimates.ts";
 import { countRequests, requestsIn, unservedShare } from "../../measure/estimation/requests.ts";
 import type { LatencySample, RunSummary } from "../../measure/estimation/task.ts";
-import { isLatency, type LatencyName, quantileOfLabel } from "../../measure/metrics/metrics.ts";
+import { isLatency, type LatencyName, metricInfo, quantileOfLabel } from "../../measure/metrics/metrics.ts";
 import { endpointOfMeasure } from "../../simulation/deployment.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
 import { controlledValues } from "../../statistics/control-variate.ts";
@@ -70,16 +70,17 @@ const LEVEL = 0.95;
  */
 export const MAX_LOSS_WITH_MEAN_LATENCY = 0.005;
 const MAX_LOSS_OTHERWISE = 0.01;
-const REJECTION_METRICS = ["failedShare", "refusedShare", "rejectedShare", "abortShare"];
 /** Minimum number of runs for estimating a control variate's coefficient. */
 const MIN_RUNS_FOR_CONTROL = 8;
 
-const hasUpperLimit = (requirements: readonly Requirement[], metrics: readonly string[]): boolean =>
-  requirements.some(({ reference, isUpper }) => isUpper && metrics.includes(reference.measure));
+const hasUpperLimit = (
+  requirements: readonly Requirement[],
+  isAbout: (measure: string) => unknown,
+): boolean => requirements.some(({ reference, isUpper }) => isUpper && isAbout(reference.measure));
 
 /** Returns whether a target sets a limit on rejections. If so, latency targets exclude rejected requests. */
 export const allowsRejections = (requirements: readonly Requirement[]): boolean =>
-  hasUpperLimit(requirements, REJECTION_METRICS);
+  hasUpperLimit(requirements, (measure) => metricInfo(measure, [])?.isRejection);
 
 /**
  * Returns a verdict for each target. If no target limits lost requests, adds a verdict on lost requests.
@@ -205,7 +206,7 @@ function checkLosses({ summaries, system }: Evidence, requirements: readonly Req
   // failed requests, because leaving them out would make the mean look better than it is.
   const isFailure = latencies.length > 0 || unservedShare({ ...counts, unanswered: 0 }, system) > 0;
   const countsRejected = isFailure && !allowsRejections(requirements);
-  const countsTimeouts = !hasUpperLimit(requirements, ["unansweredShare"]);
+  const countsTimeouts = !hasUpperLimit(requirements, (measure) => measure === "unansweredShare");
   const runs = summaries.map((run) => ({
     events: (countsRejected ? run.failed : 0) + (countsTimeouts ? requestsIn(run) - run.ok - run.failed : 0),
     among: requestsIn(run),

@@ -7,14 +7,13 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import { parseQuantity, SI_UNIT, type TimeInput } from "../../core/units.ts";
 import { meanInterval } from "../../measure/estimation/estimates.ts";
 import {
-  isLoad,
   LATENCY_NAMES,
   type MeasureReference,
   metricInfo,
   quantileOfLabel,
   readMetric,
   referenceText,
-  refuseLag,
+  refuseMeaningless,
 } from "../../measure/metrics/metrics.ts";
 import { MIN_RUNS } from "../../measure/planning/options.ts";
 import { type PointSelector, readSelector } from "../../measure/planning/point-selector.ts";
@@ -25,7 +24,6 @@ import type { StudyRow } from "../../results/row.ts";
 import { metricBehind } from "../../results/row-parts.ts";
 import type { QuantityInfo } from "../../simulation/processes/model.ts";
 import { profileOf } from "../../simulation/profile.ts";
-import { isLag } from "../../simulation/timed/replica-lag.ts";
 import { simulateSeries, type TimeGrid, type TimeSeries } from "../../simulation/timed/time-series.ts";
 import { quantileRank } from "../../statistics/rank.ts";
 import { doubtsOf, Replayer } from "../../views/replay/replayer.ts";
@@ -182,9 +180,8 @@ function timeRecords(
   const references = [metrics ?? referenceText(result.mainMeasure)]
     .flat()
     .map((text) => readSeriesName(rows[0], text));
-  for (const { measure } of references.filter(({ measure }) => isLag(measure) && isLoad(measure)))
-    for (const { system, workload } of rows)
-      refuseLag(WHERE, measure, [{ protocol: system.protocol, system, workload }]);
+  for (const { system, workload } of rows)
+    refuseMeaningless(WHERE, references, [{ protocol: system.protocol, system, workload }]);
   const isByRun = options.by === "run" && !labelsOf(result).includes("run");
   const indexesAt = (row: StudyRow): number[] => runsToShow(row, options, isByRun ? MIN_RUNS : USUAL_RUNS);
   const replayers = rows.map((row) => new Replayer(WHERE, { result, row }));

@@ -9,7 +9,7 @@ import {
 } from "../../measure/comparison/comparison.ts";
 import { chosenModelId, type ModelChoice } from "../../measure/comparison/model-names.ts";
 import { intervalOnly } from "../../measure/estimation/estimates.ts";
-import { metricInfo, metricTitle, referenceText, SCALAR_NAMES } from "../../measure/metrics/metrics.ts";
+import { metricInfo, metricTitle, referenceText } from "../../measure/metrics/metrics.ts";
 import { JOB_KEYS, type JobOptions } from "../../measure/planning/job-options.ts";
 import { type PointSelector, readSelector } from "../../measure/planning/point-selector.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
@@ -33,7 +33,6 @@ const WHERE = "whyItDiffers";
 const MIN_RUNS = 5;
 /** A trial that is still undecided after this many runs is too close to the tolerance to matter. */
 const MAX_RUNS = 20;
-const UTILIZATIONS: readonly string[] = SCALAR_NAMES.filter((name) => name.includes("Utilisation"));
 
 /** Options of `whyItDiffers`. By default, it explains the largest error of any model. */
 export interface GapOptions<P = PointShape> extends JobOptions {
@@ -137,8 +136,9 @@ function suspectsOf(
   // A capacity does not depend on the offered load, and an idle system has no queues to turn off.
   const mayQueue = measure !== "capacity" && !isIdle(measuredAt(row));
   const omitted = ignoredBy(prediction).filter((name) => mayQueue || name !== "queueing");
-  // Any model predicts the rate that an open loop offers, and a utilization follows from that rate.
-  const followsRate = measure === "throughput" ? !latencyClaim(claim) : UTILIZATIONS.includes(measure);
+  // Any model predicts the rate that an open loop offers, and a load follows from that rate.
+  const followsRate =
+    measure === "throughput" ? !latencyClaim(claim) : metricInfo(measure, [row.system.protocol])?.followsRate;
   const switches = omitted
     .map((name) => switchOf(name, row.system, prediction?.ignoredSettings?.includes(name) === true))
     .map((one) => (one && followsRate && opensLoop(one, row) ? undefined : one));

@@ -2,7 +2,7 @@
 import { type Feature, isActive } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { unrepresented } from "../../protocols/declarations.ts";
-import { loadInfo, trafficMetric } from "../metrics/load-metrics.ts";
+import { loadInfo } from "../metrics/load-metrics.ts";
 import { GENERAL_NAMES } from "../metrics/metrics.ts";
 import { settingOfInput } from "./bound-inputs.ts";
 import type { ComparableModel, CompareSpec } from "./comparison.ts";
@@ -69,7 +69,9 @@ export function unreadFeatures(
     ...(COVERED_BY[settingOfInput(name)] ?? []),
   ]);
   // In a count of bytes, sizes matter whatever the bandwidth is.
-  const sizes = map.some(({ reference }) => trafficMetric(reference.measure)?.unit === "bytes")
+  const sizes = map.some(({ reference }) =>
+    ["size", "bandwidth"].includes(String(loadInfo(reference.measure)?.dimension)),
+  )
     ? SIZES.filter((one) => !covers.includes(one) && isActive(one, system, workload))
     : [];
   // Sizes cost nothing on unlimited links.

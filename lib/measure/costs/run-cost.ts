@@ -8,7 +8,6 @@ import { counted, listed } from "../../core/words.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { serviceReplicas } from "../../simulation/deployment.ts";
 import type { Batch } from "../../simulation/timed/batches.ts";
-import type { COSTS } from "../metrics/metrics.ts";
 
 export const SECONDS_PER_MONTH = HOURS_A_MONTH * 3600;
 const UNBILLED_ROLES: readonly (string | undefined)[] = ["client", "dispatcher", "router"];
@@ -87,7 +86,7 @@ export function billOf(
 export function costsOf(
   system: SystemSpec,
   run: Pick<Batch, "seconds" | "throughput" | "carried" | "issued" | "own">,
-): Readonly<Partial<Record<keyof typeof COSTS, number>>> {
+): { readonly monthlyCost?: number; readonly costPerMillion?: number } {
   if (system.prices === undefined || !(run.seconds > 0)) return {};
   const runsPerMonth = SECONDS_PER_MONTH / run.seconds;
   const { total } = billOf(system, {

@@ -7,14 +7,8 @@ import type { Warning } from "../../core/warning.ts";
 import { declared, type Scope } from "../../core/warning-codes.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { computedMetric } from "../metrics/computed-metrics.ts";
-import { LOAD_METRICS, trafficMetric, UTILIZATION } from "../metrics/load-metrics.ts";
-import {
-  isLatency,
-  LATENCY_NAMES,
-  type MeasureReference,
-  metricInfo,
-  SCALAR_NAMES,
-} from "../metrics/metrics.ts";
+import { UTILIZATION } from "../metrics/load-metrics.ts";
+import { isLatency, isLoad, LATENCY_NAMES, type MeasureReference, metricInfo } from "../metrics/metrics.ts";
 
 /** A metric that an output shows. */
 export interface ShownStatistic extends MeasureReference {
@@ -29,13 +23,7 @@ interface Point {
 }
 
 const isTime = ({ dimension }: ShownStatistic): boolean => dimension === "time";
-const RATES: readonly string[] = [
-  "costPerMillion",
-  ...Object.keys(LOAD_METRICS).filter(
-    (name) => name === UTILIZATION || trafficMetric(name)?.per === "seconds",
-  ),
-  ...SCALAR_NAMES.filter((name) => name.includes("Utilisation")),
-];
+const followsRate = ({ measure }: ShownStatistic): boolean => metricInfo(measure, [])?.followsRate === true;
 
 const IS_IN: Readonly<Record<Scope | "utilization", (shown: ShownStatistic) => boolean>> = {
   tail: (shown) => isTime(shown) && shown.statistic !== "mean",
@@ -43,9 +31,9 @@ const IS_IN: Readonly<Record<Scope | "utilization", (shown: ShownStatistic) => b
   time: isTime,
   recovery: ({ measure }) => readRecoveryMetric(measure) !== undefined,
   throughput: ({ measure }) => measure === "throughput",
-  rates: ({ measure }) => RATES.includes(measure),
-  utilization: ({ measure }) => measure === UTILIZATION,
-  closed: ({ measure, isClosed }) => isClosed && ["throughput", ...RATES].includes(measure),
+  rates: followsRate,
+  utilization: ({ measure }) => measure === UTILIZATION && isLoad(measure),
+  closed: (shown) => shown.isClosed && (shown.measure === "throughput" || followsRate(shown)),
   outcomes: ({ measure }) => isLatency(measure) || measure === "failedShare",
   capacity: ({ measure }) => measure === "capacity",
   load: ({ measure }) => measure !== "capacity",

@@ -14,6 +14,7 @@ import { sampleOf } from "../estimation/estimates.ts";
 import { quantitiesOf } from "../estimation/quantity-runs.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import { metricInfo } from "../metrics/metrics.ts";
+import { canGrow } from "../metrics/own-metrics.ts";
 import type { Runs } from "./state.ts";
 import { type Parts, type Trend, trendOf } from "./trend.ts";
 
@@ -118,7 +119,7 @@ export function reportedIn(runs: Runs): Reported[] {
         partsIn(runs, (run) => run[key]?.[name]),
         metricInfo(name, [runs.system.protocol]),
       ),
-      canGrow: ["sample", "peak", "level"].includes(info.kind) && !name.includes(".utilization"),
+      canGrow: canGrow(name, info),
       peak: average(runs.summaries.map(({ own }) => own[`${name}.max`])),
       isOfPool: Number(kinds.get(kindOf(name))?.length) >= MIN_POOL,
     };

@@ -1,6 +1,7 @@
 /** Computes estimates with confidence intervals from independent runs. */
 
 import { unknownName } from "../../core/errors.ts";
+import { SHARES } from "../../core/general-metrics.ts";
 import { neverName, readRecoveryMetric, timeName } from "../../simulation/recovery-metric-names.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
@@ -9,12 +10,15 @@ import { type Interval, replicationInterval } from "../../statistics/interval.ts
 import { quantileInterval } from "../../statistics/quantiles.ts";
 import { sectionedQuantiles } from "../../statistics/sections.ts";
 import { type Counts, SignedCounts } from "../../statistics/signed-counts.ts";
-import { UTILIZATION } from "../metrics/load-metrics.ts";
+import { loadInfo } from "../metrics/load-metrics.ts";
 import {
   type ByMeasure,
   isLatency,
+  isRequestShare,
+  isScalar,
   LATENCY_NAMES,
   type LatencyName,
+  MEASURES,
   type MeasureReference,
   quantileLabel,
   quantileOfLabel,
@@ -127,14 +131,16 @@ export const estimateShares = (
     }),
   );
 
+const eventsOf = (run: EndedRequests, name: ShareName): number =>
+  SHARES[name].events({ ok: run.ok, failed: run.failed, unanswered: run.unknown + openIn(run) });
+
 function requestShare(
   summaries: readonly EndedRequests[],
   name: ShareName,
   level: number,
 ): Interval | undefined {
   if (summaries.length < 2) return undefined;
-  const events = summaries.map((r) => (name === "failedShare" ? r.failed : r.unknown + openIn(r)));
-  const runs = summaries.map((r, i) => ({ events: events[i], among: requestsIn(r) }));
+  const runs = summaries.map((r) => ({ events: eventsOf(r, name), among: requestsIn(r) }));
   return countedInterval(runs, { isShare: true }, level);
 }
 
@@ -145,7 +151,7 @@ export const scalarInterval = (summaries: readonly RunSummary[], name: ScalarNam
   meanInterval(
     scalarValues(summaries, name),
     level,
-    name.includes("Utilisation") ? 1 : Number.POSITIVE_INFINITY,
+    MEASURES[name].isUtilization ? 1 : Number.POSITIVE_INFINITY,
   );
 
 /**
@@ -213,7 +219,7 @@ function ownInterval(summaries: readonly RunSummary[], name: string, level: numb
     return meanInterval(
       values,
       level,
-      name === UTILIZATION && values.every((one) => one <= 1) ? 1 : undefined,
+      loadInfo(name)?.isUtilization && values.every((one) => one <= 1) ? 1 : undefined,
     );
   // One value has no spread, so report a relative half-width of 100%.
   const [mean, halfWidth] = [values[0], Math.abs(values[0])];
@@ -359,16 +365,11 @@ export function intervalOf(
       ? undefined
       : quantilesOf(sampled, measure, [p], level)[statistic];
   }
-  if ((SHARE_NAMES as string[]).includes(measure))
-    return requestShare(summaries, measure as ShareName, level);
-  const isLatency = (LATENCY_NAMES as string[]).includes(measure);
-  if (!isLatency && !(SCALAR_NAMES as string[]).includes(measure))
-    return ownInterval(summaries, measure, level);
-  if (isLatency && summaries.every(({ latencies }) => latencies[measure as LatencyName].moments.count === 0))
+  if (isRequestShare(measure)) return requestShare(summaries, measure, level);
+  if (!isLatency(measure) && !isScalar(measure)) return ownInterval(summaries, measure, level);
+  if (isLatency(measure) && summaries.every(({ latencies }) => latencies[measure].moments.count === 0))
     return undefined;
-  const values = isLatency
-    ? latencyValues(summaries, measure as LatencyName)
-    : scalarValues(summaries, measure as ScalarName);
+  const values = isLatency(measure) ? latencyValues(summaries, measure) : scalarValues(summaries, measure);
   return values.some(Number.isNaN) ? undefined : meanInterval(values, level);
 }
 
@@ -401,11 +402,8 @@ export function valueIn(summary: RunSummary, { measure, statistic }: MeasureRefe
     return sample === undefined ? Number.NaN : countsOf(sample).quantile(p);
   }
   if (isLatency(measure)) return summary.latencies[measure].moments.mean;
-  if ((SHARE_NAMES as string[]).includes(measure)) {
-    const events = measure === "failedShare" ? summary.failed : summary.unknown + openIn(summary);
-    return events / requestsIn(summary);
-  }
-  if ((SCALAR_NAMES as string[]).includes(measure)) return summary.scalars[measure as ScalarName];
+  if (isRequestShare(measure)) return eventsOf(summary, measure) / requestsIn(summary);
+  if (isScalar(measure)) return summary.scalars[measure];
   const value = summary.own[measure] ?? summary.own[timeName(measure)] ?? Number.NaN;
   // A run that never recovered has an infinite recovery time, and counts as 1 toward the "never" fraction.
   const isNever = readRecoveryMetric(measure)?.never === true && !Number.isNaN(value);

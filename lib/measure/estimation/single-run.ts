@@ -12,7 +12,9 @@ import { LinearizabilityMonitor } from "../../checkers/linearizability/lineariza
 import { SessionMonitor } from "../../checkers/session-monitor.ts";
 import { StalenessMonitor } from "../../checkers/staleness-monitor.ts";
 import { TimeOrderMonitor } from "../../checkers/time-order.ts";
+import { mapValues } from "../../core/collections/records.ts";
 import { DomainError, orElse } from "../../core/errors.ts";
+import { SCALARS } from "../../core/general-metrics.ts";
 import { silently } from "../../core/silently.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { changedVariables } from "../../runs/code/load-protocol.ts";
@@ -23,16 +25,12 @@ import { profileOf } from "../../simulation/profile.ts";
 import { type AnyProtocol, isolationOf, replySemanticsOf } from "../../simulation/protocol.ts";
 import type { Batch } from "../../simulation/timed/batches.ts";
 import { OK } from "../../simulation/timed/history.ts";
-import { isLag, lagWatchFor } from "../../simulation/timed/replica-lag.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
 import { capacityIn, runSaturated } from "../capacity/saturated-run.ts";
 import { costsOf } from "../costs/run-cost.ts";
-import { trafficMetric } from "../metrics/load-metrics.ts";
-import type { ScalarName } from "../metrics/metrics.ts";
-import { unsampledDemands } from "../planning/offered-load.ts";
 import { hungRequest } from "./hung-request.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
-import { largest, loadValues, usualLoad } from "./load-values.ts";
+import { loadValues, periodOf, usualLoad, watchesFor } from "./period.ts";
 import { outcomeOfTask, protocolOf } from "./protocol-run.ts";
 import { Recorder } from "./recorder.ts";
 import { runDigest } from "./run-digest.ts";
@@ -224,8 +222,7 @@ function runMeasured(task: StudyTask, seed: number, index: number | undefined): 
     ...runOptions(task, seed, index),
     batches: count === 0 ? undefined : { count, onBorder: () => atBorders.push(counted?.()) },
     attribution: task.attribution,
-    traffic: task.load?.some(trafficMetric) ?? false,
-    lag: task.load?.some(isLag) ? lagWatchFor(protocol, task.system.settings) : undefined,
+    ...watchesFor(task.load ?? [], protocol, task),
     observation: (name, value) => {
       recorder.observe(name, value);
       if (count > 0) parts[Math.max(0, Math.min(count, atBorders.length) - 1)].observe(name, value);
@@ -330,17 +327,16 @@ function summaryOf(
   const [ok, failed, unknown] = recorder.counts;
   const { traced, parts } = recorder;
   const saturated = seed === null ? undefined : capacityOf(task, seed);
+  const period = periodOf(task, protocol, run, { ok, failed, unanswered: run.measured - ok - failed });
+  const scalars = mapValues(SCALARS, ({ of }) => of(period)) as RunSummary["scalars"];
   return withTagFractions(task, {
     latencies: recorder.latencies,
     // Without clients, throughput is undefined rather than zero.
-    scalars: { ...scalarsOf(task, run), ...(hasClients(task.workload) ? {} : { throughput: Number.NaN }) },
+    scalars: { ...scalars, ...(hasClients(task.workload) ? {} : { throughput: Number.NaN }) },
     ...recorder.observations,
     ...withOwn(measuresOf(protocol, run, counts), {
       ...costsOf(task.system, run),
-      ...loadValues([...usualLoad(protocol, run), ...(task.load ?? [])], {
-        ...run,
-        unsampled: unsampledDemands(task.system, task.workload, protocol),
-      }),
+      ...loadValues([...usualLoad(protocol, period), ...(task.load ?? [])], period),
       ...(saturated && { capacity: saturated.capacity }),
     }),
     halves: recorder.inOrder.means,
@@ -391,30 +387,6 @@ function capacityOf(
   const { saturated, system } = task;
   const run = saturated && runSaturated(protocolOf(task), system, saturated, seed);
   return run && { capacity: capacityIn(saturated, run), setbacks: run.setbacks };
-}
-
-/**
- * Returns the leader at the end of the run, since the initial leader may have crashed long before. Falls back
- * to the initial leader if there is none.
- */
-function leaderOf({ system }: StudyTask, { outcome }: Stretch): number {
-  const last = Number(outcome.leader ?? outcome.coordinator ?? -1);
-  return last >= 0 ? last : Math.max(0, Number(system.settings.initialLeader ?? 0));
-}
-
-function scalarsOf(task: StudyTask, run: Stretch): Record<ScalarName, number> {
-  const leader = leaderOf(task, run);
-  const { cpu, egress, disk } = run.utilisation;
-  return {
-    throughput: run.throughput,
-    cpuUtilisation: cpu[leader],
-    cpuUtilisationMax: largest(cpu),
-    egressUtilisation: egress[leader],
-    egressUtilisationMax: largest(egress),
-    diskUtilisation: disk[leader],
-    diskUtilisationMax: largest(disk),
-    messagesPerOperation: run.messages / run.issued,
-  };
 }
 
 /** Executes a pilot run, which starts from an empty system and keeps every client latency in order. */

@@ -1,10 +1,8 @@
 /** The columns that `StudyResult.withColumn` has added. They are metrics only within the views of their result. */
 import { Ambient } from "../../core/ambient.ts";
-import type { MetricInfo } from "../../core/general-metrics.ts";
+import type { Metric } from "./metric.ts";
 
-export interface ComputedMetric extends MetricInfo {
-  /** Its SI unit, such as `1/s^2`, if no dimension has that one. */
-  readonly unit?: string;
+export interface ComputedMetric extends Pick<Metric, "dimension" | "unit" | "title" | "meaning" | "better"> {
   /** The simulated metrics behind it, whose warnings it inherits. */
   readonly inputs: readonly { readonly measure: string; readonly statistic: string }[];
 }
@@ -13,4 +11,7 @@ export type ComputedMetrics = Readonly<Record<string, ComputedMetric>>;
 
 export const computedMetrics = new Ambient<ReadonlyMap<string, ComputedMetric>>();
 
-export const computedMetric = (name: string): ComputedMetric | undefined => computedMetrics.value?.get(name);
+export function computedMetric(name: string): (ComputedMetric & Metric) | undefined {
+  const column = computedMetrics.value?.get(name);
+  return column && { ...column, source: "column" };
+}

@@ -1,19 +1,24 @@
 /**
  * Declares the metrics of load, which are measured on request: the utilization of the busiest resource, the traffic, and
- * the replica lag. A protocol's or a user's own metric of the same name takes precedence.
+ * the replica lag. Any name of the user's takes precedence over them.
  */
-import type { MetricInfo } from "../../core/general-metrics.ts";
-import { MAX_LAG, MEAN_LAG } from "../../simulation/timed/replica-lag.ts";
+import { largest } from "../../core/general-metrics.ts";
+import { sum } from "../../core/math/sum.ts";
+import { crossFitted } from "../../simulation/timed/load-watch.ts";
+import type { TrafficCounts } from "../../simulation/timed/network/traffic.ts";
+import { unsampledUse } from "../planning/offered-load.ts";
+import { LAG_METRICS } from "./lag-metrics.ts";
+import { type Metric, type Period, readNode, requireClients, requireNode } from "./metric.ts";
 
 export const UTILIZATION = "utilization";
 
 /** A count of traffic. */
-export interface TrafficMetric extends MetricInfo {
+interface TrafficCount {
   readonly unit: "bytes" | "messages";
   readonly per: "seconds" | "requests";
-  readonly scope: "total" | "site" | "sent" | "received";
-  /** The node of `sent` or `received`. Without it, the metric is that of the busiest node. */
-  readonly node?: number;
+  readonly scope: keyof typeof SCOPES;
+  /** The node of `sent` or `received`. Without it, the count is that of the busiest node. */
+  readonly node?: number | undefined;
 }
 
 const QUANTITIES = {
@@ -64,52 +69,91 @@ const SHORT_NAMES: Readonly<Record<string, string>> = {
   totalBytesPerOperation: "bytesPerOperation",
 };
 
-const TRAFFIC: Readonly<Record<string, TrafficMetric>> = Object.fromEntries(
-  Object.entries(SCOPES).flatMap(([scope, [after, meaning]]) =>
-    Object.entries(QUANTITIES).map(([quantity, { what, title, ...own }]) => [
-      SHORT_NAMES[scope + quantity] ?? scope + quantity,
-      {
-        ...own,
-        scope: scope as TrafficMetric["scope"],
-        title: title + after,
-        better: "lower",
-        meaning: `${what} ${meaning}`,
-      },
-    ]),
+/** A run whose requests span no time has no samples of its resources, so only its CPUs and links count. */
+function utilizationOf({
+  load,
+  utilisation: { cpu, egress, ingress },
+  throughput,
+  unsampled,
+}: Period): number {
+  const sampled = load && load.to > load.from ? load.busiest : undefined;
+  return Math.max(
+    sampled ?? Math.min(1, largest([...cpu, ...egress, ...ingress])),
+    ...unsampled.map((demand) => unsampledUse(demand, throughput, load) || 0),
+  );
+}
+
+function amountOf(
+  halves: readonly TrafficCounts[],
+  { unit, scope, node }: TrafficCount,
+  nodes: number,
+): number {
+  const direction = scope === "total" ? "sent" : scope === "site" ? "crossed" : scope;
+  const parts = halves.map((half) => half[direction][unit]);
+  if (scope === "total" || scope === "site") return sum(parts.map(sum));
+  if (node !== undefined) return node < nodes ? sum(parts.map((part) => part[node])) : Number.NaN;
+  const [first, second] = parts.map((part) => part.slice(0, nodes));
+  const requests = sum(halves.map((half) => half.requests));
+  return second === undefined ? largest(first) : sum(crossFitted(first, second, requests));
+}
+
+/** Returns bits or messages per second, or bytes or messages per request. It is NaN for the latter if no request ended. */
+function trafficOf({ traffic = [], utilisation }: Period, count: TrafficCount): number {
+  const divisor = sum(traffic.map((half) => half[count.per]));
+  if (!(divisor > 0)) return Number.NaN;
+  const value = amountOf(traffic, count, utilisation.cpu.length) / divisor;
+  return count.unit === "bytes" && count.per === "seconds" ? 8 * value : value;
+}
+
+function trafficMetric(name: string, scope: keyof typeof SCOPES, quantity: keyof typeof QUANTITIES): Metric {
+  const { unit, per, dimension, title, what } = QUANTITIES[quantity];
+  const [after, meaning] = SCOPES[scope];
+  const { node } = readNode(name);
+  return {
+    dimension,
+    title: title + (node === undefined ? after : after.replace("the busiest node", `node ${node}`)),
+    meaning: `${what} ${meaning}`,
+    better: "lower",
+    ...(per === "seconds" && { followsRate: true }),
+    source: "counters",
+    watches: "traffic",
+    of: (period) => trafficOf(period, { unit, per, scope, node }),
+    check(where, points) {
+      if (per === "requests") requireClients(where, name, points);
+      requireNode(where, name, points);
+    },
+  };
+}
+
+/** The scope and the quantity of each count of traffic, by its name. */
+const TRAFFIC = new Map(
+  (Object.keys(SCOPES) as (keyof typeof SCOPES)[]).flatMap((scope) =>
+    (Object.keys(QUANTITIES) as (keyof typeof QUANTITIES)[]).map(
+      (quantity) => [SHORT_NAMES[scope + quantity] ?? scope + quantity, [scope, quantity]] as const,
+    ),
   ),
 );
 
-export const LOAD_METRICS: Readonly<Record<string, MetricInfo>> = {
+export const LOAD_METRICS: Readonly<Record<string, Metric>> = {
   [UTILIZATION]: {
     dimension: "one",
     title: "utilization of the busiest resource",
-    better: "lower",
     meaning:
       "fraction of the measured time that the busiest CPU, link, disk, or resource of the protocol was busy",
-  },
-  ...TRAFFIC,
-  [MEAN_LAG]: {
-    dimension: "time",
-    title: "replica lag",
     better: "lower",
-    meaning: "age of the oldest committed write that a running replica has not applied, averaged over time",
+    isUtilization: true,
+    followsRate: true,
+    source: "counters",
+    watches: "resources",
+    of: utilizationOf,
   },
-  [MAX_LAG]: {
-    dimension: "time",
-    title: "maximum replica lag",
-    better: "lower",
-    meaning: "highest replica lag in a run",
-  },
+  ...Object.fromEntries([...TRAFFIC].map(([name, parts]) => [name, trafficMetric(name, ...parts)])),
+  ...LAG_METRICS,
 };
 
-/** Reads a name such as `dataRate` or `sentDataRate(node=2)`. */
-export function trafficMetric(name: string): TrafficMetric | undefined {
-  const [, stem = "", node] = /^(\w+)(?:\(node=(\d+)\))?$/.exec(name) ?? [];
-  const whole = Object.hasOwn(TRAFFIC, stem) ? TRAFFIC[stem] : undefined;
-  if (whole === undefined || node === undefined) return whole;
-  if (whole.scope !== "sent" && whole.scope !== "received") return undefined;
-  return { ...whole, node: Number(node), title: whole.title.replace("the busiest node", `node ${node}`) };
+/** Returns the record of a name such as `dataRate` or `sentDataRate(node=2)`, whether or not the user has taken that name. */
+export function loadInfo(name: string): Metric | undefined {
+  if (Object.hasOwn(LOAD_METRICS, name)) return LOAD_METRICS[name];
+  const parts = TRAFFIC.get(readNode(name).stem);
+  return parts?.[0] === "sent" || parts?.[0] === "received" ? trafficMetric(name, ...parts) : undefined;
 }
-
-export const loadInfo = (name: string): MetricInfo | undefined =>
-  Object.hasOwn(LOAD_METRICS, name) ? LOAD_METRICS[name] : trafficMetric(name);

@@ -3,56 +3,56 @@
  * `commitLatency.p99`.
  */
 
+import { mapValues } from "../../core/collections/records.ts";
 import { checkNames, DomainError, nearest, show, UsageError, unknownName } from "../../core/errors.ts";
-import {
-  GENERAL_NAMES,
-  LATENCIES,
-  type MetricInfo,
-  RESPONSE_TIME,
-  SCALARS,
-  SHARES,
-} from "../../core/general-metrics.ts";
+import { GENERAL_NAMES, LATENCIES, RESPONSE_TIME, SCALARS, SHARES } from "../../core/general-metrics.ts";
 import { synonym } from "../../core/name-hints.ts";
 import { preferredName, storedKey } from "../../core/settings/preferred-names.ts";
-import { hasClients } from "../../core/spec/no-clients.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
-import { findProtocol, protocolIndex, protocolNamed } from "../../protocols/index.ts";
+import type { SystemSpec } from "../../core/spec/system.ts";
+import { findProtocol, protocolIndex } from "../../protocols/index.ts";
 import { ownProtocols } from "../../protocols/registry.ts";
 import type { MetricSuffixes } from "../../protocols/settings/names.ts";
-import type { OwnMeasure, TalliedMeasure } from "../../simulation/custom-metrics.ts";
 import { deploymentInfo, endpointLatency, endpointOfMeasure } from "../../simulation/deployment.ts";
-import type { QuantityInfo } from "../../simulation/processes/model.ts";
 import { QUANTITY_SUFFIXES } from "../../simulation/processes/model.ts";
 import { profileOf } from "../../simulation/profile.ts";
+import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { readRecoveryMetric, recoveryMetricInfo, timeName } from "../../simulation/recovery-metric-names.ts";
 import { groupsOf, metricsOfGroup, readGroupMetric } from "../../simulation/request-groups.ts";
 import { roleInfo, roleLatencies, roleOfMeasure } from "../../simulation/role-names.ts";
-import { hasOneLog, isLag } from "../../simulation/timed/replica-lag.ts";
+import { costsOf } from "../costs/run-cost.ts";
 import { computedMetric, computedMetrics } from "./computed-metrics.ts";
 import { learnedMetrics, learnedPart } from "./learned-metrics.ts";
-import { LOAD_METRICS, loadInfo, trafficMetric } from "./load-metrics.ts";
+import { LOAD_METRICS, loadInfo } from "./load-metrics.ts";
+import type { MeasuredPoint, Metric } from "./metric.ts";
+import { requireClients, SAMPLED_TIME } from "./metric.ts";
+import { ownMetric } from "./own-metrics.ts";
 
 export { GENERAL_NAMES, LATENCIES };
 
-/** The metrics of load that an error lists. */
-const MAIN_LOADS = ["utilization", "dataRate", "bytesPerOperation"];
+/** The metrics of load that an error lists. The names of the others are variants of these. */
+const MAIN_LOADS = Object.keys(LOAD_METRICS).filter((name) => !/^(?:total|site|sent|received)|\./.test(name));
 
 /** Cost metrics, available if the system has prices. */
 export const COSTS = {
   monthlyCost: {
     dimension: "one",
     title: "cost per month [$]",
-    better: "lower",
     meaning:
       "US dollars per month for machines, inter-site traffic, and requests at this load, if the system has prices",
+    better: "lower",
+    source: "counters",
+    of: (period) => costsOf(period.system, period).monthlyCost ?? Number.NaN,
   },
   costPerMillion: {
     dimension: "one",
     title: "cost per million requests [$]",
-    better: "lower",
     meaning: "US dollars per million requests served, if the system has prices",
+    better: "lower",
+    followsRate: true,
+    source: "counters",
+    of: (period) => costsOf(period.system, period).costPerMillion ?? Number.NaN,
   },
-} as const satisfies Readonly<Record<string, MetricInfo>>;
+} as const satisfies Readonly<Record<string, Metric>>;
 
 /** Advice for a user who looks for the maximum throughput. */
 export const CAPACITY_HINT = "measure=capacity finds the maximum throughput";
@@ -65,8 +65,9 @@ const ON_REQUEST = {
     better: "higher",
     meaning:
       "highest sustained rate of successful operations, for the workload's mix of requests and clients",
+    source: "run",
   },
-} as const satisfies Readonly<Record<string, MetricInfo>>;
+} as const satisfies Readonly<Record<string, Metric>>;
 
 export type LatencyName = keyof typeof LATENCIES;
 export type ScalarName = keyof typeof SCALARS;
@@ -81,39 +82,94 @@ export const LATENCY_NAMES = Object.keys(LATENCIES) as LatencyName[];
 export const isLatency = (name: string): name is LatencyName => Object.hasOwn(LATENCIES, name);
 export const SCALAR_NAMES = Object.keys(SCALARS) as ScalarName[];
 export const SHARE_NAMES = Object.keys(SHARES) as ShareName[];
-/**
- * Protocol-specific metrics of all built-in protocols. If several protocols define the same metric name, the
- * last definition wins.
- */
-const PROTOCOL_METRICS: Readonly<Record<string, MetricInfo>> = Object.assign(
+export const isScalar = (name: string): name is ScalarName => Object.hasOwn(SCALARS, name);
+export const isRequestShare = (name: string): name is ShareName => Object.hasOwn(SHARES, name);
+
+/** The metrics that every protocol has. */
+const GENERAL: Readonly<Record<string, Metric>> = {
+  ...mapValues(LATENCIES, (info): Metric => ({ ...info, ...SAMPLED_TIME })),
+  ...mapValues(SCALARS, (info): Metric => ({ ...info, source: "counters" })),
+  messagesPerOperation: {
+    ...SCALARS.messagesPerOperation,
+    source: "counters",
+    check: (where, points) => requireClients(where, "messagesPerOperation", points),
+  },
+  ...mapValues(
+    SHARES,
+    (info): Metric => ({
+      ...info,
+      source: "counters",
+      isShare: true,
+      of: ({ outcomes }) => info.events(outcomes) / (outcomes.ok + outcomes.failed + outcomes.unanswered),
+    }),
+  ),
+};
+
+const declaredBy = new WeakMap<object, Readonly<Record<string, Metric>>>();
+
+/** Returns the records of the metrics that a protocol declares. */
+function declaredMetrics(protocol: AnyProtocol | undefined): Readonly<Record<string, Metric>> {
+  if (protocol?.measures === undefined) return {};
+  const { quantities } = profileOf(protocol);
+  const known =
+    declaredBy.get(protocol) ??
+    mapValues(protocol.measures, (measure, name) => ownMetric(name, measure, quantities[name]));
+  declaredBy.set(protocol, known);
+  return known;
+}
+
+/** The metrics of all built-in protocols. If several of them use one name, the last definition wins. */
+const PROTOCOL_METRICS: Readonly<Record<string, Metric>> = Object.assign(
   {},
-  ...[...protocolIndex.values()].map((protocol) => protocol.measures ?? {}),
+  ...[...protocolIndex.values()].map(declaredMetrics),
 );
-/** All built-in metrics, with latencies first and protocol-specific metrics last. */
-export const MEASURES: Readonly<Record<MeasureName, MetricInfo> & Record<string, MetricInfo>> = {
-  ...LATENCIES,
-  ...SCALARS,
-  ...SHARES,
+/** All built-in metrics but those of load, with latencies first and protocol-specific metrics last. */
+export const MEASURES: Readonly<Record<string, Metric>> = {
+  ...GENERAL,
   ...COSTS,
   ...ON_REQUEST,
   ...PROTOCOL_METRICS,
 };
+
+const entryOf = (metrics: Readonly<Record<string, Metric>>, name: string): Metric | undefined =>
+  Object.hasOwn(metrics, name) ? metrics[name] : undefined;
+
+/** Returns the record of a metric that a protocol declares, or that its runs have reported. */
+const ownMeasure = (protocol: string, name: string): Metric | undefined =>
+  entryOf(learnedMetrics(protocol), name) ?? entryOf(declaredMetrics(findProtocol(protocol)), name);
+
+/** Returns the metrics of the user's protocols that are in scope. */
+const definedMeasures = (): Readonly<Record<string, Metric>> =>
+  Object.assign({}, ...ownProtocols().map(({ protocol }) => declaredMetrics(protocol)), learnedMetrics());
+
 /**
- * Returns the description of a metric, including role latencies and recovery times. Definitions by the given
- * protocols take precedence, because another protocol may use the same name for something else.
+ * Returns the record of a metric. Definitions by the given protocols take precedence, because another protocol may use
+ * the same name for something else. The record is undefined for a name that `readMetric` rejects.
  */
-export const metricInfo = (name: string, protocols: readonly string[]): MetricInfo =>
+export const metricInfo = (name: string, protocols: readonly string[]): Metric =>
   computedMetric(name) ??
-  protocols.flatMap((protocol) => ownMeasure(protocol, name))[0] ??
-  MEASURES[name] ??
-  definedMeasures()[name] ??
-  learnedPart(name) ??
-  loadInfo(name) ??
-  roleInfo(name) ??
-  groupInfo(name) ??
-  deploymentInfo(name) ??
-  (recoveryMetricInfo(name) as MetricInfo);
-function groupInfo(name: string): MetricInfo | undefined {
+  protocols.flatMap((protocol) => ownMeasure(protocol, name) ?? [])[0] ??
+  entryOf(MEASURES, name) ??
+  entryOf(definedMeasures(), name) ??
+  (patternedInfo(name) as Metric);
+
+/** Returns the record of a metric whose name has a part of the user's, such as a node, a role, or an endpoint. */
+function patternedInfo(name: string): Metric | undefined {
+  const known = learnedPart(name) ?? loadInfo(name) ?? groupInfo(name);
+  if (known !== undefined) return known;
+  const role = roleInfo(name);
+  if (role !== undefined) return { ...role, ...SAMPLED_TIME };
+  const deployed = deploymentInfo(name);
+  if (deployed !== undefined)
+    return {
+      ...deployed,
+      ...(endpointOfMeasure(name) === undefined ? { source: "counters" } : SAMPLED_TIME),
+    };
+  const recovery = recoveryMetricInfo(name);
+  return recovery && { ...recovery, source: "run" };
+}
+
+function groupInfo(name: string): Metric | undefined {
   const { latency, label } = readGroupMetric(name) ?? {};
   if (latency === undefined) return undefined;
   if (latency === "fraction")
@@ -121,54 +177,25 @@ function groupInfo(name: string): MetricInfo | undefined {
       dimension: "one",
       title: `fraction of ${label}`,
       meaning: `${label}: fraction of successful requests`,
+      source: "counters",
+      isShare: true,
     };
-  const whole = LATENCIES[latency as LatencyName];
+  const whole = GENERAL[latency];
   return { ...whole, title: `${whole.title} of ${label}`, meaning: `${label}: ${whole.meaning}` };
 }
-/** A wait should be short, and so should a queue. The direction of any other quantity of processes is unknown. */
-const directionOf = (
-  name: string,
-  { isElapsed, isAutomatic }: Partial<QuantityInfo> = {},
-): Pick<MetricInfo, "better"> =>
-  isElapsed || (isAutomatic && !name.includes(".level")) ? { better: "lower" } : {};
-const ownMeasure = (protocol: string, name: string): MetricInfo[] => {
-  const all = [learnedMetrics(protocol), findProtocol(protocol)?.measures ?? {}];
-  return all
-    .filter((measures) => Object.hasOwn(measures, name))
-    .slice(0, 1)
-    .map((measures) => ({
-      ...directionOf(name, profileOf(findProtocol(protocol)).quantities[name]),
-      ...measures[name],
-    }));
-};
+
+/** Whether a metric has quantiles. A user's metric may have them under the name of a shipped one that has none. */
+export const hasQuantiles = (name: string): boolean =>
+  !computedMetric(name) &&
+  (metricInfo(name, [])?.hasQuantiles || entryOf(definedMeasures(), name)?.hasQuantiles) === true;
+
 /**
- * Returns true if a metric has quantiles: a latency, a role's latency, or a value that a protocol observes
- * per event.
- */
-export const hasQuantiles = (name: string): boolean => !computedMetric(name) && isSampled(name);
-const isSampled = (name: string): boolean =>
-  (LATENCY_NAMES as string[]).includes(name) ||
-  roleOfMeasure(name) !== undefined ||
-  (readGroupMetric(name)?.latency ?? "fraction") !== "fraction" ||
-  endpointOfMeasure(name) !== undefined ||
-  learnedPart(name) !== undefined ||
-  [
-    ...protocolIndex.values(),
-    ...ownProtocols().map(({ protocol }) => protocol),
-    { measures: learnedMetrics() },
-  ].some(({ measures }) => measures?.[name]?.isObserved || measures?.[name]?.isPerRun);
-/**
- * Returns true if, for the given protocols, a metric is the fraction of trials in which an event occurred.
+ * Whether a metric is the fraction of trials in which an event occurred. The name may be unknown, because a design
+ * decision can define metrics of its own.
  */
 export const isCountedShare = (name: string, protocols: readonly string[]): boolean =>
-  (SHARE_NAMES as string[]).includes(name) ||
-  name.startsWith("fraction(") ||
-  // The name may be unknown here, because a design decision can define metrics of its own.
-  (
-    (metricInfo(name, protocols) as Partial<OwnMeasure> | undefined)?.of as
-      | Partial<TalliedMeasure>
-      | undefined
-  )?.isShare === true;
+  metricInfo(name, protocols)?.isShare === true;
+
 /** Lists the names of all metrics, with those of user-defined protocols last. */
 export const metricNames = (): string[] => [
   ...new Set([
@@ -178,8 +205,7 @@ export const metricNames = (): string[] => [
     ...(computedMetrics.value?.keys() ?? []),
   ]),
 ];
-const definedMeasures = (): Readonly<Record<string, MetricInfo>> =>
-  Object.assign({}, ...ownProtocols().map(({ protocol }) => protocol.measures ?? {}), learnedMetrics());
+
 /** Returns true if there is at least one protocol and none of them commits anything. */
 const commitsNothing = (protocols: readonly string[]): boolean =>
   protocols.length > 0 && protocols.every((name) => findProtocol(name)?.commits === false);
@@ -207,7 +233,7 @@ export function metricTitle(measure: string, protocols: readonly string[]): stri
     if (commitsNothing(protocols)) return RESPONSE_TIME.title;
   }
   const own = new Set(
-    protocols.flatMap((protocol) => ownMeasure(protocol, measure)).map(({ title }) => title),
+    protocols.flatMap((protocol) => ownMeasure(protocol, measure) ?? []).map(({ title }) => title),
   );
   if (own.size > 1) return [...own].join(" or ");
   const { title } = metricInfo(measure, protocols);
@@ -250,7 +276,7 @@ export const ownMetricsOf = (protocol: string): string[] =>
 /** Lists the metrics of load among some references, unless a protocol has its own of that name. */
 export const loadAmong = (references: readonly MeasureReference[], protocol: string): string[] =>
   [...new Set(references.map(({ measure }) => measure))].filter(
-    (name) => loadInfo(name) && !computedMetric(name) && ownMeasure(protocol, name).length === 0,
+    (name) => loadInfo(name) && !computedMetric(name) && !ownMeasure(protocol, name),
   );
 
 /** Whether a name is a metric of load, and none of the user's own. */
@@ -260,9 +286,7 @@ export const isLoad = (name: string): boolean =>
 /** Lists the simulations of processes that report a metric, oldest first. */
 export const ownersOf = (measure: string): string[] =>
   ownProtocols().flatMap(({ protocol }) =>
-    !profileOf(protocol).hasUserHandlers && ownMeasure(protocol.name, measure).length > 0
-      ? protocol.name
-      : [],
+    !profileOf(protocol).hasUserHandlers && ownMeasure(protocol.name, measure) ? protocol.name : [],
   );
 
 /** Whether a metric is a plain number of unknown unit, which a formula of any dimension may predict. */
@@ -305,11 +329,7 @@ export type ByMeasure<T> = Readonly<Record<MeasureName, T> & Record<string, T>>;
 export function refuseForeign(
   where: string,
   references: readonly MeasureReference[],
-  plans: readonly {
-    readonly protocol: string;
-    readonly system?: SystemSpec;
-    readonly workload: WorkloadSpec;
-  }[],
+  plans: readonly MeasuredPoint[],
 ): void {
   const protocols = [...new Set(plans.map(({ protocol }) => protocol))];
   const ofRoles = references.some(({ measure }) => roleOfMeasure(measure) !== undefined);
@@ -344,37 +364,20 @@ export function refuseForeign(
     references.flatMap(({ measure }) => endpointOfMeasure(measure) ?? []),
     endpoints,
   );
-  for (const { measure } of references) {
-    const { node, per } = { ...(isLoad(measure) ? trafficMetric(measure) : undefined) };
-    if (
-      (per === "requests" || measure === "messagesPerOperation") &&
-      !plans.some(({ workload }) => hasClients(workload))
-    )
-      throw new UsageError(
-        `${where}: ${measure} needs clients; without them, measure totalMessageRate or dataRate`,
-      );
-    if (
-      node !== undefined &&
-      !plans.some(({ system }) => node < (system?.network.placement.length ?? node + 1))
-    )
-      throw new DomainError(`${where}: ${measure} must name a node of the system; the first is node 0`);
-    if (isLag(measure) && isLoad(measure)) refuseLag(where, measure, plans);
+  refuseMeaningless(where, references, plans);
+  for (const { measure } of references)
     if (!known.includes(measure) && (readRecoveryMetric(measure) ?? loadInfo(measure)) === undefined)
       throw unknownName(where, `metric of ${protocols.join(", ")}`, measure, known);
-  }
 }
 
-/** Rejects the replica lag unless some point has one replicated log, and clients that write to it. */
-export function refuseLag(where: string, measure: string, plans: Parameters<typeof refuseForeign>[2]): void {
-  const logs = plans.filter(({ protocol, system }) =>
-    hasOneLog(protocolNamed(protocol), system?.settings ?? {}),
-  );
-  if (logs.length === 0)
-    throw new UsageError(
-      `${where}: ${measure} needs a system with exactly one replicated log, such as raft or primary-backup, got ${plans[0]?.protocol}`,
-    );
-  if (!logs.some(({ workload }) => hasClients(workload)))
-    throw new UsageError(`${where}: ${measure} needs clients; without them, nothing is written`);
+/** Rejects a metric that has a meaning at none of the points, such as a lag without a log. */
+export function refuseMeaningless(
+  where: string,
+  references: readonly MeasureReference[],
+  points: readonly MeasuredPoint[],
+): void {
+  const protocols = [...new Set(points.map(({ protocol }) => protocol))];
+  for (const { measure } of references) metricInfo(measure, protocols)?.check?.(where, points);
 }
 
 /** A reference to the mean or a quantile of a metric. */
@@ -435,13 +438,7 @@ export function readMetric(where: string, text: unknown): MeasureReference {
   const measure = written === RESPONSE_TIME.name ? "commitLatency" : key;
   const statistic = written === text ? "mean" : text.slice(written.length + 1);
   const moment = readRecoveryMetric(measure);
-  const isNamed =
-    (roleOfMeasure(measure) ??
-      learnedPart(measure) ??
-      loadInfo(measure) ??
-      deploymentInfo(measure) ??
-      groupInfo(measure)) !== undefined;
-  if (!names.includes(measure) && moment === undefined && !isNamed) {
+  if (!names.includes(measure) && patternedInfo(measure) === undefined) {
     // Listing all protocol-specific metrics would fill a page, so list only the closest match.
     const own = Object.keys(profileOf(ownProtocols().at(-1)?.protocol).quantities);
     const known = [
@@ -457,7 +454,7 @@ export function readMetric(where: string, text: unknown): MeasureReference {
     throw new UsageError(`${error.message}; ${CAPACITY_HINT}`);
   }
   if (statistic === "mean") return { measure, statistic };
-  if (isLag(measure) && !hasQuantiles(measure))
+  if (names.includes(`${measure}.max`) && !hasQuantiles(measure))
     throw new DomainError(`${where}: statistic of ${measure} must be mean or max, got ${show(statistic)}`);
   if (!hasQuantiles(measure) && moment?.never !== false)
     throw new DomainError(

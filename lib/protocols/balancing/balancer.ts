@@ -217,6 +217,7 @@ export const balancer: Protocol<BalancerTable, BalancerNode, BalancerMessage> = 
     rejectedShare: {
       dimension: "one",
       title: "attempts rejected",
+      isRejection: true,
       better: "lower",
       meaning: "fraction of attempts rejected because the server's queue was full",
       of: partOf("rejected", "attempts"),

@@ -4,9 +4,8 @@ import type { Chart } from "../../charts/chart.ts";
 import { type PanelsOptions, panels } from "../../charts/figures/panels.ts";
 import { checkNames, UsageError } from "../../core/errors.ts";
 import { UTILIZATION } from "../../measure/metrics/load-metrics.ts";
-import { isLoad, type MetricName, referenceText } from "../../measure/metrics/metrics.ts";
+import { type MetricName, metricInfo, referenceText } from "../../measure/metrics/metrics.ts";
 import type { ResultData } from "../../results/result-data.ts";
-import { isLag } from "../../simulation/timed/replica-lag.ts";
 import { WORD_KEYS } from "./figure-text.ts";
 import { studyPlot } from "./main-figure.ts";
 import type { SweepPlotOptions } from "./sweep-options.ts";
@@ -26,7 +25,9 @@ export interface LoadPlotOptions
 
 /** Returns the first metric that the study was asked for, among those of the load or among the others. */
 export function firstMeasured({ facts }: ResultData, ofLoad: boolean): string | undefined {
-  const found = facts.measures.find(({ measure }) => (isLoad(measure) && !isLag(measure)) === ofLoad);
+  const found = facts.measures.find(
+    ({ measure }) => ["resources", "traffic"].includes(String(metricInfo(measure, [])?.watches)) === ofLoad,
+  );
   return found && referenceText(found);
 }
 

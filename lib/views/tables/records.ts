@@ -9,8 +9,7 @@ import {
   type ModelChoice,
   usersFirst,
 } from "../../measure/comparison/model-names.ts";
-import { countsOf, sampleOf } from "../../measure/estimation/estimates.ts";
-import { openIn, requestsIn } from "../../measure/estimation/requests.ts";
+import { sampleOf, valueIn } from "../../measure/estimation/estimates.ts";
 import type { RunSummary } from "../../measure/estimation/task.ts";
 import { computedMetric } from "../../measure/metrics/computed-metrics.ts";
 import {
@@ -18,7 +17,6 @@ import {
   type MeasureReference,
   type MetricName,
   metricInfo,
-  quantileOfLabel,
   readMetric,
   referenceText,
 } from "../../measure/metrics/metrics.ts";
@@ -128,7 +126,7 @@ export function recordOf(
   const metric = referenceText(reference);
   if (!result.rows.some(({ measures }) => reference.measure in measures))
     throw new UsageError(`${WHERE}: ${metric} was not measured; name it in the run's option measure`);
-  const { dimension } = metricInfo(reference.measure, [row.system.protocol]);
+  const { dimension, unit = SI_UNIT[dimension] } = metricInfo(reference.measure, [row.system.protocol]);
   const { mean = Number.NaN, low = Number.NaN, high = Number.NaN } = simulatedAt(row, reference) ?? {};
   const compared =
     model === undefined
@@ -143,7 +141,7 @@ export function recordOf(
   const fields = {
     ...{
       metric,
-      unit: computedMetric(reference.measure)?.unit ?? SI_UNIT[dimension],
+      unit,
       estimate: mean,
       low,
       high,
@@ -173,16 +171,9 @@ function replayed(result: ResultData, row: StudyRow): RunSummary[] {
   return replayer.summaries(row.replications);
 }
 
-function valueIn(run: RunSummary, { measure, statistic }: MeasureReference): number {
-  const [sample, p] = [sampleOf(run, measure), quantileOfLabel(statistic)];
-  if (sample?.moments.count) return p === undefined ? sample.moments.mean : countsOf(sample).quantile(p);
-  const shares = {
-    failedShare: run.failed / requestsIn(run),
-    unansweredShare: (run.unknown + openIn(run)) / requestsIn(run),
-  };
-  const values: Readonly<Record<string, number>> = { ...run.scalars, ...shares, ...run.own };
-  return (p === undefined ? values[measure] : undefined) ?? Number.NaN;
-}
+/** Returns a metric in one run, or NaN if the run has no sample of it. */
+const runValue = (run: RunSummary, reference: MeasureReference): number =>
+  sampleOf(run, reference.measure)?.moments.count === 0 ? Number.NaN : valueIn(run, reference);
 
 /** Implements `StudyResult.records`. */
 export function longRecords<P>(result: ResultData, options: RecordOptions<P>): ResultRecord[] {
@@ -219,7 +210,7 @@ export function longRecords<P>(result: ResultData, options: RecordOptions<P>): R
           model,
           one && {
             run,
-            value: valueIn(one, { ...reference, measure: metricBehind(row, reference.measure) }),
+            value: runValue(one, { ...reference, measure: metricBehind(row, reference.measure) }),
           },
         ),
       ),

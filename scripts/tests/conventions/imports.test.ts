@@ -114,8 +114,8 @@ const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
 
 /** The folders of `lib/measure` by layer, lowest first. A file may import from its own layer and from lower ones. */
 const MEASURE_LAYERS: Readonly<Record<string, readonly string[]>> = {
-  planning: ["planning", "metrics"],
-  estimation: ["estimation", "costs", "capacity"],
+  planning: ["planning", "metrics", "costs"],
+  estimation: ["estimation", "capacity"],
   diagnosis: ["diagnosis", "comparison"],
   execution: ["execution", "progress"],
 };

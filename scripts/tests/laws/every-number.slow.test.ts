@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { protocolNamed, type scenario, study } from "protolab";
 import { hasClients } from "../../../lib/core/spec/no-clients.ts";
 import { hasMeans } from "../../../lib/measure/diagnosis/state.ts";
-import { LOAD_METRICS, trafficMetric } from "../../../lib/measure/metrics/load-metrics.ts";
+import { LOAD_METRICS } from "../../../lib/measure/metrics/load-metrics.ts";
 import { hasOneLog, isLag } from "../../../lib/simulation/timed/replica-lag.ts";
 import { assertAlike } from "./laws.fixture.ts";
 import { lawSystems } from "./systems.fixture.ts";
@@ -18,7 +18,7 @@ async function check(definition: ReturnType<typeof scenario>): Promise<void> {
   const measure = Object.keys(LOAD_METRICS).filter((name) =>
     isLag(name)
       ? hasOneLog(protocolNamed(protocol), settings)
-      : hasRequests || trafficMetric(name)?.per !== "requests",
+      : hasRequests || !name.endsWith("PerOperation"),
   );
   const simulated = await subject.run({
     ...RUN,

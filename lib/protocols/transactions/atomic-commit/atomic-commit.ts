@@ -160,6 +160,7 @@ export const atomicCommit: Protocol<typeof parameters, CommitNode, CommitMessage
     abortShare: {
       dimension: "one",
       title: "aborted",
+      isRejection: true,
       better: "lower",
       meaning: "fraction of transactions that abort",
       of: counted.share("aborted", "committed"),
