@@ -48,7 +48,7 @@ const BY_KIND = {
     unstable: "the backlog grows without bound",
     backlog: ["a queue grows, although no client waits for it", LOAD],
     "growing-metric": ["a metric grows under faults or a changing load", { ...LOAD, separate }],
-    "growing-quantity": ["a simulation's quantity has no steady mean", { doubts: "lower" }],
+    "growing-quantity": ["a lag or a simulation's quantity has no steady mean", { doubts: "lower" }],
     "overloaded-period": "the load exceeds the capacity for a part of the day",
     "above-capacity": "the rate exceeds the derived capacity",
   },

@@ -3,8 +3,9 @@
 import { longestRtt } from "../core/spec/longest-rtt.ts";
 import type { WorkloadSpec } from "../core/spec/system.ts";
 import type { Note } from "../core/warning.ts";
-import { UTILIZATION } from "../measure/metrics/load-metrics.ts";
-import { CAPACITY_HINT, loadAmong } from "../measure/metrics/metrics.ts";
+import { loadInfo, UTILIZATION } from "../measure/metrics/load-metrics.ts";
+import { CAPACITY_HINT, isLoad, loadAmong } from "../measure/metrics/metrics.ts";
+import { findProtocol } from "../protocols/index.ts";
 import type { StudyRow } from "./row.ts";
 
 /** Round-trip time from which sites count as far apart, in seconds. */
@@ -37,6 +38,25 @@ export function loadNotes(rows: readonly StudyRow[]): Note[] {
     const field = measured.some((row) => row.busiest) ? "busiest, or else its bottleneck," : "bottleneck";
     const text = `The busiest resource is the ${busiest.slice(0, MAX_NAMED).join(", or the ")}${busiest.length > 1 ? `, as each row's ${field} says` : ""}`;
     notes.push({ code: "busiest", text, brief: text });
+  }
+  if (
+    rows.some(({ measures }) =>
+      Object.keys(measures).some((name) => isLoad(name) && loadInfo(name)?.meanWord),
+    )
+  )
+    notes.push({
+      code: "time-average",
+      text: "The replica lag is averaged over time, and is 0 while no write is pending",
+    });
+  const unstored = rows.find(
+    ({ system, measures }) =>
+      Object.keys(measures).some((name) => isLoad(name) && loadInfo(name)?.watches === "lag") &&
+      findProtocol(system.protocol)?.replicatedLog?.storesFirst === undefined &&
+      (system.disk !== null || system.machines?.some(({ disk }) => disk)),
+  );
+  if (unstored !== undefined) {
+    const text = `A replica of ${unstored.system.protocol} applies a write without waiting for its own disk, so its lag omits that fsync`;
+    notes.push({ code: "lag-without-disk", text, brief: "The lag omits the replica's fsync" });
   }
   const isUneven = ({ system, workload: { arrivals, clients } }: StudyRow): boolean =>
     arrivals.process === "closed" &&

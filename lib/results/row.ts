@@ -180,7 +180,10 @@ function simulatedRow(
   const requests = countRequests(outcome.wholes ?? summaries);
   const found = { state, unserved: unservedShare(requests, plan.system), workload: plan.workload };
   const shown = hasWorkload ? estimates : shownOf(measures);
-  const judged = compareAll(compared, predictions, { ...found, estimates: shown });
+  const bounded =
+    shown &&
+    (Object.fromEntries(Object.entries(shown).filter(([name]) => !growing.includes(name))) as Estimates);
+  const judged = compareAll(compared, predictions, { ...found, estimates: bounded });
   return {
     point: plan.point,
     key: plan.key,

@@ -330,8 +330,8 @@ export class CustomCounts {
   }
 
   /** Like `result`, for one of several equal batches. A count per run is extrapolated to the whole run. */
-  ofBatch(end: number, batches: number): ReturnType<CustomCounts["result"]> {
-    const { own, tallies } = this.result(end);
+  ofBatch(end: number, batches: number, ofClocks?: Counts): ReturnType<CustomCounts["result"]> {
+    const { own, tallies } = this.result(end, ofClocks);
     for (const [name, { of }] of Object.entries(this.protocol.measures ?? {})) {
       if (!(of as Partial<TalliedMeasure>).isTotal) continue;
       own[name] *= batches;

@@ -66,6 +66,8 @@ export interface Measuring<Settings, Node, Rules> {
     progress(node: Node): LogProgress | null;
     /** Returns false if these settings divide the data among several logs. */
     isSingle?(settings: Settings): boolean;
+    /** Set this if a replica replays only the writes that its disk has stored. Its lag then includes that wait. */
+    readonly storesFirst?: true;
   };
   /** The names that `context.tag` accepts. `by=tag` splits latencies by them. A request starts with the first. */
   readonly tags?: readonly string[];

@@ -149,9 +149,10 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
       return `${unsteady.design} cannot be compared with ${other}, because it has no steady state (${unsteady.reason}).`;
     }
     const reference = this.named(measure);
-    const { dimension } = metricInfo(reference.measure, this.protocols);
+    const { dimension, meanWord = "mean" } = metricInfo(reference.measure, this.protocols);
     const title = metricTitle(reference.measure, this.protocols);
-    const statistic = reference.statistic === "mean" ? `mean ${title}` : `${reference.statistic} of ${title}`;
+    const statistic =
+      reference.statistic === "mean" ? `${meanWord} ${title}` : `${reference.statistic} of ${title}`;
     const qualifier = `(${statistic}, ${digits(100 * this.level)}% confidence)`;
     const { low, high } = difference;
     const [less, more] = dimension === "time" ? ["faster", "slower"] : ["lower", "higher"];

@@ -3,7 +3,7 @@
 import { formatQuantity } from "../../core/units.ts";
 import { percent } from "../../core/words.ts";
 import { percentSpan, spanText } from "../../measure/diagnosis/span-text.ts";
-import { metricTitle } from "../../measure/metrics/metrics.ts";
+import { meanTitle } from "../../measure/metrics/metrics.ts";
 import type { PointValue } from "../../measure/planning/points.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import { profileOf } from "../../simulation/profile.ts";
@@ -72,7 +72,7 @@ function evidenceText(judgement: TargetVerdict, protocol: string, isLossy: boole
   if (isLoss(judgement) && estimate !== undefined)
     return `${percentSpan(estimate.low, estimate.high)} of the requests lost, against a default limit of ${percent(limit)}`;
   const { measure, statistic } = reference;
-  const name = metricTitle(measure, [protocol]);
+  const name = meanTitle(measure, [protocol]);
   const isMain = /Latency$/.test(measure) && profileOf(findProtocol(protocol)).main === undefined;
   const title = isMain ? statistic : statistic === "mean" ? name : `${name} ${statistic}`;
   const span = estimate && `${title} ${spanText(estimate.low, estimate.high, dimension)}`;

@@ -5,9 +5,10 @@ import { checkNames, DomainError, show, UsageError, unknownName } from "../../co
 import { checkNumber } from "../../core/settings/parameters.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { parseQuantity, SI_UNIT, type TimeInput } from "../../core/units.ts";
-import { meanInterval } from "../../measure/estimation/estimates.ts";
+import { loadInterval } from "../../measure/estimation/estimates.ts";
+import type { MeasuredSeries } from "../../measure/estimation/series-run.ts";
+import { measureSeries } from "../../measure/estimation/series-run.ts";
 import {
-  LATENCY_NAMES,
   type MeasureReference,
   metricInfo,
   quantileOfLabel,
@@ -24,10 +25,12 @@ import type { StudyRow } from "../../results/row.ts";
 import { metricBehind } from "../../results/row-parts.ts";
 import type { QuantityInfo } from "../../simulation/processes/model.ts";
 import { profileOf } from "../../simulation/profile.ts";
-import { simulateSeries, type TimeGrid, type TimeSeries } from "../../simulation/timed/time-series.ts";
+import type { TimeGrid, TimeSeries } from "../../simulation/timed/time-series.ts";
+import type { Interval } from "../../statistics/interval.ts";
 import { quantileRank } from "../../statistics/rank.ts";
 import { doubtsOf, Replayer } from "../../views/replay/replayer.ts";
 import { plot, type RowPlotOptions } from "../../views/rows/plot.ts";
+import { requireSamples } from "./default-metrics.ts";
 import { labelsOf } from "./split-by-label.ts";
 
 /** Options of `StudyResult.overTime`. */
@@ -64,9 +67,6 @@ const OPTIONS = ["interval", "until", "by", "runs", "run", "where"] as const;
 const [USUAL_RUNS, USUAL_INTERVALS, MAX_INTERVALS] = [20, 50, 10_000];
 /** More requests than any replay sends. */
 const ENDLESS = 2 ** 29;
-
-const loadOf = ({ workload }: StudyRow): StudyRow["workload"] | null =>
-  hasClients(workload) ? workload : null;
 
 /** Returns the stated duration, or else replays runs to find their end. With clients, the first run is enough. */
 function endOf(replayer: Replayer, row: StudyRow, runs: readonly number[]): number {
@@ -118,22 +118,29 @@ function valueIn(
     : samples.sort((a, b) => a - b)[quantileRank(p, samples.length) - 1];
 }
 
+/** The name of a series, and its description if it is a quantity or a node's resource. */
+type Part = readonly [name: string, info: QuantityInfo | undefined];
+
 /** Lists the series of a metric: the whole, or its parts. */
 function partsOf(
+  row: StudyRow,
   runs: readonly TimeSeries[],
   measure: string,
   by: string | undefined,
-): [string, QuantityInfo | undefined][] {
+): Part[] {
   const infos: Record<string, QuantityInfo> = Object.assign({}, ...runs.map(({ quantities }) => quantities));
   const parts = Object.entries(infos).filter(([, { part }]) => part?.of === measure);
   const { values = {} } = runs[0].slices[0] ?? {};
-  const wholes = [...new Set([...("throughput" in values ? LATENCY_NAMES : []), ...Object.keys(values)])].map(
-    (name) => infos[name]?.part?.of ?? name,
-  );
   if (infos[measure]?.kind === "result")
     throw new UsageError(`${WHERE}: ${measure} has one value per run; report it with sim.level`);
-  if (parts.length === 0 && !wholes.includes(measure))
-    throw unknownName(WHERE, "metric", measure, [...new Set(wholes)]);
+  const { source, watches } = metricInfo(measure, [row.system.protocol]) ?? {};
+  const isSampled = source === "samples" && (watches !== undefined || measure in row.measures);
+  if (parts.length === 0 && !isSampled && !(measure in values)) {
+    const known = [...Object.keys(values), ...Object.keys(row.measures)];
+    throw unknownName(WHERE, "metric", measure, [
+      ...new Set(known.map((name) => infos[name]?.part?.of ?? name)),
+    ]);
+  }
   if (by === undefined) return measure in infos || parts.length === 0 ? [[measure, infos[measure]]] : parts;
   const labels = [...new Set(parts.map(([, { part }]) => String(part?.label)))];
   if (labels.length === 0)
@@ -150,22 +157,56 @@ function readSeriesName({ quantities }: StudyRow, text: string): MeasureReferenc
     : readMetric(WHERE, quantities?.[text]?.kind === "count" ? `${text}.rate` : text);
 }
 
+/** Rejects a metric that no interval has. */
+function refuseTimeless(
+  references: readonly MeasureReference[],
+  { system, workload, quantities }: StudyRow,
+): void {
+  refuseMeaningless(WHERE, references, [{ protocol: system.protocol, system, workload }]);
+  requireSamples(WHERE, references, { system, workload });
+  for (const { measure } of references)
+    if (!quantities?.[measure] && metricInfo(measure, [system.protocol])?.source === "run")
+      throw new UsageError(`${WHERE}: ${measure} has one value per run, so it has no course over time`);
+}
+
 /** Repeats one run of a row without a warm-up, for as long as the grid needs. */
-function replay(replayer: Replayer, row: StudyRow, run: number, grid: TimeGrid): TimeSeries {
+function replay(replayer: Replayer, row: StudyRow, run: number, grid: TimeGrid): MeasuredSeries {
   const { maxSeconds, warmUpUntil: _, moments: __, ...usual } = replayer.options(run);
   const duration = row.duration && { duration: Math.max(row.duration, grid.count * grid.interval) };
   const lengths = hasClients(row.workload)
     ? { warmUp: 0, operations: ENDLESS, ...duration }
     : maxSeconds && { maxSeconds };
-  return simulateSeries(replayer.protocol, row.system, loadOf(row), { ...usual, ...lengths }, grid);
+  return replayer.within(() =>
+    measureSeries(replayer.protocol, replayer.task, { ...usual, ...lengths }, grid),
+  );
 }
 
-/** Averages one series over the runs that have a value in an interval. */
-function estimateAt(values: readonly number[], level: number): Pick<TimeRecord, "estimate" | "low" | "high"> {
-  const known = values.filter(Number.isFinite);
-  if (known.length < 2) return { estimate: known[0] ?? Number.NaN, low: Number.NaN, high: Number.NaN };
-  const { mean, low, high } = meanInterval(known, level);
-  return { estimate: mean, low, high };
+/** Estimates a metric in one interval from the runs that have a value there. A single run gives no bounds. */
+function estimateAt(
+  runs: readonly MeasuredSeries[],
+  index: number,
+  [name, info]: Part,
+  statistic: string,
+  level: number,
+): Interval {
+  // A run that never reaches a label counts none of its events, and its level stays 0.
+  const unreported = info?.kind === "rate" || info?.kind === "level" ? 0 : Number.NaN;
+  const known = runs
+    .filter(({ slices }) => index < slices.length)
+    .map((run) => ({ value: valueIn(run, index, name, quantileOfLabel(statistic)) ?? unreported, run }))
+    .filter(({ value }) => Number.isFinite(value));
+  const values = known.map(({ value }) => value);
+  if (values.length < 2)
+    return {
+      mean: values[0] ?? Number.NaN,
+      low: Number.NaN,
+      high: Number.NaN,
+      halfWidth: Number.NaN,
+      level,
+      n: values.length,
+    };
+  const peers = known.map(({ run }) => run.peers[index][name]);
+  return loadInterval(values, peers, level, metricInfo(name, [])?.isUtilization && 1).interval;
 }
 
 function timeRecords(
@@ -180,8 +221,7 @@ function timeRecords(
   const references = [metrics ?? referenceText(result.mainMeasure)]
     .flat()
     .map((text) => readSeriesName(rows[0], text));
-  for (const { system, workload } of rows)
-    refuseMeaningless(WHERE, references, [{ protocol: system.protocol, system, workload }]);
+  for (const row of rows) refuseTimeless(references, row);
   const isByRun = options.by === "run" && !labelsOf(result).includes("run");
   const indexesAt = (row: StudyRow): number[] => runsToShow(row, options, isByRun ? MIN_RUNS : USUAL_RUNS);
   const replayers = rows.map((row) => new Replayer(WHERE, { result, row }));
@@ -196,33 +236,23 @@ function timeRecords(
     const indexes = indexesAt(row);
     replayers[point].confirm(indexes);
     const runs = indexes.map((run) => replay(replayers[point], row, run, grid));
+    const { level } = result.facts.settings;
     return references.flatMap((reference) =>
-      partsOf(runs, metricBehind(row, reference.measure), isByRun ? undefined : options.by).flatMap(
-        ([name, info]) => {
-          const [metric, p] = [referenceText(reference), quantileOfLabel(reference.statistic)];
+      partsOf(row, runs, metricBehind(row, reference.measure), isByRun ? undefined : options.by).flatMap(
+        (part) => {
+          const [name, info] = part;
+          const metric = referenceText(reference);
           const unit = SI_UNIT[(info ?? metricInfo(name, [row.system.protocol])).dimension];
           const label = info?.part && { [info.part.label]: info.part.value };
           const isQueueOfNode = metric.endsWith(".waiting") && !row.quantities?.[metric];
           const offset = hasRounds ? 0 : isQueueOfNode ? 1 : 0.5;
-          // A run that never reaches a label counts none of its events, and its level stays 0.
-          const unreported = info?.kind === "rate" || info?.kind === "level" ? 0 : Number.NaN;
-          const seriesOf = (own: readonly TimeSeries[], key = {}): TimeRecord[] =>
+          const seriesOf = (own: readonly MeasuredSeries[], key = {}): TimeRecord[] =>
             Array.from({ length: grid.count }, (_, i) => {
-              const values = own.flatMap((run) =>
-                i < run.slices.length ? (valueIn(run, i, name, p) ?? unreported) : [],
-              );
+              const { mean: estimate, low, high } = estimateAt(own, i, part, reference.statistic, level);
               const at = {
                 [hasRounds ? "round" : "time"]: Number(((i + offset) * grid.interval).toPrecision(12)),
               };
-              return {
-                ...row.point,
-                ...label,
-                ...key,
-                ...at,
-                metric,
-                unit,
-                ...estimateAt(values, result.facts.settings.level),
-              } as never;
+              return { ...row.point, ...label, ...key, ...at, metric, unit, estimate, low, high } as never;
             });
           const series = isByRun
             ? runs.flatMap((run, i) => seriesOf([run], { run: indexes[i] }))

@@ -15,6 +15,7 @@ import { productCostWarnings } from "./product-costs.ts";
 import { LOADED, LOOPS, STREAMS } from "./regime.ts";
 import { busiestOf, mayLimit, neverRests, unsampledResources } from "./resources.ts";
 import { type Finding, findingsIn, type Rule } from "./rule.ts";
+import { growingCourses } from "./rules/courses.ts";
 import { RULES } from "./rules/index.ts";
 import { unboundedQuantities } from "./rules/processes.ts";
 import { hidesStarvation } from "./rules/starvation.ts";
@@ -45,7 +46,7 @@ export interface Diagnosis extends Steadiness {
   readonly trials?: readonly Trials[];
   /** The metrics that have a steady mean although the point is unstable. */
   readonly isolated?: readonly string[];
-  /** The quantities of processes that have no mean. */
+  /** The metrics that grow, and so have no mean. */
   readonly unbounded?: readonly string[];
   /** True if the runs end before events that would change the latency, such as a starved user's reply. */
   readonly missesEvents?: boolean;
@@ -97,7 +98,7 @@ export function diagnosisOf(e: Evidence): Diagnosis {
     isolated: isUnstable ? isolatedMetrics(e) : [],
     missesEvents: (hasMeans(state) && missed.length > 0) || hidesStarvation(e),
     hidesStarvation: hidesStarvation(e),
-    unbounded: unboundedQuantities(e, state),
+    unbounded: [...unboundedQuantities(e, state), ...growingCourses(e).flatMap(({ metrics }) => metrics)],
     isAtCapacity: resources.some(neverRests),
     unfinished: Object.fromEntries(
       unfinished.map(({ name, pending }) => [name, Math.round(pending * summaries.length)]),

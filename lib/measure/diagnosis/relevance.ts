@@ -25,7 +25,9 @@ interface Point {
 const isTime = ({ dimension }: ShownStatistic): boolean => dimension === "time";
 const followsRate = ({ measure }: ShownStatistic): boolean => metricInfo(measure, [])?.followsRate === true;
 
-const IS_IN: Readonly<Record<Scope | "utilization", (shown: ShownStatistic) => boolean>> = {
+const IS_IN: Readonly<
+  Record<Scope | "utilization" | "lag" | "timeAverage", (shown: ShownStatistic) => boolean>
+> = {
   tail: (shown) => isTime(shown) && shown.statistic !== "mean",
   mean: (shown) => isTime(shown) && shown.statistic === "mean",
   time: isTime,
@@ -34,6 +36,8 @@ const IS_IN: Readonly<Record<Scope | "utilization", (shown: ShownStatistic) => b
   rates: followsRate,
   utilization: ({ measure }) => measure === UTILIZATION && isLoad(measure),
   closed: (shown) => shown.isClosed && (shown.measure === "throughput" || followsRate(shown)),
+  lag: ({ measure }) => metricInfo(measure, [])?.watches === "lag",
+  timeAverage: ({ measure }) => metricInfo(measure, [])?.meanWord !== undefined,
   outcomes: ({ measure }) => isLatency(measure) || measure === "failedShare",
   capacity: ({ measure }) => measure === "capacity",
   load: ({ measure }) => measure !== "capacity",
@@ -47,6 +51,8 @@ const NOTES: Readonly<Record<string, keyof typeof IS_IN>> = {
   "offered-rate": "throughput",
   capacity: "capacity",
   busiest: "utilization",
+  "time-average": "timeAverage",
+  "lag-without-disk": "lag",
   censored: "recovery",
   load: "load",
 };

@@ -2,9 +2,12 @@
 
 import { unknownName } from "../../core/errors.ts";
 import { SHARES } from "../../core/general-metrics.ts";
+import type { Peers } from "../../core/math/peers.ts";
 import { neverName, readRecoveryMetric, timeName } from "../../simulation/recovery-metric-names.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
+import type { BusiestEstimate } from "../../statistics/busiest.ts";
+import { busiestEstimate } from "../../statistics/busiest.ts";
 import { countedInterval, shareOfRuns } from "../../statistics/counted.ts";
 import { type Interval, replicationInterval } from "../../statistics/interval.ts";
 import { quantileInterval } from "../../statistics/quantiles.ts";
@@ -215,12 +218,14 @@ function ownInterval(summaries: readonly RunSummary[], name: string, level: numb
       { isShare: false },
       level,
     );
+  const most = loadInfo(name)?.isUtilization && values.every((one) => one <= 1) ? 1 : undefined;
   if (values.length > 1)
-    return meanInterval(
+    return loadInterval(
       values,
+      summaries.map(({ peers }) => peers?.[name]),
       level,
-      loadInfo(name)?.isUtilization && values.every((one) => one <= 1) ? 1 : undefined,
-    );
+      most,
+    ).interval;
   // One value has no spread, so report a relative half-width of 100%.
   const [mean, halfWidth] = [values[0], Math.abs(values[0])];
   return { mean, low: mean - halfWidth, high: mean + halfWidth, halfWidth, level, n: 1 };
@@ -236,7 +241,23 @@ export function meanInterval(
   level: number,
   most = Number.POSITIVE_INFINITY,
 ): Interval {
-  const interval = replicationInterval(values, level);
+  return clamped(replicationInterval(values, level), values, most);
+}
+
+/** Like `meanInterval`, but allows for the choice of the busiest resource if every run knows its rivals. */
+export function loadInterval(
+  values: readonly number[],
+  rivals: readonly (Peers | undefined)[],
+  level: number,
+  most = Number.POSITIVE_INFINITY,
+): BusiestEstimate {
+  const peers = rivals.flatMap((one) => one ?? []);
+  if (peers.length !== values.length) return { values, interval: meanInterval(values, level, most) };
+  const found = busiestEstimate(values, peers, level);
+  return { ...found, interval: clamped(found.interval, values, most) };
+}
+
+function clamped(interval: Interval, values: readonly number[], most: number): Interval {
   const { low, high, mean } = interval;
   const needsClamp = (low < 0 && values.every((value) => value >= 0)) || high > most;
   return needsClamp

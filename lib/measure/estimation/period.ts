@@ -1,12 +1,13 @@
 /** Completes the counters of a run, a batch, or an interval, and reads the metrics of load from them. */
 import type { RequestOutcomes } from "../../core/general-metrics.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
-import { lagWatchFor } from "../../simulation/timed/replica-lag.ts";
+import { hasOneLog, LagWatch } from "../../simulation/timed/replica-lag.ts";
 import type { RunResult, SimulateOptions } from "../../simulation/timed/run.ts";
 import { loadInfo, UTILIZATION } from "../metrics/load-metrics.ts";
-import type { Period } from "../metrics/metric.ts";
+import type { Metric, Period } from "../metrics/metric.ts";
+import { readNode } from "../metrics/metric.ts";
 import { unsampledDemands } from "../planning/offered-load.ts";
-import type { StudyTask } from "./task.ts";
+import type { RunSummary, StudyTask } from "./task.ts";
 
 type Point = Pick<StudyTask, "system" | "workload">;
 type Counters = Omit<Period, "system" | "leader" | "unsampled" | "outcomes"> & Pick<RunResult, "outcome">;
@@ -36,10 +37,11 @@ export function watchesFor(
   protocol: AnyProtocol,
   { system }: Point,
 ): Required<Pick<SimulateOptions, "traffic" | "lag">> {
-  const watched = names.map((name) => loadInfo(name)?.watches);
+  const lags = names.filter((name) => loadInfo(name)?.watches === "lag");
+  const nodes = new Set(lags.flatMap((name) => readNode(name).node ?? []));
   return {
-    traffic: watched.includes("traffic"),
-    lag: watched.includes("lag") ? lagWatchFor(protocol, system.settings) : undefined,
+    traffic: names.some((name) => loadInfo(name)?.watches === "traffic"),
+    lag: lags.length > 0 && hasOneLog(protocol, system.settings) ? new LagWatch([...nodes]) : undefined,
   };
 }
 
@@ -49,3 +51,22 @@ export const usualLoad = ({ measures = {}, profile }: AnyProtocol, { load }: Per
 
 export const loadValues = (names: readonly string[], period: Period): Record<string, number> =>
   Object.fromEntries(names.map((name) => [name, loadInfo(name)?.of?.(period) ?? Number.NaN]));
+
+/** Reads one kind of evidence from each metric of load that has it. Returns undefined if none has. */
+function evidenceOf<Evidence>(
+  names: readonly string[],
+  read: (metric: Metric | undefined) => Evidence | undefined,
+): Record<string, Evidence> | undefined {
+  const entries = names.map((name) => [name, read(loadInfo(name))]).filter(([, one]) => one !== undefined);
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
+
+export function coursesOf(names: readonly string[], period: Period): Pick<RunSummary, "courses"> {
+  const courses = evidenceOf(names, (metric) => metric?.course?.(period));
+  return courses ? { courses } : {};
+}
+
+export function peersOf(names: readonly string[], period: Period): Pick<RunSummary, "peers"> {
+  const peers = evidenceOf(names, (metric) => metric?.peers?.(period));
+  return peers ? { peers } : {};
+}

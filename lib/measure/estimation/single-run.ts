@@ -30,7 +30,7 @@ import { capacityIn, runSaturated } from "../capacity/saturated-run.ts";
 import { costsOf } from "../costs/run-cost.ts";
 import { hungRequest } from "./hung-request.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
-import { loadValues, periodOf, usualLoad, watchesFor } from "./period.ts";
+import { coursesOf, loadValues, peersOf, periodOf, usualLoad, watchesFor } from "./period.ts";
 import { outcomeOfTask, protocolOf } from "./protocol-run.ts";
 import { Recorder } from "./recorder.ts";
 import { runDigest } from "./run-digest.ts";
@@ -73,7 +73,10 @@ interface HistoryChecker extends Pick<SimulateOptions, "sink" | "atEnd" | "histo
 
 const NO_HISTORY: HistoryChecker = { history: "off" };
 
-function historyChecker(protocol: AnyProtocol, { system, workload, warmUp }: StudyTask): HistoryChecker {
+export function historyChecker(
+  protocol: AnyProtocol,
+  { system, workload, warmUp }: StudyTask,
+): HistoryChecker {
   const answers = replySemanticsOf(protocol, system.settings);
   if (answers === "eventual" && workload.semantics !== undefined) {
     const calls = new CallStaleness(warmUp);
@@ -137,9 +140,9 @@ function monitorOf(
  * Returns the protocol's metrics. Each is computed from the nodes' counters if possible, and otherwise from
  * the history checker's counts.
  */
-function measuresOf(
+export function measuresOf(
   { measures = {} }: AnyProtocol,
-  run: Batch,
+  run: Pick<Batch, "own" | "tallies" | "seconds">,
   counts: Counts | undefined,
 ): Pick<RunResult, "own" | "tallies"> {
   const { own, tallies, seconds } = run;
@@ -287,6 +290,7 @@ type Stretch = Batch & SharedFacts & Required<Pick<RunSummary, "used" | "success
 
 const wholeOf = (run: RunResult): Stretch => ({
   ...run,
+  utilisation: run.afterWarmUp ?? run.utilisation,
   issued: run.operations.issued,
   messages: run.messages.sent,
   successRate: run.operations.ok / (run.operations.issued || 1),
@@ -329,6 +333,7 @@ function summaryOf(
   const saturated = seed === null ? undefined : capacityOf(task, seed);
   const period = periodOf(task, protocol, run, { ok, failed, unanswered: run.measured - ok - failed });
   const scalars = mapValues(SCALARS, ({ of }) => of(period)) as RunSummary["scalars"];
+  const load = [...usualLoad(protocol, period), ...(task.load ?? [])];
   return withTagFractions(task, {
     latencies: recorder.latencies,
     // Without clients, throughput is undefined rather than zero.
@@ -336,12 +341,14 @@ function summaryOf(
     ...recorder.observations,
     ...withOwn(measuresOf(protocol, run, counts), {
       ...costsOf(task.system, run),
-      ...loadValues([...usualLoad(protocol, period), ...(task.load ?? [])], period),
+      ...loadValues(load, period),
       ...(saturated && { capacity: saturated.capacity }),
     }),
+    ...coursesOf(load, period),
+    ...peersOf(load, period),
     halves: recorder.inOrder.means,
     eighths: recorder.inOrder.parts(8),
-    load: run.load,
+    load: run.load && { ...run.load, peers: undefined },
     unfinished: run.unfinished,
     postponedTimeouts: run.postponedTimeouts,
     orderDelay: run.orderDelay,

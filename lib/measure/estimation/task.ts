@@ -1,5 +1,6 @@
 /** The tasks sent to a worker and the results that it returns. Both are small, plain data. */
 
+import type { Peers } from "../../core/math/peers.ts";
 import type { WorkloadSpec } from "../../core/spec/system.ts";
 import type { Outcomes } from "../../runs/task.ts";
 import type { Tally } from "../../simulation/custom-metrics.ts";
@@ -10,6 +11,7 @@ import type { HistogramData } from "../../statistics/histogram.ts";
 import type { MomentsData } from "../../statistics/moments.ts";
 import type { Clusters } from "../../statistics/narrow-values.ts";
 import type { SaturatedRun } from "../capacity/saturated-run.ts";
+import type { Course } from "../metrics/metric.ts";
 import type { LatencyName, ScalarName } from "../metrics/metrics.ts";
 import type { SystemTask } from "./protocol-run.ts";
 
@@ -93,6 +95,10 @@ export interface RunSummary
    * Omits metrics with fewer than 40 values.
    */
   readonly quarters?: Readonly<Record<string, readonly number[]>>;
+  /** The rivals behind each metric that describes the busiest of many resources. Absent if there is none. */
+  readonly peers?: Readonly<Record<string, Peers>>;
+  /** The course of each measured metric that declares one. Absent if there is none. */
+  readonly courses?: Readonly<Record<string, Course>>;
   /** Number of measurements still in progress when the run ended, by observed metric. */
   readonly unfinished?: Readonly<Record<string, number>>;
   /** Number of times that a timeout was extended because messages queued at links or disks. */

@@ -330,3 +330,53 @@ slow("the utilization is that of the named resource, also if runs do not sample 
     assert.match(String(result.table()), new RegExp(`The busiest resource is the ${resource}`));
   }
 });
+
+slow(
+  "the busiest of many shards gets an interval that covers, with or without a hot one, also under a fault",
+  async () => {
+    for (const [hot, faults] of [
+      [1.2, []],
+      [1, []],
+      [1.2, ["pause node=1 at=1s lasts=1ms"]],
+    ] as const) {
+      const rate = 50 * (19 + hot);
+      const shards = simulation(`shards${hot * 10}${faults.length}`, { rate, nodes: 2 }, (sim) => {
+        sim.onNode(1, function* () {
+          yield* sim.receive();
+        });
+        const all = Array.from({ length: 20 }, () => sim.resource("shard", 1));
+        const weights = all.map((_, i) => (i === 7 ? hot : 1));
+        sim.arrivals(function* () {
+          yield* sim.random.pick(all, weights).use("exponential(mean=10 ms)");
+        });
+      });
+      const subject = study(scenario(shards, {}, [...faults]));
+      const result = await subject.run({
+        ...RUN,
+        seed: 2,
+        runs: 20,
+        operations: 2500,
+        measure: "utilization",
+      });
+      const { estimate, low, high } = result.record();
+      assert.ok(low <= hot / 2 && hot / 2 <= high && high - low < 0.15, `${hot}: ${low} to ${high}`);
+      assertNear(estimate, hot / 2, 0.06);
+    }
+  },
+);
+
+slow("without clients, the traffic and the utilizations leave out the warm-up", async () => {
+  const feed = simulation("feed", { nodes: 2, duration: "20 s", warmUp: "5 s" }, (sim) => {
+    sim.onNode(1, function* () {
+      for (;;) yield* sim.receive();
+    });
+    sim.onNode(0, function* () {
+      for (sim.send(1, "data", 1e7); ; sim.send(1, "data", 1e4)) yield* sim.sleep(0.1);
+    });
+  });
+  const metrics = ["dataRate", "egressUtilisationMax"];
+  const result = await study(feed).run({ seed: 1, workers: 1, progress: false, runs: 5, measure: metrics });
+  const [dataRate, egress] = result.records({ metrics }).map(({ estimate }) => estimate);
+  assertNear(dataRate, 8e5, 0.01);
+  assertNear(egress, 8e5 / 1e9, 0.01);
+});

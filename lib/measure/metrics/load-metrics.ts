@@ -3,11 +3,12 @@
  * the replica lag. Any name of the user's takes precedence over them.
  */
 import { largest } from "../../core/general-metrics.ts";
+import type { Peers } from "../../core/math/peers.ts";
+import { peersAmong } from "../../core/math/peers.ts";
 import { sum } from "../../core/math/sum.ts";
 import { crossFitted } from "../../simulation/timed/load-watch.ts";
-import type { TrafficCounts } from "../../simulation/timed/network/traffic.ts";
 import { unsampledUse } from "../planning/offered-load.ts";
-import { LAG_METRICS } from "./lag-metrics.ts";
+import { LAG_METRICS, lagMetric } from "./lag-metrics.ts";
 import { type Metric, type Period, readNode, requireClients, requireNode } from "./metric.ts";
 
 export const UTILIZATION = "utilization";
@@ -83,32 +84,44 @@ function utilizationOf({
   );
 }
 
-function amountOf(
-  halves: readonly TrafficCounts[],
-  { unit, scope, node }: TrafficCount,
-  nodes: number,
-): number {
-  const direction = scope === "total" ? "sent" : scope === "site" ? "crossed" : scope;
-  const parts = halves.map((half) => half[direction][unit]);
+/** Returns the amounts of each half of a period, by node. A total also has those of the clients. */
+const amountsOf = ({ traffic = [] }: Period, { unit, scope }: TrafficCount): (readonly number[])[] =>
+  traffic.map((half) => half[scope === "total" ? "sent" : scope === "site" ? "crossed" : scope][unit]);
+
+function amountOf(period: Period, count: TrafficCount): number {
+  const { scope, node } = count;
+  const parts = amountsOf(period, count);
+  const nodes = period.utilisation.cpu.length;
   if (scope === "total" || scope === "site") return sum(parts.map(sum));
   if (node !== undefined) return node < nodes ? sum(parts.map((part) => part[node])) : Number.NaN;
   const [first, second] = parts.map((part) => part.slice(0, nodes));
-  const requests = sum(halves.map((half) => half.requests));
+  const requests = sum((period.traffic ?? []).map((half) => half.requests));
   return second === undefined ? largest(first) : sum(crossFitted(first, second, requests));
 }
 
-/** Returns bits or messages per second, or bytes or messages per request. It is NaN for the latter if no request ended. */
-function trafficOf({ traffic = [], utilisation }: Period, count: TrafficCount): number {
-  const divisor = sum(traffic.map((half) => half[count.per]));
+/** Converts an amount to bits or messages per second, or to bytes or messages per request. The latter need a request that ended. */
+function scaled(amount: number, { traffic = [] }: Period, { unit, per }: TrafficCount): number {
+  const divisor = sum(traffic.map((half) => half[per]));
   if (!(divisor > 0)) return Number.NaN;
-  const value = amountOf(traffic, count, utilisation.cpu.length) / divisor;
-  return count.unit === "bytes" && count.per === "seconds" ? 8 * value : value;
+  return unit === "bytes" && per === "seconds" ? 8 * (amount / divisor) : amount / divisor;
+}
+
+/** A period without halves gives its whole amount to the first. */
+function trafficPeers(period: Period, count: TrafficCount): Peers {
+  const factor = scaled(1, period, count) || 0;
+  const nodes = period.utilisation.cpu.length;
+  const [first = [], second = first.map(() => 0)] = amountsOf(period, count).map((part) =>
+    part.slice(0, nodes).map((amount) => factor * amount),
+  );
+  return peersAmong(first, second, String);
 }
 
 function trafficMetric(name: string, scope: keyof typeof SCOPES, quantity: keyof typeof QUANTITIES): Metric {
   const { unit, per, dimension, title, what } = QUANTITIES[quantity];
   const [after, meaning] = SCOPES[scope];
   const { node } = readNode(name);
+  const count = { unit, per, scope, node };
+  const isOfBusiest = node === undefined && (scope === "sent" || scope === "received");
   return {
     dimension,
     title: title + (node === undefined ? after : after.replace("the busiest node", `node ${node}`)),
@@ -117,7 +130,8 @@ function trafficMetric(name: string, scope: keyof typeof SCOPES, quantity: keyof
     ...(per === "seconds" && { followsRate: true }),
     source: "counters",
     watches: "traffic",
-    of: (period) => trafficOf(period, { unit, per, scope, node }),
+    of: (period) => (period.traffic ? scaled(amountOf(period, count), period, count) : Number.NaN),
+    ...(isOfBusiest && { peers: (period: Period) => trafficPeers(period, count) }),
     check(where, points) {
       if (per === "requests") requireClients(where, name, points);
       requireNode(where, name, points);
@@ -146,6 +160,8 @@ export const LOAD_METRICS: Readonly<Record<string, Metric>> = {
     source: "counters",
     watches: "resources",
     of: utilizationOf,
+    // A declared resource is known without a choice.
+    peers: (period) => (utilizationOf(period) === period.load?.busiest ? period.load.peers : undefined),
   },
   ...Object.fromEntries([...TRAFFIC].map(([name, parts]) => [name, trafficMetric(name, ...parts)])),
   ...LAG_METRICS,
@@ -155,5 +171,5 @@ export const LOAD_METRICS: Readonly<Record<string, Metric>> = {
 export function loadInfo(name: string): Metric | undefined {
   if (Object.hasOwn(LOAD_METRICS, name)) return LOAD_METRICS[name];
   const parts = TRAFFIC.get(readNode(name).stem);
-  return parts?.[0] === "sent" || parts?.[0] === "received" ? trafficMetric(name, ...parts) : undefined;
+  return parts?.[0] === "sent" || parts?.[0] === "received" ? trafficMetric(name, ...parts) : lagMetric(name);
 }

@@ -2,6 +2,7 @@
 
 import { DomainError, UsageError } from "../../core/errors.ts";
 import type { GeneralCounters, MetricInfo, RequestOutcomes } from "../../core/general-metrics.ts";
+import type { Peers } from "../../core/math/peers.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Demand } from "../../simulation/capacity.ts";
@@ -15,9 +16,17 @@ export interface Period
   readonly system: SystemSpec;
   readonly outcomes: RequestOutcomes;
   /** Null if the resources were not sampled. */
-  readonly load: Pick<LoadProfile, "from" | "to" | "busiest" | "serial"> | null;
+  readonly load: Pick<LoadProfile, "from" | "to" | "busiest" | "peers" | "serial"> | null;
   /** The resources that the protocol declares, because runs cannot sample them. */
   readonly unsampled: readonly Demand[];
+}
+
+/** The course of a value over a period's first half, third quarter, and last quarter. */
+export interface Course {
+  readonly means: readonly number[];
+  readonly peaks: readonly number[];
+  /** The value at the end. */
+  readonly last: number;
 }
 
 /** A point at which a metric is wanted. */
@@ -30,6 +39,8 @@ export interface MeasuredPoint {
 export interface Metric extends MetricInfo {
   /** Its SI unit, such as `1/s^2`, if no dimension has that one. */
   readonly unit?: string;
+  /** The word for its mean in text and charts, if its title could be taken for another value. A CSV header omits it. */
+  readonly meanWord?: string;
   /**
    * How a period gives its value.
    *
@@ -40,8 +51,12 @@ export interface Metric extends MetricInfo {
    */
   readonly source: "samples" | "counters" | "run" | "column";
   of?(period: Period): number;
+  /** Returns all rivals, if it describes the busiest of many resources. Its interval then allows for that choice. */
+  peers?(period: Period): Peers | undefined;
   /** True if it can grow without bound. It has no mean while it does. */
   readonly canGrow?: boolean;
+  /** Returns the course from which the diagnosis tells whether it grows. Samples are judged by their order instead. */
+  course?(period: Period): Course | undefined;
   /** True if it has quantiles, over its samples or over the runs. */
   readonly hasQuantiles?: boolean;
   /** True for the fraction of trials in which an event occurred. */

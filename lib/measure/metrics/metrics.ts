@@ -24,13 +24,20 @@ import { computedMetric, computedMetrics } from "./computed-metrics.ts";
 import { learnedMetrics, learnedPart } from "./learned-metrics.ts";
 import { LOAD_METRICS, loadInfo } from "./load-metrics.ts";
 import type { MeasuredPoint, Metric } from "./metric.ts";
-import { requireClients, SAMPLED_TIME } from "./metric.ts";
+import { readNode, requireClients, SAMPLED_TIME } from "./metric.ts";
 import { ownMetric } from "./own-metrics.ts";
 
 export { GENERAL_NAMES, LATENCIES };
 
 /** The metrics of load that an error lists. The names of the others are variants of these. */
 const MAIN_LOADS = Object.keys(LOAD_METRICS).filter((name) => !/^(?:total|site|sent|received)|\./.test(name));
+
+function requirePrices(where: string, points: readonly MeasuredPoint[]): void {
+  if (points.every(({ system }) => system !== undefined && system.prices === undefined))
+    throw new UsageError(
+      `${where}: a cost needs prices; set price, as in price=0.1 for $0.10 per machine and hour`,
+    );
+}
 
 /** Cost metrics, available if the system has prices. */
 export const COSTS = {
@@ -42,6 +49,7 @@ export const COSTS = {
     better: "lower",
     source: "counters",
     of: (period) => costsOf(period.system, period).monthlyCost ?? Number.NaN,
+    check: requirePrices,
   },
   costPerMillion: {
     dimension: "one",
@@ -51,6 +59,7 @@ export const COSTS = {
     followsRate: true,
     source: "counters",
     of: (period) => costsOf(period.system, period).costPerMillion ?? Number.NaN,
+    check: requirePrices,
   },
 } as const satisfies Readonly<Record<string, Metric>>;
 
@@ -155,7 +164,7 @@ export const metricInfo = (name: string, protocols: readonly string[]): Metric =
 
 /** Returns the record of a metric whose name has a part of the user's, such as a node, a role, or an endpoint. */
 function patternedInfo(name: string): Metric | undefined {
-  const known = learnedPart(name) ?? loadInfo(name) ?? groupInfo(name);
+  const known = learnedPart(name) ?? (isLoad(name) ? loadInfo(name) : undefined) ?? groupInfo(name);
   if (known !== undefined) return known;
   const role = roleInfo(name);
   if (role !== undefined) return { ...role, ...SAMPLED_TIME };
@@ -240,6 +249,12 @@ export function metricTitle(measure: string, protocols: readonly string[]): stri
   return protocols.length > 0 ? title.replace(/of the leader$/, `of ${firstNode(protocols)}`) : title;
 }
 
+/** Returns the title of a metric's mean, which says how it is averaged if that could be misread. */
+export function meanTitle(measure: string, protocols: readonly string[]): string {
+  const { meanWord } = metricInfo(measure, protocols);
+  return `${meanWord ? `${meanWord} ` : ""}${metricTitle(measure, protocols)}`;
+}
+
 /**
  * Returns the title of a statistic, such as `99th percentile of response time`. A mean uses the metric's
  * title alone.
@@ -249,7 +264,7 @@ export function statisticTitle(
   protocols: readonly string[],
 ): string {
   const title = metricTitle(measure, protocols);
-  if (statistic === "mean") return title;
+  if (statistic === "mean") return meanTitle(measure, protocols);
   return statistic === "p50" ? `median of ${title}` : `${ordinal(statistic.slice(1))} percentile of ${title}`;
 }
 
@@ -273,15 +288,18 @@ export function shownReference(reference: MeasureReference, protocols: readonly 
 export const ownMetricsOf = (protocol: string): string[] =>
   Object.keys(findProtocol(protocol)?.measures ?? {});
 
+/** Returns a name without its maximum and its label. If the user has taken it, its variants are theirs too. */
+const stemOf = (name: string): string => name.split(/[.(]/)[0];
+
 /** Lists the metrics of load among some references, unless a protocol has its own of that name. */
 export const loadAmong = (references: readonly MeasureReference[], protocol: string): string[] =>
   [...new Set(references.map(({ measure }) => measure))].filter(
-    (name) => loadInfo(name) && !computedMetric(name) && !ownMeasure(protocol, name),
+    (name) => loadInfo(name) && !computedMetric(stemOf(name)) && !ownMeasure(protocol, stemOf(name)),
   );
 
 /** Whether a name is a metric of load, and none of the user's own. */
 export const isLoad = (name: string): boolean =>
-  loadInfo(name) !== undefined && !computedMetric(name) && !(name in definedMeasures());
+  loadInfo(name) !== undefined && !computedMetric(stemOf(name)) && !(stemOf(name) in definedMeasures());
 
 /** Lists the simulations of processes that report a metric, oldest first. */
 export const ownersOf = (measure: string): string[] =>
@@ -431,6 +449,11 @@ export function readMetric(where: string, text: unknown): MeasureReference {
   const [, endpoint, ofEndpoint] = /^(?!\w+\()(.*\S)\s+(mean|p[\d.]+)$/.exec(text) ?? [];
   if (endpoint !== undefined) return readMetric(where, `${endpointLatency(endpoint)}.${ofEndpoint}`);
   if (quantileOfLabel(text) !== undefined) return readMetric(where, `commitLatency.${text}`);
+  // The label of a node follows the maximum, and precedes any other statistic.
+  const ordered = text
+    .replace(/^(\w+)(\(node=\d+\))\.max$/, "$1.max$2")
+    .replace(/^(\w+)(\.(?:mean|p[\d.]+))(\(node=\d+\))$/, "$1$3$2");
+  if (ordered !== text) return readMetric(where, ordered);
   const names = metricNames();
   // Only a level has a maximum.
   const written = metricIn(names.includes(text) ? text : text.replace(/\.max$/, ""));
@@ -454,7 +477,7 @@ export function readMetric(where: string, text: unknown): MeasureReference {
     throw new UsageError(`${error.message}; ${CAPACITY_HINT}`);
   }
   if (statistic === "mean") return { measure, statistic };
-  if (names.includes(`${measure}.max`) && !hasQuantiles(measure))
+  if (names.includes(`${readNode(measure).stem}.max`) && !hasQuantiles(measure))
     throw new DomainError(`${where}: statistic of ${measure} must be mean or max, got ${show(statistic)}`);
   if (!hasQuantiles(measure) && moment?.never !== false)
     throw new DomainError(

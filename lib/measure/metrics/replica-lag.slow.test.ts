@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { protocolIndex, type StudyResult, scenario, study } from "protolab";
 import { sampled } from "../../cases.fixture.ts";
+import { randomStreams } from "../../core/random/random.ts";
 
 const RUN = { seed: 1, runs: 5, workers: 1, progress: false } as const;
 const measure = ["replicaLag", "replicaLag.max"];
@@ -110,4 +111,86 @@ test("a system without one log, or without clients, rejects the metric", async (
   );
   const result = await study(scenario("abd", { operations: 100 })).run(RUN);
   assert.throws(() => result.overTime("replicaLag"), /exactly one replicated log/);
+});
+
+test("the lag includes the wait for execution, as a queue of the replica's commands gives it", async () => {
+  // The follower learns of each commit after 1 ms, and executes it in 0.5 ms.
+  const executing = {
+    commitMessages: "separate",
+    rtt: "2 ms",
+    rate: 1000,
+    machine: "node 2: cpuExecute=0.5 ms",
+  };
+  const result = await study(scenario("raft", { hardware: "ideal", ...executing })).run({
+    ...RUN,
+    operations: 3000,
+    measure: ["replicaLag", "replicaLag(node=1)"],
+  });
+  const random = randomStreams(1).stream("arrivals");
+  const lagBehind = (service: number): number => {
+    let committed = 0;
+    let executed = 0;
+    let area = 0;
+    for (let write = 0; write < 200_000; write++) {
+      committed -= Math.log(1 - random.uniform()) / 1000;
+      const oldestFrom = Math.max(committed, executed);
+      executed = Math.max(committed + 0.001, executed) + service;
+      area += ((executed - committed) ** 2 - (oldestFrom - committed) ** 2) / 2;
+    }
+    return area / executed;
+  };
+  assertNear(result.record({}, "replicaLag").estimate, lagBehind(0.0005), 0.04);
+  assertNear(result.record({}, "replicaLag(node=1)").estimate, lagBehind(0), 0.04);
+});
+
+test("a backup's lag includes its disk, and a protocol that does not wait for one says so", async () => {
+  const slowDisk = { hardware: "ideal", rate: 200, operations: 500, machine: "node 2: fsync=100 ms" };
+  const run = (...given: Parameters<typeof scenario>) => study(scenario(...given)).run({ ...RUN, measure });
+  const backup = await run("primary-backup", { mode: "asynchronous", ...slowDisk });
+  // A write waits for the fsync in progress, and then for its own. So the oldest one is 100 to 200 ms old.
+  assertNear(lagIn(backup)[0], 0.15 - 1 / 200, 0.03);
+  assert.doesNotMatch(String(backup.table()), /own disk/);
+  assert.match(String((await run("raft", slowDisk)).table()), /without waiting for its own disk/);
+});
+
+test("a lag that grows has no mean, and no formula agrees with it", async () => {
+  const cut = (at: string) =>
+    scenario("raft", { rate: 200, timeout: "1 s", preVote: true }, [`isolation node=2 at=${at}`]);
+  const backup = { mode: "asynchronous", failover: false, payload: "1 kB", rate: 2000 };
+  const growing = [
+    [cut("0.5s"), 5],
+    [cut("0s"), 1],
+    [cut("5s"), 5],
+    [scenario("primary-backup", { ...backup, rtts: "20 ms", siteBandwidth: "10 Mbit/s" }), 5],
+    [
+      scenario("primary-backup", {
+        ...backup,
+        cores: 4,
+        serialExecution: true,
+        machine: "node 1: cpuExecute=1ms",
+      }),
+      5,
+    ],
+  ] as const;
+  for (const [i, [system, runs]] of growing.entries()) {
+    const subject = study(system).compareWith("replicaLag = 1 s", { tolerance: 1000 });
+    const result = await subject.run({ ...RUN, runs, operations: 1000, warmUp: 100, measure });
+    assert.deepEqual(lagIn(result), [Number.NaN, Number.NaN], `case ${i}`);
+    assert.equal(result.record().verdict, "undecided");
+    assert.match(String(result.table()), /grows +.*\n[\s\S]*replica lag has no mean/);
+  }
+});
+
+test("a replica that keeps up has its lag beside one that does not, and a fault that heals leaves a mean", async () => {
+  const cut = (when: string) =>
+    scenario("raft", { rate: 200, timeout: "1 s", preVote: true }, [`isolation node=2 ${when}`]);
+  const metrics = ["replicaLag(node=1)", "replicaLag(node=2)", "replicaLag(node=2).max"];
+  const lagsOf = async (when: string): Promise<number[]> => {
+    const result = await study(cut(when)).run({ ...RUN, operations: 1000, warmUp: 100, measure: metrics });
+    return result.records({ metrics }).map(({ estimate }) => estimate);
+  };
+  const [healthy, ...lost] = await lagsOf("at=1s");
+  assertNear(healthy, 1 / 200, 0.15);
+  assert.deepEqual(lost, [Number.NaN, Number.NaN]);
+  assertNear((await lagsOf("at=3s lasts=1s"))[2], 1, 0.1);
 });

@@ -57,6 +57,9 @@ export class Window {
   private atMiddle: readonly Task[] = [];
   private readonly samples: LoadSample[] = [];
 
+  /** Called when the warm-up ends. */
+  onOpen: (() => void) | undefined;
+
   constructor(engine: Window["engine"], protocol: AnyProtocol, clients: Clients | null) {
     this.engine = engine;
     this.protocol = protocol;
@@ -103,6 +106,7 @@ export class Window {
   }
 
   open(): void {
+    this.onOpen?.();
     this.first = this.mark();
     this.engine.world.quantities.restartPeaks(this.first[0]);
     this.engine.world.quantities.isMeasuring = true;

@@ -1,48 +1,32 @@
 /** Cuts the measured part of a run into consecutive batches, and reports each as if it were a run of its own. */
-import type { CustomCounts } from "../custom-metrics.ts";
+
+import type { WithProcesses } from "../processes/engine.ts";
 import type { AnyProtocol } from "../protocol.ts";
+import { type Border, borderAt, type Counters, countersBetween } from "./borders.ts";
 import type { Clients } from "./clients/clients.ts";
 import type { TimedEngine } from "./engine.ts";
 import { OK } from "./history.ts";
+import type { LagPeriod } from "./lag-meter.ts";
 import type { LoadProfile } from "./load-watch.ts";
 import { type TrafficCounts, trafficBetween } from "./network/traffic.ts";
 import { trafficUntil, watchLoad } from "./readings.ts";
-import type { LagPeriod } from "./replica-lag.ts";
 import type { RunResult, SimulateOptions } from "./run.ts";
 
-/** The totals of a run at the border between two batches. */
-interface Border {
-  readonly busy: ReturnType<TimedEngine["busyUntil"]>;
-  readonly events: number;
-  readonly messages: number;
-  readonly issued: number;
-  readonly succeeded: number;
-  readonly carried: readonly number[];
-  /** Counts the protocol's metrics from here on. */
-  readonly counts: CustomCounts | undefined;
-  /** The protocol's metrics in the batch that ends here. */
-  readonly ended: Pick<RunResult, "own" | "tallies"> | undefined;
-}
-
 /** The fields in which a batch differs from its run. `seconds` is its own length. */
-export type Batch = Pick<
-  RunResult,
-  "seconds" | "events" | "throughput" | "utilisation" | "carried" | "own" | "tallies" | "measured" | "load"
-> & {
-  readonly issued: number;
-  readonly messages: number;
-  readonly traffic?: readonly TrafficCounts[];
-  readonly lag?: readonly LagPeriod[];
-};
+export type Batch = Counters &
+  Pick<RunResult, "throughput" | "measured" | "load"> & {
+    readonly traffic?: readonly TrafficCounts[];
+    readonly lag?: readonly LagPeriod[];
+  };
 
 /** Starts sampling a run and its batches. Returns a function that describes them after the run. */
 export function watchBatches(
-  engine: TimedEngine,
+  engine: TimedEngine & Partial<WithProcesses>,
   protocol: AnyProtocol,
   clients: Clients | null,
   { traffic: hasTraffic, lag }: Pick<SimulateOptions, "traffic" | "lag">,
   onBorder: () => void,
-): (throughput: number) => Pick<RunResult, "load" | "batches" | "traffic" | "lag"> {
+): (throughput: number) => Pick<RunResult, "load" | "batches" | "traffic" | "lag" | "afterWarmUp"> {
   const batches = clients && new Batches(engine, clients);
   const totals: TrafficCounts[] = [];
   /** The lag before each sample. */
@@ -54,6 +38,7 @@ export function watchBatches(
     batches?.cut(time);
     onBorder();
   });
+  const sinceWarmUp = watchWarmUp(engine, clients, hasTraffic);
   /** Returns the traffic and the lag of a period, given the samples at its start, its middle, and its end. */
   const halves = (...[from, middle, to]: number[]): Pick<RunResult, "traffic" | "lag"> => ({
     ...(hasTraffic && {
@@ -67,7 +52,7 @@ export function watchBatches(
     if (loads === null || (loads.whole.to === loads.whole.from && loads.batches.length === 0))
       return {
         load: loads?.whole ?? null,
-        ...(hasTraffic && { traffic: [trafficUntil(engine, clients, engine.end)] }),
+        ...sinceWarmUp(),
         ...(lag && { lag: [...lags, lag.cut(engine.end)].slice(Math.min(1, lags.length)) }),
       };
     const { length } = loads.batches;
@@ -78,6 +63,28 @@ export function watchBatches(
       batches: batches
         .results(loads.batches, throughput)
         .map((batch, i) => ({ ...batch, ...halves(4 * i, 4 * i + 2, 4 * i + 4) })),
+    };
+  };
+}
+
+/** Returns a function that describes a run without a window of requests. Processes then have a warm-up of their own. */
+function watchWarmUp(
+  engine: TimedEngine & Partial<WithProcesses>,
+  clients: Clients | null,
+  hasTraffic = false,
+): () => Pick<RunResult, "traffic" | "afterWarmUp"> {
+  let busy: ReturnType<TimedEngine["busyUntil"]> | undefined;
+  let traffic: TrafficCounts | undefined;
+  if (clients === null && engine.window !== undefined)
+    engine.window.onOpen = () => {
+      busy = engine.busyUntil(engine.eventTime);
+      if (hasTraffic) traffic = trafficUntil(engine, null, engine.eventTime);
+    };
+  return () => {
+    const total = hasTraffic ? trafficUntil(engine, clients, engine.end) : undefined;
+    return {
+      ...(total && { traffic: [traffic ? trafficBetween(traffic, total) : total] }),
+      ...(busy && { afterWarmUp: engine.utilisationBetween(busy, engine.busyUntil(engine.end)) }),
     };
   };
 }
@@ -94,16 +101,7 @@ class Batches {
   /** Ends a batch, if one has begun, and begins the next. */
   cut(time: number): void {
     const { engine, clients } = this;
-    this.borders.push({
-      busy: engine.busyUntil(time),
-      events: engine.events,
-      messages: engine.sent,
-      issued: clients.issued,
-      succeeded: clients.ended[OK],
-      carried: Array.from(engine.network.traffic?.bySites ?? []),
-      ended: this.borders.at(-1)?.counts?.ofBatch(time, clients.batches),
-      counts: engine.own?.from(time),
-    });
+    this.borders.push(borderAt(engine, clients, time, this.borders.at(-1)?.counts, clients.batches));
   }
 
   /**
@@ -115,22 +113,16 @@ class Batches {
   results(loads: readonly LoadProfile[], throughput: number): Batch[] {
     const { borders, engine, clients } = this;
     const [first, last] = [borders[0], borders[borders.length - 1]];
-    const counted = (last.succeeded - first.succeeded) / (last.busy.time - first.busy.time);
+    const counted = (last.outcomes[OK] - first.outcomes[OK]) / (last.busy.time - first.busy.time);
     return loads.map((load, i) => {
       const [from, to] = [borders[i], borders[i + 1]];
-      const seconds = to.busy.time - from.busy.time;
-      const rate = (to.succeeded - from.succeeded) / seconds;
+      const counters = countersBetween(engine, from, to);
+      const rate = (to.outcomes[OK] - from.outcomes[OK]) / counters.seconds;
       return {
-        ...(to.ended ?? { own: {}, tallies: {} }),
-        seconds,
+        ...counters,
         load,
-        events: to.events - from.events,
-        issued: to.issued - from.issued,
-        messages: to.messages - from.messages,
         measured: clients.sentInBatch(i),
         throughput: counted > 0 ? (rate * throughput) / counted : 0,
-        utilisation: engine.utilisationBetween(from.busy, to.busy),
-        carried: to.carried.map((bytes, pair) => bytes - from.carried[pair]),
       };
     });
   }

@@ -52,6 +52,15 @@ export class ClockChecker {
   private mostApart = 0;
   private readonly errors = new LogHistogram();
   private readonly uncertainties = new LogHistogram();
+  /** The samples since the last cut. */
+  private part: ClockChecker | null = null;
+
+  /** Ends a period, and begins the next. Returns the counters of the one that ends. */
+  cut(): Counts | undefined {
+    const counts = this.part?.counts();
+    this.part = new ClockChecker();
+    return counts;
+  }
 
   /**
    * Records one sample of all clocks.
@@ -59,6 +68,7 @@ export class ClockChecker {
    * @param read each node's interval, or null if the node is down or has no estimate
    */
   look(read: readonly (TimeInterval | null)[], time: number): void {
+    this.part?.look(read, time);
     let [first, last] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
     for (const interval of read) {
       if (interval === null) continue;

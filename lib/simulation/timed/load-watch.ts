@@ -5,6 +5,8 @@
  * request are sent.
  */
 
+import type { Peers } from "../../core/math/peers.ts";
+import { peersAmong } from "../../core/math/peers.ts";
 import { sum } from "../../core/math/sum.ts";
 import type { NodeId } from "../../core/spec/system.ts";
 import type { ResourceState, SerialScope } from "../capacity.ts";
@@ -14,6 +16,8 @@ export interface Reading extends ResourceState {
   /** 0 for a resource with a `label`. */
   readonly node: NodeId;
   readonly busy: number;
+  /** The number of earlier resources of this name that its node manages, as among shards. */
+  readonly index?: number;
 }
 
 /** The state of a run at one instant. */
@@ -82,6 +86,8 @@ export interface LoadProfile {
   readonly resources: readonly ResourceUse[];
   /** The utilization of the busiest resource from `from` to `to`. Absent from older journals. */
   readonly busiest?: number;
+  /** Its rivals. A study keeps them apart from the profile. */
+  readonly peers?: Peers | undefined;
   /** That resource. Present only in a run with faults, where it may be idle in the second half. */
   readonly busiestUse?: NamedUse;
   /** For each `observed` metric, the backlog of time measurements that have started but not finished. */
@@ -153,8 +159,11 @@ export function crossFitted(
   return hasMoved ? [first[whole], second[whole]] : [first[late], second[early]];
 }
 
-/** Returns the utilization of the busiest resource over the period of three samples, and the one that worked most. */
-function busiestOver(samples: readonly LoadSample[], requests: number): [number, Reading | undefined] {
+/** Describes the busiest resource over the period of three samples. `most` is the one that worked most. */
+export function busiestOver(
+  samples: readonly Omit<LoadSample, "open">[],
+  requests: number,
+): { readonly busiest: number; readonly peers: Peers; readonly most: Reading | undefined } {
   const [first, middle, last] = samples.map((one) => ({ ...one, readings: one.withCrashed ?? one.readings }));
   const [atFirst, atMiddle, atLast] = [first, middle, last].map(finderIn);
   const all = [...middle.readings, ...last.readings.filter((one, i) => atMiddle(one, i) === undefined)];
@@ -168,10 +177,15 @@ function busiestOver(samples: readonly LoadSample[], requests: number): [number,
   const after = all.map((one, i) => between(lengths[1], atMiddle(one, i), atLast(one, i)));
   const overBoth = (early: number, late: number): number =>
     (early * lengths[0] + late * lengths[1]) / (lengths[0] + lengths[1]) || 0;
-  return [
-    overBoth(...crossFitted(before, after, requests)),
-    all[top(before.map((early, i) => overBoth(early, after[i])))],
-  ];
+  return {
+    busiest: overBoth(...crossFitted(before, after, requests)),
+    peers: peersAmong(
+      before.map((early) => overBoth(early, 0)),
+      after.map((late) => overBoth(0, late)),
+      (i) => keyOf(all[i]),
+    ),
+    most: all[top(before.map((early, i) => overBoth(early, after[i])))],
+  };
 }
 
 const namedUse = ({ name, node, label }: Reading, roleOf: (node: NodeId) => string | null): NamedUse => ({
@@ -242,30 +256,34 @@ export function profileOf(
     name,
     [middle.open[name], late.open[name], last.open[name]],
   ]);
-  const [utilization, most] = busiestOver([first, middle, last], requests);
+  const { busiest: utilization, peers, most } = busiestOver([first, middle, last], requests);
   return {
     from: first.time,
     to: last.time,
     byArrival,
     resources: resources.slice(0, MAX_RESOURCES),
     busiest: utilization,
+    peers,
     ...(last.withCrashed && most && { busiestUse: namedUse(most, roleOf) }),
     open: Object.fromEntries(open),
   };
 }
 
-export const keyOf = ({ node, name, label }: Reading): string => `${node} ${label ?? name}`;
+export const keyOf = ({ node, name, label, index = 0 }: Reading): string =>
+  `${node} ${index} ${label ?? name}`;
 
 /**
  * Returns a function that finds a resource's reading in this sample, given the resource's reading and index
  * in another sample. The index is the same in every sample unless a node crashed or restarted.
  */
-function finderIn({ readings }: LoadSample): (reading: Reading, index: number) => Reading | undefined {
+function finderIn({
+  readings,
+}: Pick<LoadSample, "readings">): (reading: Reading, index: number) => Reading | undefined {
   let byKey: Map<string, Reading> | undefined;
   return (reading, index) => {
     const same = readings[index];
-    if (same?.node === reading.node && same.name === reading.name && same.label === reading.label)
-      return same;
+    const isSame = same?.node === reading.node && same.name === reading.name && same.label === reading.label;
+    if (isSame && same.index === reading.index) return same;
     byKey ??= new Map(readings.map((one) => [keyOf(one), one]));
     return byKey.get(keyOf(reading));
   };

@@ -37,6 +37,16 @@ const ownResources = (
   time: number,
 ): readonly ResourceState[] | undefined => states[node] && protocol.resources?.(states[node], time);
 
+/** Numbers the resources of each name. */
+function indexesOf(resources: readonly ResourceState[]): number[] {
+  const counts = new Map<string, number>();
+  return resources.map(({ name }) => {
+    const index = counts.get(name) ?? 0;
+    counts.set(name, index + 1);
+    return index;
+  });
+}
+
 /** Adds up the readings of each resource. */
 function added(readings: readonly Reading[]): Reading[] {
   const totals = new Map<string, Reading>();
@@ -48,18 +58,35 @@ function added(readings: readonly Reading[]): Reading[] {
 }
 
 /**
- * Returns a function that reads the work that the readings of live nodes lack: that of nodes that are down, and the
- * counts that a node kept in a state that it lost. Returns null for a run without faults.
+ * Returns a function that samples the resources. With faults, it adds the work that the readings of live nodes lack: that
+ * of nodes that are down, and the counts that a node kept in a state that it lost.
  */
-function watchCrashes(engine: TimedEngine, protocol: AnyProtocol): ((time: number) => Reading[]) | null {
-  if (!(engine instanceof FaultyNodes)) return null;
+export function resourceSampler(
+  engine: TimedEngine,
+  protocol: AnyProtocol,
+): (time: number) => Omit<LoadSample, "open"> {
+  if (!(engine instanceof FaultyNodes))
+    return (time) => ({ time, readings: readingsOf(engine, protocol, time) });
   let lost: Reading[] = [];
+  const { beforeCrash } = engine;
   engine.beforeCrash = (node, time) => {
+    beforeCrash?.(node, time);
     // The resources of processes outlive a crash.
     const own = protocol.profile ? [] : (ownResources(engine, protocol, node, time) ?? []);
-    lost = added([...lost, ...own.flatMap(({ busy, ...one }) => (busy ? { ...one, node, busy } : []))]);
+    const indexes = indexesOf(own);
+    lost = added([
+      ...lost,
+      ...own.flatMap(({ busy, ...one }, at) => (busy ? { ...one, node, index: indexes[at], busy } : [])),
+    ]);
   };
-  return (time) => [...readingsOf(engine, protocol, time, false), ...lost];
+  return (time) => {
+    const readings = readingsOf(engine, protocol, time);
+    return {
+      time,
+      readings,
+      withCrashed: added([...readings, ...readingsOf(engine, protocol, time, false), ...lost]),
+    };
+  };
 }
 
 /**
@@ -76,16 +103,10 @@ export function watchLoad(
   if (clients === null) return () => null;
   const { batches } = clients;
   const samples: LoadSample[] = [];
-  const crashed = watchCrashes(engine, protocol);
+  const sampleAt = resourceSampler(engine, protocol);
   clients.onSample = (time) => {
     onSample(time, batches > 1 && samples.length % 4 === 0);
-    const readings = readingsOf(engine, protocol, time);
-    samples.push({
-      time,
-      readings,
-      ...(crashed && { withCrashed: added([...readings, ...crashed(time)]) }),
-      open: engine.observations?.unfinished ?? {},
-    });
+    samples.push({ ...sampleAt(time), open: engine.observations?.unfinished ?? {} });
   };
   const roleOf = (node: NodeId): string | null => protocol.role?.(node, engine.settings) ?? null;
   if (protocol.isSerial) clients.serial = new SerialUse();
@@ -162,11 +183,17 @@ export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: num
       add(node, disk.hasGroupCommit ? DISK_BYTES : DISK, disk.transferredBy(time), disk.transferLeft(time));
     const worked = workBusy[node] - ahead(workFree[node]);
     const own = ownResources(engine, protocol, node, time);
-    if (own === undefined) add(node, "worker", worked, 0);
+    if (own === undefined) {
+      add(node, "worker", worked, 0);
+      continue;
+    }
+    const indexes = indexesOf(own);
     // A spread would give each reading its own hidden class, which would deoptimize the event loop.
-    for (const resource of own ?? [])
+    for (const [at, resource] of own.entries())
       if (isUp || resource.busy === undefined)
-        readings.push(Object.assign({}, resource, { node, busy: resource.busy ?? worked }));
+        readings.push(
+          Object.assign({}, resource, { node, index: indexes[at], busy: resource.busy ?? worked }),
+        );
   }
   if (!isUp) return readings;
   for (const link of network.siteLinks?.links.values() ?? []) {

@@ -1,141 +1,105 @@
 /**
- * Measures the replica lag: the age of the oldest committed write that a running replica has not applied.
+ * Feeds a `LagMeter` from a run.
  *
- * The watch reads a node's progress after each of its handlers. The lag grows linearly between two changes, so its
- * integral and its peak are exact. It schedules no event and draws no random number, so it does not change a run.
+ * The watch reads a node's progress after each of its handlers. A write counts at a replica once its command has been
+ * executed there, and once it is stored if the protocol waits for that. The watch schedules no event and draws no random
+ * number, so it does not change a run.
  */
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { aroundHandlers } from "../around-handlers.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import type { LogProgress } from "../protocol-inspection.ts";
+import type { Command } from "./command-queue.ts";
+import type { Held } from "./disk.ts";
 import type { TimedEngine } from "./engine.ts";
-
-/** The lag during a period. */
-export interface LagPeriod {
-  readonly seconds: number;
-  /** The integral of the lag over the period, in s². */
-  readonly area: number;
-  readonly peak: number;
-}
-
-export const [MEAN_LAG, MAX_LAG] = ["replicaLag", "replicaLag.max"];
-export const isLag = (name: string): boolean => name === MEAN_LAG || name === MAX_LAG;
+import { LagMeter, type LagPeriod, type Position } from "./lag-meter.ts";
 
 export const hasOneLog = ({ replicatedLog }: AnyProtocol, settings: SystemSpec["settings"]): boolean =>
   replicatedLog !== undefined && (replicatedLog.isSingle?.(settings) ?? true);
 
-/** Returns a watch for one run, unless the system has no replica lag. */
-export const lagWatchFor = (...system: Parameters<typeof hasOneLog>): LagWatch | undefined =>
-  hasOneLog(...system) ? new LagWatch() : undefined;
-
-/** Returns the metrics of consecutive periods. */
-export function lagValues(periods: readonly LagPeriod[]): Record<string, number> {
-  const total = (field: keyof LagPeriod): number => periods.reduce((sum, one) => sum + one[field], 0);
-  return {
-    [MEAN_LAG]: total("area") / total("seconds"),
-    [MAX_LAG]: Math.max(...periods.map(({ peak }) => peak)),
-  };
-}
-
-/** A node's progress from some time on. It is null if the node is down or holds no replica. */
+/** What the meter learns at some time. */
 interface Change {
   readonly time: number;
   readonly node: number;
-  readonly progress: LogProgress | null;
+  /** The node's view of the log, if a handler ended then. */
+  readonly progress: LogProgress | undefined;
+  /** The position that the node has executed, or null if it holds no replica. Undefined if that position still waits. */
+  readonly executed: Position | null | undefined;
 }
 
-/** Integrates the lag, given the changes of the replicas in the order of their times. */
-export class LagMeter {
-  /** The time at which each write was committed. */
-  private readonly committedAt: number[] = [];
-  /** Each node's furthest position in its latest epoch. A restarted node replays its log, but lacks nothing up to there. */
-  private readonly replicas: { applied: number; epoch: number; isRunning: boolean }[] = [];
-  /** For each epoch that has ended, the number of its writes that survived. */
-  private readonly survivors = new Map<number, number>();
-  private epoch = 0;
-  private members: LogProgress["members"];
-  private oldest = Number.POSITIVE_INFINITY;
-  private time = 0;
-  private period = { seconds: 0, area: 0, peak: 0 };
-
-  change({ time, node, progress }: Change): void {
-    this.advance(time);
-    const before = this.replicas[node];
-    if (progress !== null) {
-      const { applied, epoch = 0 } = progress;
-      const kept = before?.epoch === epoch ? before.applied : 0;
-      this.replicas[node] = { applied: Math.max(applied, kept), epoch, isRunning: true };
-      this.commit(progress);
-    } else if (before !== undefined) before.isRunning = false;
-    let least = Number.POSITIVE_INFINITY;
-    for (const [id, replica] of this.replicas.entries())
-      if (replica?.isRunning && (this.members?.includes(id) ?? true))
-        least = Math.min(least, this.heldBy(replica));
-    this.oldest = this.committedAt[least] ?? Number.POSITIVE_INFINITY;
-  }
-
-  /** Ends a period, and begins the next. */
-  cut(time: number): LagPeriod {
-    this.advance(time);
-    const { period } = this;
-    this.period = { seconds: 0, area: 0, peak: 0 };
-    return period;
-  }
-
-  private commit({ applied, committed = applied, epoch = 0, members }: LogProgress): void {
-    const { committedAt, survivors } = this;
-    if (epoch > this.epoch) {
-      // A failover drops the writes that the new primary lacks. No replica will ever get them.
-      committedAt.length = Math.min(committedAt.length, applied);
-      for (const [ended, count] of survivors) survivors.set(ended, Math.min(count, applied));
-      survivors.set(this.epoch, applied);
-      this.epoch = epoch;
-    }
-    if (epoch < this.epoch || committed < committedAt.length) return;
-    while (committedAt.length < committed) committedAt.push(this.time);
-    this.members = members ?? this.members;
-  }
-
-  private heldBy({ applied, epoch = 0 }: LogProgress): number {
-    return Math.min(applied, this.survivors.get(epoch) ?? applied);
-  }
-
-  private advance(time: number): void {
-    const { period, oldest } = this;
-    const seconds = time - this.time;
-    if (seconds <= 0) return;
-    this.time = time;
-    period.seconds += seconds;
-    if (oldest > time) return;
-    period.area += seconds * (time - oldest - seconds / 2);
-    period.peak = Math.max(period.peak, time - oldest);
-  }
+/** A position that a node has applied, but that still waits for its command or its record. */
+interface Waiting {
+  readonly time: number;
+  readonly position: Position;
+  readonly command: Command | null;
+  readonly record: Held | null;
 }
 
-/** Feeds a meter from a run. */
+/** The positions of one node that wait, in order from `next` on. */
+interface Backlog {
+  readonly entries: Waiting[];
+  next: number;
+  /** The time at which the previous position was reached. */
+  reached: number;
+}
+
 export class LagWatch {
-  private readonly meter = new LagMeter();
+  private readonly meter: LagMeter;
   /** The changes that lie ahead of the current event, because their handlers waited for a CPU. Earliest first. */
   private readonly ahead: Change[] = [];
+  private readonly backlogs = new Map<number, Backlog>();
+  /** Each node's position after its last handler. */
+  private readonly applied: Position[] = [];
+  private readonly storedAt = new WeakMap<Held, number>();
+  /** The last command that was queued before the current handler. */
+  private lastCommand: Command | null = null;
+  private storesFirst = false;
   private engine!: TimedEngine;
+
+  /** @param nodes the replicas to measure separately */
+  constructor(nodes: readonly number[] = []) {
+    this.meter = new LagMeter(nodes);
+  }
 
   /** Returns the protocol with every handler wrapped. */
   watched(protocol: AnyProtocol): AnyProtocol {
+    const { replicatedLog } = protocol;
+    this.storesFirst = replicatedLog?.storesFirst === true;
     return aroundHandlers(
       protocol,
-      () => {},
-      (node) => this.note(this.engine.self, this.engine.reached, protocol.replicatedLog?.progress(node)),
+      () => {
+        this.lastCommand = this.engine.commands?.[this.engine.self]?.last ?? null;
+      },
+      (node) => this.afterHandler(replicatedLog?.progress(node) ?? null),
     );
   }
 
   listenTo(engine: TimedEngine & { crash?(node: number): void }): void {
     this.engine = engine;
+    for (const disk of this.storesFirst ? engine.disks : []) {
+      if (disk === null) continue;
+      const finish = disk.finish.bind(disk);
+      disk.finish = () => {
+        const { end } = disk;
+        const records = finish();
+        for (const record of records) this.storedAt.set(record, end);
+        return records;
+      };
+    }
     const crash = engine.crash?.bind(engine);
     if (crash === undefined) return;
     engine.crash = (node) => {
       crash(node);
+      this.settle(engine.eventTime);
+      this.backlogs.delete(node);
+      delete this.applied[node];
       const last = this.ahead.filter((change) => change.node === node).at(-1);
-      this.note(node, Math.max(engine.eventTime, last?.time ?? 0), null);
+      this.add({
+        time: Math.max(engine.eventTime, last?.time ?? 0),
+        node,
+        progress: undefined,
+        executed: null,
+      });
     };
   }
 
@@ -145,16 +109,71 @@ export class LagWatch {
     return this.meter.cut(time);
   }
 
-  private note(node: number, time: number, progress: LogProgress | null = null): void {
-    const { ahead } = this;
-    let at = ahead.length;
-    while (at > 0 && ahead[at - 1].time > time) at--;
-    ahead.splice(at, 0, { time, node, progress });
-    this.settle(this.engine.eventTime);
+  private afterHandler(progress: LogProgress | null): void {
+    const { self: node, reached: time, eventTime } = this.engine;
+    if (progress === null) this.backlogs.delete(node);
+    const waits = progress !== null && this.defer(node, time, progress);
+    this.add({ time, node, progress: progress ?? undefined, executed: waits ? undefined : progress });
+    this.lastCommand = null;
+    this.settle(eventTime);
   }
 
-  private settle(time: number): void {
+  /** Adds the writes that the current handler has applied to its node's backlog. Returns false if nothing has to wait. */
+  private defer(node: number, time: number, progress: LogProgress): boolean {
+    const { commands, disks } = this.engine;
+    if (commands === null && !this.storesFirst) return false;
+    const { applied, committed = applied, epoch = 0 } = progress;
+    const before = this.applied[node];
+    this.applied[node] = progress;
+    const backlog = this.backlogs.get(node) ?? { entries: [], next: 0, reached: time };
+    const hasBacklog = backlog.entries.length > 0;
+    if (before === undefined || (before.applied === applied && (before.epoch ?? 0) === epoch))
+      return hasBacklog;
+    const last = commands?.[node]?.last ?? null;
+    // The node that commits a write has stored it before.
+    const record = this.storesFirst && committed < applied ? (disks[node]?.pending(time) ?? null) : null;
+    if (!hasBacklog && last?.state !== "pending" && record === null) return false;
+    // The writes of a batch are executed one after another, each by its own command.
+    const queued = last === this.lastCommand ? 0 : Number(last?.index) - Number(this.lastCommand?.index);
+    const isOnePerWrite = queued === applied - before.applied && (before.epoch ?? 0) === epoch;
+    let command = isOnePerWrite ? (this.lastCommand?.next ?? last) : last;
+    for (; command !== last && command !== null; command = command.next) {
+      const position = { applied: applied - (Number(last?.index) - command.index), epoch };
+      backlog.entries.push({ time, position, command, record });
+    }
+    backlog.entries.push({ time, position: progress, command: last, record });
+    this.backlogs.set(node, backlog);
+    return true;
+  }
+
+  /** Moves the positions that no longer wait from a node's backlog to the changes. */
+  private release(node: number, backlog: Backlog): void {
+    for (; backlog.next < backlog.entries.length; backlog.next++) {
+      const { time, position, command, record } = backlog.entries[backlog.next];
+      const stored = record === null ? 0 : this.storedAt.get(record);
+      if (command?.state === "pending" || stored === undefined) return;
+      backlog.reached = Math.max(backlog.reached, time, stored, command?.end ?? 0);
+      this.add({ time: backlog.reached, node, progress: undefined, executed: position });
+    }
+    // Until the last of them has been reached, a later position must not overtake it.
+    if (backlog.reached <= this.engine.eventTime) this.backlogs.delete(node);
+  }
+
+  private add(change: Change): void {
     const { ahead } = this;
-    while (ahead.length > 0 && ahead[0].time <= time) this.meter.change(ahead.shift() as Change);
+    let at = ahead.length;
+    while (at > 0 && ahead[at - 1].time > change.time) at--;
+    if (at === ahead.length) ahead.push(change);
+    else ahead.splice(at, 0, change);
+  }
+
+  private settle(until: number): void {
+    const { ahead, backlogs, meter } = this;
+    if (backlogs.size > 0) for (const [node, backlog] of backlogs) this.release(node, backlog);
+    while (ahead.length > 0 && ahead[0].time <= until) {
+      const { time, node, progress, executed } = ahead.shift() as Change;
+      if (progress !== undefined) meter.commit(time, progress);
+      if (executed !== undefined) meter.execute(time, node, executed);
+    }
   }
 }

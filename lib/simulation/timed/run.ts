@@ -37,10 +37,11 @@ import { CHECK_INTERVAL_WITH_FAULTS, FaultEngine } from "./faults/fault-engine.t
 import type { FaultMark, FaultSpan, LeaderSpan } from "./faults/fault-log.ts";
 import { RecoveryTimes } from "./faults/recovery-times.ts";
 import { HistoryRecorder, type HistoryRow, type HistorySink } from "./history.ts";
+import type { LagPeriod } from "./lag-meter.ts";
 import type { LoadProfile } from "./load-watch.ts";
 import type { SlowWait } from "./long-waits.ts";
 import type { TrafficCounts } from "./network/traffic.ts";
-import type { LagPeriod, LagWatch } from "./replica-lag.ts";
+import type { LagWatch } from "./replica-lag.ts";
 import { SteppedRun } from "./stepped-run.ts";
 import { Tracer } from "./tracer.ts";
 import { checkLoad, requireTimeout } from "./workload-checks.ts";
@@ -191,6 +192,8 @@ export interface RunResult
     readonly ingress: readonly number[];
     readonly disk: readonly number[];
   };
+  /** The same after the warm-up of processes without clients. `utilisation` includes it, as stored digests require. */
+  readonly afterWarmUp?: RunResult["utilisation"];
   /** Backlogs and resource use. Null without clients, or if the run ended before all requests were sent. */
   readonly load: LoadProfile | null;
   /** Absent unless the option `batches` was given and all requests were sent. */
@@ -290,7 +293,7 @@ type RunEngine = TimedEngine & Partial<WithProcesses>;
 
 /** Like `simulateRun`, but passes the engine to `prepare` before the run starts. */
 export function simulateWith(
-  prepare: (engine: RunEngine) => void,
+  prepare: (engine: RunEngine, clients: Clients | null, history: HistoryRecorder | null) => void,
   ...[protocol, system, workload, options]: Parameters<typeof simulateRun>
 ): RunResult {
   const where = `simulate ${protocol.name}`;
@@ -337,7 +340,7 @@ export function simulateWith(
   });
   const trace = (): SpaceTime | null =>
     recorder?.trace(system, `${protocol.name}, seed ${options.seed}`, options.shows) ?? null;
-  prepare(engine);
+  prepare(engine, clients, history);
   try {
     engine.run();
   } catch (error) {

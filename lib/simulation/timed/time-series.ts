@@ -1,23 +1,35 @@
 /** Measures one run in consecutive intervals of time. */
+
+import type { RequestOutcomes } from "../../core/general-metrics.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
-import type { CustomCounts } from "../custom-metrics.ts";
 import type { WithProcesses } from "../processes/engine.ts";
 import type { QuantityInfo } from "../processes/model.ts";
 import { Periods } from "../processes/periods.ts";
 import { profileOf } from "../profile.ts";
 import type { AnyProtocol } from "../protocol.ts";
+import { type Border, borderAt, type Counters, countersBetween, firstBorder } from "./borders.ts";
+import type { Clients } from "./clients/clients.ts";
 import type { TimedEngine } from "./engine.ts";
-import { OK } from "./history.ts";
-import { MACHINE_RESOURCES, type Reading } from "./load-watch.ts";
-import { readingsOf } from "./readings.ts";
-import { isLag, lagValues, lagWatchFor } from "./replica-lag.ts";
+import { type HistoryRecorder, OK } from "./history.ts";
+import type { LoadProfile, LoadSample } from "./load-watch.ts";
+import { busiestOver, MACHINE_RESOURCES, type Reading } from "./load-watch.ts";
+import type { TrafficCounts } from "./network/traffic.ts";
+import { trafficBetween } from "./network/traffic.ts";
+import { resourceSampler, trafficUntil } from "./readings.ts";
+import type { RunResult } from "./run.ts";
 import { type SimulateOptions, simulateWith } from "./run.ts";
 
-/** The measurements of one interval, by metric. */
+/** The measurements of one interval. */
 export interface TimeSlice {
+  /** The values of the protocol's own metrics, and of the nodes' resources. */
   readonly values: Record<string, number>;
   /** The samples that ended in the interval, for the wanted metrics. */
   readonly samples: Record<string, number[]>;
+  readonly counters: Counters &
+    Pick<RunResult, "throughput" | "traffic" | "lag" | "outcome"> & {
+      readonly load: Pick<LoadProfile, "from" | "to" | "busiest" | "peers" | "serial">;
+    };
+  readonly outcomes: RequestOutcomes;
 }
 
 export interface TimeSeries {
@@ -34,12 +46,10 @@ export interface TimeGrid {
   readonly wanted: readonly string[];
 }
 
-/** The state of a run at the border between two intervals. */
-interface Border {
-  readonly readings: readonly Reading[];
+/** The resources and the traffic at the start, in the middle, or at the end of an interval. */
+interface Look extends Omit<LoadSample, "open"> {
   readonly down: readonly number[];
-  /** The protocol's own metrics in the interval that ends here. */
-  readonly own: Readonly<Record<string, number>> | undefined;
+  readonly traffic: TrafficCounts | undefined;
 }
 
 type Engine = TimedEngine & Partial<WithProcesses>;
@@ -56,12 +66,7 @@ const nameOf = (resource: string): string =>
   resource.toLowerCase().replace(/\W+(\w)/g, (_, first: string) => first.toUpperCase());
 
 /** Adds the utilization and the queue of each node's resources. A queue is read at the end of its interval. */
-function addNodeSeries(
-  engine: Engine,
-  borders: readonly Border[],
-  interval: number,
-  series: TimeSeries,
-): void {
+function addNodeSeries(engine: Engine, borders: readonly Look[], interval: number, series: TimeSeries): void {
   const hasOwnQueues = Object.values(series.quantities).some(({ isAutomatic }) => isAutomatic);
   const keyOf = ({ node, name }: Reading): string => `${node} ${name}`;
   const byKey = borders.map(({ readings }) => new Map(readings.map((one) => [keyOf(one), one])));
@@ -87,67 +92,140 @@ function addNodeSeries(
   }
 }
 
-/** Simulates a run from its start, without a warm-up. A run without clients keeps its last state once it has ended. */
+/** Reads a running engine, and describes each interval when it ends. */
+class Slicer {
+  readonly slices: TimeSlice[] = [];
+  /** The looks at the borders of the intervals. */
+  readonly borders: Look[];
+  /** The samples and the throughput of the current interval. */
+  samples: TimeSlice["samples"] = {};
+  throughput = 0;
+  private middle: Look | undefined;
+  private border: Border;
+  private readonly engine: Engine;
+  private readonly clients: Clients | null;
+  private readonly protocol: AnyProtocol;
+  private readonly options: SimulateOptions;
+  private readonly sampleAt: ReturnType<typeof resourceSampler>;
+
+  constructor(engine: Engine, clients: Clients | null, protocol: AnyProtocol, options: SimulateOptions) {
+    this.engine = engine;
+    this.clients = clients;
+    this.protocol = protocol;
+    this.options = options;
+    this.sampleAt = resourceSampler(engine, protocol);
+    const traffic = options.traffic ? trafficUntil(engine, clients, 0) : undefined;
+    this.borders = [{ time: 0, readings: [], down: [], traffic }];
+    this.border = firstBorder(engine);
+  }
+
+  private look(time: number): Look {
+    const { engine, clients, options } = this;
+    return {
+      ...this.sampleAt(time),
+      down: engine.states.flatMap((_, node) => (engine.isNodeUp(node) ? [] : node)),
+      traffic: options.traffic ? trafficUntil(engine, clients, time) : undefined,
+    };
+  }
+
+  /** Each half of an interval chooses the busiest resource for the other, as in a run. */
+  halve(time: number): void {
+    this.middle = this.look(time);
+  }
+
+  cut(time: number): void {
+    const { engine, clients, protocol, border: from } = this;
+    const lag = this.options.lag?.cut(time);
+    const start = this.borders.at(-1) as Look;
+    const end = this.look(time);
+    const { middle = end } = this;
+    const to = borderAt(engine, clients, time, from.counts, 1);
+    const counters = countersBetween(engine, from, to);
+    const [ok, failed, unanswered] = to.outcomes.map((count, i) => count - from.outcomes[i]);
+    const { busiest, peers } = busiestOver([start, middle, end], ok + failed + unanswered);
+    const serial = clients?.serial?.cut(counters.seconds);
+    const totals = [start, middle, end].flatMap(({ traffic }) => traffic ?? []);
+    this.slices.push({
+      values: { ...(clients && { throughput: this.throughput }), ...counters.own },
+      samples: this.samples,
+      outcomes: { ok, failed, unanswered },
+      counters: {
+        ...counters,
+        throughput: this.throughput,
+        outcome: protocol.outcome?.(engine.states, engine) ?? {},
+        load: { from: start.time, to: time, busiest, peers, ...(serial && { serial }) },
+        ...(totals.length > 0 && { traffic: [0, 1].map((i) => trafficBetween(totals[i], totals[i + 1])) }),
+        ...(lag && { lag: [lag] }),
+      },
+    });
+    this.borders.push(end);
+    this.border = to;
+    this.middle = undefined;
+    this.samples = {};
+    this.throughput = 0;
+  }
+}
+
+/**
+ * Simulates a run from its start, without a warm-up. A run without clients keeps its last state once it has ended.
+ *
+ * @param onBorder called at the end of each interval, once the history's sink has all of its operations
+ */
 export function simulateSeries(
   protocol: AnyProtocol,
   system: SystemSpec,
   workload: WorkloadSpec | null,
   options: SimulateOptions,
   { interval, count, wanted }: TimeGrid,
+  onBorder: () => void,
 ): TimeSeries {
-  const slices = Array.from({ length: count }, (): TimeSlice => ({ values: {}, samples: {} }));
-  const borders: Border[] = [{ readings: [], down: [], own: undefined }];
-  let [engine, counts] = [undefined as unknown as Engine, undefined as CustomCounts | undefined];
+  let engine!: Engine;
+  let slicer!: Slicer;
+  let history: HistoryRecorder | null = null;
   let periods: Periods | undefined;
-  const lag = wanted.some(isLag) ? lagWatchFor(protocol, system.settings) : undefined;
-  const current = (): TimeSlice | undefined => slices[borders.length - 1];
   const keep = (name: string, value: number): void => {
-    const samples = current()?.samples;
-    if (samples === undefined || !wanted.some((one) => name === one || name.startsWith(`${one}(`))) return;
-    samples[name] ??= [];
-    samples[name].push(value);
+    if (!wanted.some((one) => name === one || name.startsWith(`${one}(`))) return;
+    slicer.samples[name] ??= [];
+    slicer.samples[name].push(value);
   };
   const completion: SimulateOptions["completion"] = (commit, client, _isRead, outcome) => {
-    const values = current()?.values;
-    if (outcome !== OK || values === undefined) return;
-    values.throughput += 1 / interval;
+    if (outcome !== OK) return;
+    slicer.throughput += 1 / interval;
     keep("commitLatency", commit);
     keep("clientLatency", client);
   };
-  const look = (): void => {
-    const time = borders.length * interval;
-    const down = engine.states.flatMap((_, node) => (engine.isNodeUp(node) ? [] : node));
-    const own = (counts ?? engine.own)?.measures(time);
-    borders.push({
-      readings: readingsOf(engine, protocol, time),
-      down,
-      own: lag ? { ...lagValues([lag.cut(time)]), ...own } : own,
-    });
+  const endInterval = (): void => {
+    const time = slicer.borders.length * interval;
+    slicer.cut(time);
     periods?.next(time);
-    counts = engine.own?.from(time);
-    if (borders.length > count) engine.stop();
+    history?.flush();
+    onBorder();
+    if (slicer.slices.length === count) engine.stop();
   };
-  const prepare = (made: Engine): void => {
+  const prepare = (made: Engine, clients: Clients | null, recorder: HistoryRecorder | null): void => {
     engine = made;
+    history = recorder;
+    slicer = new Slicer(engine, clients, protocol, options);
     periods = engine.world && new Periods(engine.world.quantities);
     // These events precede all others at their times, so that an interval includes its start and not its end.
-    for (let i = 1; i <= count; i++) engine.at(i * interval, { fire: look });
+    for (let i = 1; i <= count; i++) {
+      const middle = (i - 0.5) * interval;
+      engine.at(middle, { fire: () => slicer.halve(middle) });
+      engine.at(i * interval, { fire: endInterval });
+    }
   };
-  if (workload !== null) for (const { values } of slices) values.throughput = 0;
   simulateWith(prepare, protocol, system, workload, {
-    ...options,
     history: "off",
+    ...options,
     completion,
     observation: keep,
-    lag,
   });
-  while (workload === null && borders.length <= count) look();
-  const series: TimeSeries = { slices: slices.slice(0, borders.length - 1), quantities: {} };
-  for (const [i, { values }] of series.slices.entries()) Object.assign(values, borders[i + 1].own);
+  while (workload === null && slicer.slices.length < count) endInterval();
+  const series: TimeSeries = { slices: slicer.slices, quantities: {} };
   for (const [i, { own, quantities }] of periods?.values(interval).entries() ?? []) {
     Object.assign(series.slices[i].values, own);
     Object.assign(series.quantities, quantities);
   }
-  if (profileOf(protocol).hasNodes) addNodeSeries(engine, borders, interval, series);
+  if (profileOf(protocol).hasNodes) addNodeSeries(engine, slicer.borders, interval, series);
   return series;
 }

@@ -23,6 +23,7 @@ import {
   isCountedShare,
   LATENCY_NAMES,
   type MeasureReference,
+  meanTitle,
   metricIn,
   metricInfo,
   metricTitle,
@@ -157,7 +158,9 @@ export function studyMetric(where: string, name: string, rows: readonly StudyRow
   const isPlain = statistic === "mean" && !hasQuantiles(reference.measure);
   return {
     key: referenceText(reference),
-    title: isPlain ? quantity : `${statistic === "p50" ? "median" : statistic} ${quantity}`,
+    title: isPlain
+      ? meanTitle(reference.measure, protocols)
+      : `${statistic === "p50" ? "median" : statistic} ${quantity}`,
     quantity,
     statistic,
     dimension: metricInfo(reference.measure, protocols).dimension,

@@ -10,6 +10,7 @@ import {
   isCountedShare,
   LATENCY_NAMES,
   type MeasureReference,
+  meanTitle,
   metricInfo,
   metricTitle,
   protocolsOf,
@@ -187,7 +188,8 @@ export function transposed(columns: readonly Column[]): string[][] {
 
 function titleOf({ measure, statistic }: MeasureReference, rows: readonly StudyRow[]): string {
   const group = readGroupMetric(measure);
-  const title = group?.latency === "clientLatency" ? group.label : metricTitle(measure, protocolsOf(rows));
+  const whole = (statistic === "mean" ? meanTitle : metricTitle)(measure, protocolsOf(rows));
+  const title = group?.latency === "clientLatency" ? group.label : whole;
   return statistic === "mean" ? title : `${title} ${statistic}`;
 }
 

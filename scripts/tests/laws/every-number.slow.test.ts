@@ -5,7 +5,7 @@ import { protocolNamed, type scenario, study } from "protolab";
 import { hasClients } from "../../../lib/core/spec/no-clients.ts";
 import { hasMeans } from "../../../lib/measure/diagnosis/state.ts";
 import { LOAD_METRICS } from "../../../lib/measure/metrics/load-metrics.ts";
-import { hasOneLog, isLag } from "../../../lib/simulation/timed/replica-lag.ts";
+import { hasOneLog } from "../../../lib/simulation/timed/replica-lag.ts";
 import { assertAlike } from "./laws.fixture.ts";
 import { lawSystems } from "./systems.fixture.ts";
 
@@ -16,7 +16,7 @@ async function check(definition: ReturnType<typeof scenario>): Promise<void> {
   const hasRequests = hasClients(subject.workloadAt({ rtt: 0.001 }));
   const { protocol, settings } = subject.systemAt({ rtt: 0.001 });
   const measure = Object.keys(LOAD_METRICS).filter((name) =>
-    isLag(name)
+    LOAD_METRICS[name].watches === "lag"
       ? hasOneLog(protocolNamed(protocol), settings)
       : hasRequests || !name.endsWith("PerOperation"),
   );

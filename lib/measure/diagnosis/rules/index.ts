@@ -9,6 +9,7 @@ import { silence } from "../silence.ts";
 import { clientWindow, packetLoss } from "../transport.ts";
 import * as batches from "./batches.ts";
 import { unconfirmedCapacity, unconfirmedLoad } from "./capacity.ts";
+import { growingCourse, risingCourse } from "./courses.ts";
 import { freePayloads } from "./free-payloads.ts";
 import { hiddenTail, unseenHolds } from "./holds.ts";
 import { identicalRuns } from "./identical-runs.ts";
@@ -48,11 +49,13 @@ export const RULES: readonly Rule[] = [
   overload.unnoticedBacklog,
   overload.disturbedMetric,
   processes.growingQuantity,
+  growingCourse,
   starvation,
   // The runs still reflect their start.
   timing.coldStart,
   timing.firstCycle,
   overload.risingMetric,
+  risingCourse,
   settling.longDurations,
   processes.driftingQuantity,
   relaxation.coldQueue,

@@ -420,6 +420,8 @@ export const primaryBackup: Protocol<
   replicatedLog: {
     // A backup applies a write on arrival, which may be before the primary commits it.
     progress: ({ applied, lead, epoch }) => ({ applied, committed: lead === null ? 0 : applied, epoch }),
+    // A PostgreSQL standby replays only the log that it has flushed, whenever it acknowledges.
+    storesFirst: true,
   },
   sometimes: {
     promoted: (nodes) => nodes.some(({ timesLed, epoch }) => timesLed > 0 && epoch >= nodes.length),

@@ -49,6 +49,14 @@ export class SerialUse {
     occupy(this.uses.node, node, from, to);
   }
 
+  /** Returns the utilizations since the last cut, which was this long ago, and begins the next period. */
+  cut(seconds: number): Record<SerialScope, number> {
+    const found = this.utilization(seconds);
+    for (const uses of Object.values(this.uses))
+      for (const [id, { until }] of uses) uses.set(id, { busy: 0, until });
+    return found;
+  }
+
   /** Returns the utilization of the busiest resource of each scope, over a window of this length. */
   utilization(seconds: number): Record<SerialScope, number> {
     const busiest = (uses: Uses): number =>

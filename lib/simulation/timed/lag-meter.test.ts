@@ -1,16 +1,23 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { LogProgress } from "../protocol-inspection.ts";
-import { LagMeter, lagValues } from "./replica-lag.ts";
+import { joinedLag, LagMeter } from "./lag-meter.ts";
 
 type Step = readonly [time: number, node: number, progress: LogProgress | number | null];
 
-/** Returns the area and the peak of the lag until 10 s. Two nodes start with empty logs. */
+/** Feeds a meter that also follows node 1. Two nodes start with empty logs. */
+function meterAfter(steps: readonly Step[], meter = new LagMeter([1])): LagMeter {
+  for (const [time, node, at] of [[0, 0, 0], [0, 1, 0], ...steps] as const) {
+    const progress = typeof at === "number" ? { applied: at } : at;
+    if (progress !== null) meter.commit(time, progress);
+    meter.execute(time, node, progress);
+  }
+  return meter;
+}
+
+/** Returns the area and the peak of the lag until 10 s. */
 function lagOf(...steps: Step[]): number[] {
-  const meter = new LagMeter();
-  for (const [time, node, at] of [[0, 0, 0], [0, 1, 0], ...steps] as const)
-    meter.change({ time, node, progress: typeof at === "number" ? { applied: at } : at });
-  const { area, peak } = meter.cut(10);
+  const { area, peak } = meterAfter(steps).cut(10).all;
   return [area, peak];
 }
 
@@ -50,10 +57,26 @@ test("writes that a failover loses stop counting, and the old primary lacks thos
   );
 });
 
+test("the lag stays until the last of several replicas has the write", () => {
+  assert.deepEqual(lagOf([0, 2, 0], [0, 3, 0], [1, 0, 1], [2, 2, 1], [3, 1, 1], [5, 3, 1]), [8, 4]);
+});
+
+test("a single replica has its own lag, over the time for which it runs", () => {
+  const steps: Step[] = [
+    [0, 2, 0],
+    [1, 0, 1],
+    [3, 1, 1],
+    [6, 1, null],
+  ];
+  const { all, byNode } = meterAfter(steps).cut(10);
+  assert.deepEqual(all, { seconds: 10, area: 40.5, peak: 9, last: 9 });
+  assert.deepEqual(byNode, { 1: { seconds: 6, area: 2, peak: 2, last: 0 } });
+});
+
 test("periods combine by their lengths", () => {
   const periods = [
-    { seconds: 1, area: 1, peak: 5 },
-    { seconds: 3, area: 7, peak: 4 },
+    { seconds: 1, area: 1, peak: 5, last: 5 },
+    { seconds: 3, area: 7, peak: 4, last: 2 },
   ];
-  assert.deepEqual(lagValues(periods), { replicaLag: 2, "replicaLag.max": 5 });
+  assert.deepEqual(joinedLag(periods), { seconds: 4, area: 8, peak: 5, last: 2 });
 });

@@ -1,0 +1,70 @@
+/** The rules on metrics that runs follow over time, such as a replica's lag. One that grows has no mean. */
+import { average } from "../../../core/math/sum.ts";
+import { formatQuantity } from "../../../core/units.ts";
+import type { Course } from "../../metrics/metric.ts";
+import { metricInfo } from "../../metrics/metrics.ts";
+import { neverEnds } from "../../planning/fault-cycles.ts";
+import type { Evidence } from "../evidence.ts";
+import { CLIENTS, LOADED } from "../regime.ts";
+import type { Finding, Rule } from "../rule.ts";
+import { GROWTH, grows, trendOf } from "../trend.ts";
+
+/** Least fraction by which the end of a run must exceed the earlier peak. A linear rise from the start gives 0.33. */
+const ABOVE_PEAK = 0.1;
+/** That fraction if one run is to decide. It takes a rise that began late, as with a fault at a random time. */
+const FAR_ABOVE_PEAK = 1;
+
+/** Whether a run ends near its highest value, and above all that it reached in its first three quarters. */
+const endsAbove = ({ peaks: [half, third, fourth], last }: Course, margin: number): boolean =>
+  last > (1 + margin) * Math.max(half, third) && last >= (1 - ABOVE_PEAK) * fourth;
+
+/** A steady value is rarely at a record when a run ends, however large or noisy it is. */
+export function keepsRising(
+  courses: readonly Course[],
+  { from, seconds, regime, level }: Pick<Evidence, "from" | "seconds" | "regime" | "level">,
+): boolean {
+  // After a long warm-up, even a linear rise adds little.
+  const measured = seconds / (from + seconds) || 1;
+  const margin = Math.min(ABOVE_PEAK, measured / 8);
+  if (2 * courses.filter((one) => endsAbove(one, margin)).length > courses.length) return true;
+  const isDisturbed = regime === "degraded" || regime === "disturbed";
+  if (isDisturbed && courses.some((one) => endsAbove(one, FAR_ABOVE_PEAK))) return true;
+  // A slight overload rises unevenly in each run, but evenly on average.
+  const trend = trendOf(
+    courses.map(({ means }) => means),
+    level,
+  );
+  const isAbove = average(courses.map(({ last, peaks }) => last - peaks[0])) > 0;
+  return isAbove && grows(trend, Math.min(GROWTH, measured / 4) * trend.first);
+}
+
+/** Describes each metric that grows. Under a schedule or a burst, a rise is a part of the question. */
+export function growingCourses(e: Evidence): (Finding & { readonly metrics: readonly string[] })[] {
+  const { summaries, wholes = summaries, system, regime } = e;
+  const applies = LOADED.includes(regime) || (CLIENTS.includes(regime) && system.faults?.some(neverEnds));
+  return Object.keys(applies ? { ...wholes[0]?.courses } : {}).flatMap((name) => {
+    const courses = wholes.flatMap((run) => run.courses?.[name] ?? []);
+    if (!keepsRising(courses, e)) return [];
+    const { dimension, title } = metricInfo(name, []);
+    const early = formatQuantity(average(courses.map(({ peaks }) => peaks[0])), dimension);
+    const late = formatQuantity(average(courses.map(({ last }) => last)), dimension);
+    const finding = `the ${title} has no mean, because it grows from at most ${early} in the first half of a run to ${late} at its end`;
+    return { metrics: [name], finding, message: `${finding}; overTime shows its course` };
+  });
+}
+
+/** Without an overloaded resource, the runs may only be too short for the way to a replica. */
+export const risingCourse: Rule = {
+  code: "too-short",
+  regimes: ["constant"],
+  effect: "lengthen",
+  check: (e) =>
+    e.canLengthen && e.overloaded === undefined && growingCourses(e).map(({ finding }) => finding),
+};
+
+export const growingCourse: Rule = {
+  code: "growing-quantity",
+  regimes: CLIENTS,
+  effect: "warn",
+  check: growingCourses,
+};
