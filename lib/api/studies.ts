@@ -75,6 +75,7 @@ export type { SizingAnswer, SizingCost, SizingScenario, TriedCandidate } from ".
 export type { Price, SizingOptions } from "../analyses/sizing/smallest.ts";
 export type { KneeRequest, KneeRow, ModelledKnee } from "../analyses/sweep/capacity.ts";
 export type { Explanation, RequestChoice } from "../analyses/sweep/explanation.ts";
+export type { ColumnOptions } from "../analyses/sweep/read-column.ts";
 export { type ExplainOptions, PointResult, Replay, type ReplayOptions } from "../analyses/sweep/replay.ts";
 export type { Agreement, ValidityRow } from "../analyses/where-it-holds/agreement.ts";
 export type { SearchRange, SearchRanges } from "../analyses/where-it-holds/axis.ts";

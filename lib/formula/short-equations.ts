@@ -32,6 +32,8 @@ export interface Vocabulary {
         readonly isBare?: boolean;
       }
     | undefined;
+  /** Returns the metric of a name that predicts none, but whose value a result shows all the same. */
+  unjudged?(name: string): string | undefined;
   /** Returns the function of a name and a number of arguments, or throws a DomainError that lists the known ones. */
   functionNamed(where: string, name: string, count: number): ModelFunction;
   /** Returns one more way to make an unknown name known, for an error message. */
@@ -47,6 +49,8 @@ export interface Vocabulary {
 export interface EquationModel extends AnyModel {
   /** The equations as the user wrote them. */
   readonly text: string;
+  /** The outputs that `Vocabulary.unjudged` names, by metric. */
+  readonly unjudged: Readonly<Record<string, string>>;
   /** The inputs to fit. Their defaults are starting values. */
   readonly unknowns: readonly string[];
   /**
@@ -58,7 +62,9 @@ export interface EquationModel extends AnyModel {
   toMathjs(name?: string): MathNode;
 }
 
-const ASSIGNMENT = /^([A-Za-z][\w.]*)\s*=(?!=)\s*(.*)$/s;
+/** The name may have a label, as `sentDataRate(node=2)` does. */
+const ASSIGNMENT = /^([A-Za-z][\w.]*(?:\(\w+=[\w -]+\)[\w.]*)?)\s*=(?!=)\s*(.*)$/s;
+const LABEL = /\((.*)\)/;
 /** Matches the name of a statistic, such as `commitLatency.p99`. */
 const DOTTED = /(?<![\w.])[A-Za-z]\w*(?:\.\w+)+/g;
 
@@ -69,7 +75,8 @@ export const isEquation = (text: string): boolean => text.includes("=");
 export const withoutMetric = (text: string): DomainError =>
   new DomainError(`model: ${show(text)} must predict a metric, as in "commitLatency = rtt + fsync"`);
 
-const targetOf = (name: string): string => name.replace(/\.(\w)/g, (_, first: string) => first.toUpperCase());
+const targetOf = (name: string): string =>
+  name.replace(/[.()= -]+(\w?)/g, (_, first: string) => first.toUpperCase());
 
 const definedBy = (statement: string): string => targetOf(ASSIGNMENT.exec(statement)?.[1] ?? "");
 
@@ -80,6 +87,7 @@ class Statements {
   readonly outputs: Record<string, Quantity> = {};
   readonly functions: Record<string, ModelFunction> = {};
   readonly predicts: Record<string, string> = {};
+  readonly unjudged: Record<string, string> = {};
   /** The right-hand side of each equation, by the name that it defines. */
   readonly rights: Record<string, string> = {};
   readonly stable: string[] = [];
@@ -126,15 +134,20 @@ class Statements {
 
   /** Returns the LaTeX and the meaning of a name. The user's notation wins, then the field's, then the fallback. */
   private described(name: string, meaning: string, fallback?: string): Pick<Quantity, "tex" | "meaning"> {
-    const [stem, statistic] = name.split(".");
+    const [stem, statistic] = name.replace(LABEL, "").split(".");
+    const label = LABEL.exec(name)?.[1].replaceAll("_", " ");
+    const marks = [statistic, label]
+      .flatMap((one) => one ?? [])
+      .join(", ")
+      .replaceAll(" ", "\\,");
     const field =
       fallback !== undefined && Object.hasOwn(FIELD, stem) ? FIELD[stem as keyof typeof FIELD] : undefined;
     // Whichever resource it means, a utilization has the same letter.
     const usual = field?.[1] ?? (name === "utilization" ? FIELD[name][1] : fallback);
     const tex = usual === undefined || this.ownTex.includes(usual) ? texOfName(stem) : usual;
     return {
-      tex: statistic === undefined ? tex : `${tex}^{\\mathrm{${statistic}}}`,
-      meaning: this.comments[name] || (statistic === undefined && field?.[3]) || meaning,
+      tex: marks === "" ? tex : `${tex}^{\\mathrm{${marks}}}`,
+      meaning: this.comments[name] || (marks === "" && field?.[3]) || meaning,
       ...this.vocabulary.notation?.[name],
     };
   }
@@ -186,11 +199,13 @@ class Statements {
       ...this.described(
         name,
         metric ? (this.vocabulary.meaningOf?.(name) ?? name) : "",
-        metric && texOfName(name.split(".")[0]),
+        metric && texOfName(name.split(/[.(]/)[0]),
       ),
       dimension: metric?.dimension ?? unit,
     };
     if (metric) this.predicts[metric.reference] = target;
+    const shown = metric ? undefined : this.vocabulary.unjudged?.(name);
+    if (shown !== undefined) this.unjudged[shown] = target;
     this.rights[target] = converted;
   }
 
@@ -416,7 +431,7 @@ export function equationModel(
     [...statements.filter(isUnknown), ...statements.filter((one) => !isUnknown(one))],
     commentsOf(given),
   );
-  const { inputs, between, outputs, functions, predicts, rights, stable, unknowns } = read;
+  const { inputs, between, outputs, functions, predicts, rights, stable, unknowns, unjudged } = read;
   const text = statements.join("; ");
   const last = Object.keys(between).at(-1);
   if (Object.keys(outputs).length === 0) {
@@ -424,9 +439,11 @@ export function equationModel(
     outputs[last] = between[last];
     delete between[last];
   }
-  // A line that no other reads is a side result.
+  // A line that no other reads is a side result, and so is one that results show.
   const used = new Set([...Object.values(rights), ...stable].join(" ").match(/\w+/g));
-  const sides = Object.entries(between).filter(([side]) => !used.has(side));
+  const sides = Object.entries(between).filter(
+    ([side]) => !used.has(side) || Object.values(unjudged).includes(side),
+  );
   for (const [side] of sides) delete between[side];
   const title =
     name ?? `${unknowns.length > 0 ? "Fitted formula" : "Formula"}${id.replace(/\D+/, " ").trimEnd()}`;
@@ -441,5 +458,5 @@ export function equationModel(
     stable,
   };
   const model = defineModel({ id, title, cites: [], assumes: [], ...parts }) as unknown as AnyModel;
-  return Object.assign(model, { text, unknowns, label: name }, writtenForms(read, model));
+  return Object.assign(model, { text, unknowns, unjudged, label: name }, writtenForms(read, model));
 }

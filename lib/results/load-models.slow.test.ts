@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { scenario, study } from "../index.ts";
+import { formula, scenario, study, type TextTable } from "../index.ts";
 import { withLoadModels } from "./load-models.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 400 } as const;
@@ -19,7 +19,7 @@ test("the default table shows the load beside its prediction, which has no verdi
   assert.match(String(result.table()), /The busiest resource is the outgoing link of node 0/);
   const ofLoad = ({ measure }: { readonly measure: string }): boolean => measure === "utilization";
   assert.ok(!result.rows[0].comparisons.some(ofLoad));
-  const judged = withLoadModels(result).rows[0].comparisons.filter(ofLoad);
+  const judged = withLoadModels(result, ["utilization"]).rows[0].comparisons.filter(ofLoad);
   assert.deepEqual(
     judged.map(({ prediction }) => prediction?.toFixed(6)),
     [LOAD.toFixed(6)],
@@ -44,5 +44,55 @@ test("a model whose utilization means its lock does not predict the load", async
   const result = await study(scenario("lock-service"))
     .sweep({ rate: [10] })
     .run(RUN);
-  assert.equal(withLoadModels(result), result);
+  assert.equal(withLoadModels(result, ["utilization"]), result);
+});
+
+/** Its load is three times too high. */
+const TRIPLED = "utilization = 3 * rate * (nodes - 1) * payload / bandwidth";
+const LATENCY = "commitLatency = rtt + 2 * payload / bandwidth";
+const MISS =
+  /^Mine misses utilization at 1 of 1 points \(largest error [-−]6\d\.\d%\), but was not judged on it/m;
+
+function cellAfter(table: TextTable, heading: string): string {
+  return table.cells[0][table.columns.findIndex((column) => column.heading === heading) + 1];
+}
+
+test("a formula's load is shown, drawn, and called a miss, but changes no verdict", async () => {
+  const plain = await raft.compareWith(LATENCY, { name: "Mine", tolerance: 10 }).run(RUN);
+  const used = `${TRIPLED}; commitLatency = rtt + 2 * payload / bandwidth + 0 * utilization * rtt`;
+  const early = await raft
+    .compareWith(formula("Mine", `${TRIPLED}; ${LATENCY}`), { tolerance: 0.5 })
+    .run(RUN);
+  const late = (await raft.run(RUN)).compareWith(used, { name: "Mine", tolerance: 0.5 });
+  for (const result of [early, late]) {
+    assert.equal(cellAfter(result.table(), "utilization [%]"), "115");
+    assert.match(String(result.table()), MISS);
+    assert.ok(result.agrees());
+    assert.ok(JSON.stringify(result.loadPlot({ x: "nodes" }).data).includes("1.152"));
+    assert.doesNotMatch(String(result.table({ measures: ["utilization"] })), /not judged/);
+  }
+  assert.deepEqual(early.rows[0].measures, plain.rows[0].measures);
+});
+
+test("a formula's traffic is measured, in its own unit and for one node", async () => {
+  const traffic = "sentDataRate(node=0) = rate * (nodes - 1) * payload; dataRate = rate * payload";
+  const result = await raft.compareWith(`${traffic}; ${LATENCY}`, { name: "Mine" }).run(RUN);
+  assert.equal(cellAfter(result.table(), "sentDataRate(node=0) [Mbit/s]"), "76.8");
+  assert.deepEqual(String(result.table()).match(/Mine misses \S+/g), ["Mine misses dataRate"]);
+  const late = (await raft.run(RUN)).compareWith(`${traffic}; ${LATENCY}`, { name: "Mine" });
+  assert.match(String(late.table()), /Mine was not judged on dataRate, which the runs did not measure/);
+  const alone = await raft.compareWith("sentDataRate(node=0) = rate * (nodes - 1) * payload").run(RUN);
+  assert.deepEqual(
+    alone.rows[0].comparisons.map(({ measure }) => measure),
+    ["sentDataRate(node=0)"],
+  );
+});
+
+test("a value that only shares the name of a load is no prediction of it", async () => {
+  const result = await raft
+    .compareWith(`utilization = payload / bandwidth; replicaLag = nodes; ${LATENCY}`)
+    .run(RUN);
+  assert.equal(result.rows[0].predictions[0].loads, undefined);
+  const pool = study(scenario("station")).compareWith("replicaLag = 1 ms; responseTime = 2 * replicaLag");
+  assert.doesNotMatch(String((await pool.run(RUN)).table()), /misses/);
 });

@@ -51,6 +51,7 @@ export interface StudyDescription {
   readonly name: string;
   readonly title: string;
   readonly compared: readonly CompareSpec[];
+  readonly units?: Readonly<Record<string, Dimension>>;
   unitOf(parameter: string): Dimension;
   systemAt(point: PointShape): SystemSpec;
   workloadAt(point: PointShape): WorkloadSpec;

@@ -5,8 +5,8 @@ import { specOf } from "../measure/comparison/model-choice.ts";
 import { shippedModel } from "../measure/comparison/protocol-formulas.ts";
 import type { MetricName } from "../measure/metrics/metrics.ts";
 import type { RunOptions } from "../measure/planning/options.ts";
+import { simulatedAt } from "../results/row-estimates.ts";
 import { study } from "../study/study.ts";
-import { simulatedAt } from "../views/tables/estimate-tables.ts";
 import { keepToClaims, type Outcome, pointsFor, type Settings, settingsIn } from "./model-claims.fixture.ts";
 import { scenario } from "./scenario.ts";
 

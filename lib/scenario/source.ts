@@ -171,6 +171,7 @@ const FLAGS = [
   "piece",
   "before",
   "grid",
+  "better",
   "minimize",
   "require",
   "exclude",

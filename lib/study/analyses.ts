@@ -5,6 +5,7 @@
 
 import type { CrossoverOptions } from "../analyses/crossover/crossover.ts";
 import type { DayOptions } from "../analyses/day/setup.ts";
+import type { DesignComparison } from "../analyses/difference/result.ts";
 import type { DifferenceOptions, PairedSystems } from "../analyses/difference/session.ts";
 import { dimensionOf, lawsAround, type UncertainRange } from "../analyses/sensitivity/ranges.ts";
 import type { SensitivityOptions } from "../analyses/sensitivity/sensitivity.ts";
@@ -23,6 +24,7 @@ import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { canonicalJson } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import { fairnessWarnings, sweepFairness } from "../measure/diagnosis/fairness.ts";
+import { declaredColumns } from "../measure/metrics/computed-metrics.ts";
 import { mergeRunOptions, type Seedless } from "../measure/planning/options.ts";
 import type { GridFactor, PointShape } from "../measure/planning/points.ts";
 import { resultOriginOf, withResultOrigin, withSource } from "../results/origin.ts";
@@ -32,15 +34,26 @@ import type { DeriveOptions } from "./derive-study.ts";
 import type { PlaceOptions } from "./place-study.ts";
 import type { StudyPresets, StudyQuestion } from "./presets.ts";
 import type { Study } from "./study.ts";
+import { withColumnsAt, withColumnsInViews } from "./study-columns.ts";
 
 type Subject<Value> = Readonly<Record<string, Value>>;
+
+/** Calls a function with the study's columns in scope. They may read the parameters that the analysis varies. */
+type WithColumns = <Answer>(varied: readonly string[], call: () => Answer) => Answer;
 
 export class StudyAnalyses {
   private readonly study: Study<PointShape>;
   private readonly presets: StudyPresets | undefined;
   private readonly factors: readonly GridFactor[];
+  private readonly withColumns: WithColumns;
 
-  constructor(study: Study<PointShape>, presets: StudyPresets | undefined, factors: readonly GridFactor[]) {
+  constructor(
+    study: Study<PointShape>,
+    presets: StudyPresets | undefined,
+    factors: readonly GridFactor[],
+    withColumns: WithColumns,
+  ) {
+    this.withColumns = withColumns;
     this.factors = factors;
     this.study = study;
     this.presets = presets;
@@ -110,8 +123,10 @@ export class StudyAnalyses {
           points.map(([name]) => ({ name, system: systems[name], workload })),
         ]);
         const defaults = this.presets?.defaultMachines?.(Object.values(designs));
+        const compare = (): Promise<DesignComparison> =>
+          comparePaired(systems, { ...all, workload }, unfair, defaults);
         return withSetup(
-          await comparePaired(systems, { ...all, workload }, unfair, defaults),
+          await withColumnsAt(({ design }) => designs[String(design)], compare),
           this.presets?.setupOfDesigns?.(designs),
         );
       },
@@ -221,7 +236,12 @@ export class StudyAnalyses {
       points,
       units: { ...study.units, ...units },
       fairness: (at) => sweepFairness(at.map(caseAt)),
-      defaultModels: (at) => presets?.at(at.map((point) => this.withUnits(point, units))).compared ?? [],
+      defaultModels: (at, measure) =>
+        presets?.at(
+          at.map((point) => this.withUnits(point, units)),
+          undefined,
+          measure,
+        ).compared ?? [],
     };
     const starts = spans.flatMap(({ name, values }) => (values.length > 0 ? [[name, values[0]]] : []));
     const first = this.withUnits({ ...points[0], ...Object.fromEntries(starts) }, units);
@@ -229,7 +249,20 @@ export class StudyAnalyses {
     return this.runWithPresets({ method, options, factors }, first, (all: Options) => find(from, spans, all));
   }
 
-  private async runWithPresets<Options, Result extends object>(
+  private runWithPresets<Options, Result extends object>(
+    given: StudyQuestion,
+    point: PointShape,
+    run: (options: Options) => Promise<Result>,
+  ): Promise<Result> {
+    const { at = {} } = (given.options ?? {}) as Pick<SensitivityOptions, "at">;
+    const ranges = given.method === "sensitivity" ? given.subject : {};
+    const varied = Object.keys({ ...point, ...at, ...ranges });
+    return this.withColumns(varied, async () =>
+      withColumnsInViews(await this.runWithDefaults(given, point, run)),
+    );
+  }
+
+  private async runWithDefaults<Options, Result extends object>(
     given: StudyQuestion,
     point: PointShape,
     run: (options: Options) => Promise<Result>,
@@ -239,7 +272,8 @@ export class StudyAnalyses {
     const derives = given.method === "derive" || given.method === "perRequest";
     const question = derives ? given : { ...given, options: withSeed(given.options, study.statedSeed) };
     if (presets === undefined) return run(question.options as Options);
-    const unprintable = study.compared.length > 0 ? "compareWith" : undefined;
+    const unprintable =
+      study.compared.length > 0 ? "compareWith" : declaredColumns().length > 0 ? "withColumn" : undefined;
     const defaults = presets.optionsFor(question, point) as Pick<SensitivityOptions, "at">;
     const { at } = (question.options ?? {}) as typeof defaults;
     const options = {

@@ -20,8 +20,8 @@ import { announceBeforeRuns } from "../measure/progress/progress.ts";
 import { rejectIdleSettings } from "../protocols/idle-settings.ts";
 import { LOADS } from "../results/measurement-names.ts";
 import type { StudyRow } from "../results/row.ts";
+import { simulatedAt } from "../results/row-estimates.ts";
 import { pointText } from "../results/row-warnings.ts";
-import { simulatedAt } from "../views/tables/estimate-tables.ts";
 import { quantityText } from "../views/tables/format.ts";
 import type { Study } from "./study.ts";
 
@@ -117,6 +117,7 @@ class Fit {
   readonly first: number;
   private readonly target: number;
   private readonly dimension: Dimension;
+  private readonly isHigherBetter: boolean;
   private readonly domain: NumberParameter;
   /** The costs that vary, with their stated distributions. */
   private readonly laws: readonly (readonly [string, Distribution])[];
@@ -136,7 +137,12 @@ class Fit {
     const measured = { point, system: study.systemAt(point), workload: study.workloadAt(point) };
     const protocols = [measured.system.protocol];
     this.domain = domainOf(this.costs, measured, study);
-    this.dimension = metricInfo(reference.measure, protocols).dimension;
+    const { dimension, better = dimension === "rate" ? "higher" : "lower" } = metricInfo(
+      reference.measure,
+      protocols,
+    );
+    this.dimension = dimension;
+    this.isHigherBetter = better === "higher";
     const rule = { dimension: this.dimension, above: 0, meaning: this.metric };
     this.target = readNumber(WHERE, this.metric, entry[1], rule, true);
     if (this.metric === "throughput" && measured.workload.arrivals.process !== "closed")
@@ -189,9 +195,7 @@ class Fit {
   }
 
   resultIn(row: StudyRow): number {
-    return (
-      simulatedAt(row, readMetric(WHERE, this.metric))?.mean ?? (this.dimension === "rate" ? 0 : Infinity)
-    );
+    return simulatedAt(row, readMetric(WHERE, this.metric))?.mean ?? (this.isHigherBetter ? 0 : Infinity);
   }
 
   errorIn(row: StudyRow): number {
@@ -210,7 +214,7 @@ class Fit {
   async search(start: number, rowAt: (value: number) => Promise<StudyRow>): Promise<Trial> {
     const allowed = (value: number): number => this.allowed(value);
     const errorAt = async (value: number): Promise<number> => this.errorIn(await rowAt(value));
-    const rises = (this.dimension === "rate") === ["bandwidth", "rate"].includes(this.domain.dimension);
+    const rises = this.isHigherBetter === ["bandwidth", "rate"].includes(this.domain.dimension);
     const { value, error } = await searchRoot({ start, rises, tolerance: AIM, allowed, errorAt });
     const isUntested =
       Math.abs(error) <= LIMIT && value === allowed(this.first) && allowed(2 * value) > 1.99 * value;

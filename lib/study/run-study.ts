@@ -3,7 +3,7 @@ import { measureCapacities } from "../analyses/sweep/measure-capacities.ts";
 import { UsageError } from "../core/errors.ts";
 import type { Calibration } from "../core/spec/calibration.ts";
 import { compareSpec } from "../measure/comparison/compare-spec.ts";
-import { type CompareOptions, withMeasured } from "../measure/comparison/comparison.ts";
+import { type CompareOptions, forMetrics } from "../measure/comparison/comparison.ts";
 import { loadModel } from "../measure/comparison/model-file.ts";
 import { mergeRunOptions, type RunOptions, readRunOptions } from "../measure/planning/options.ts";
 import type { PointPlan } from "../measure/planning/plan.ts";
@@ -127,9 +127,16 @@ async function withDefaults<P extends PointShape>(
 }
 
 /** Names the first part of a study that no command can express. */
-function unprintablePart({ skipsSimulation, filters, compared, toDerive }: Parts): string | undefined {
+function unprintablePart({
+  skipsSimulation,
+  filters,
+  compared,
+  toDerive,
+  columns,
+}: Parts): string | undefined {
   if (skipsSimulation) return "simulate: false";
   if (filters.length > 0) return "filter";
+  if (columns !== undefined) return "withColumn";
   return compared.length > 0 || toDerive ? "compareWith" : undefined;
 }
 
@@ -137,9 +144,7 @@ function unprintablePart({ skipsSimulation, filters, compared, toDerive }: Parts
 function withMetrics<P extends PointShape>(open: OpenStudy<P>, options: RunOptions): OpenStudy<P> {
   const { study } = open;
   const measures = readRunOptions(options).measures ?? mainQuantityOf(study);
-  const compared = study.compared.map((spec) =>
-    withMeasured(spec.reread?.(measures.map(({ measure }) => measure)) ?? spec, measures),
-  );
+  const compared = study.compared.map((spec) => forMetrics(spec, measures));
   return compared.every((spec, i) => spec === study.compared[i]) ? open : open.copy({ compared });
 }
 

@@ -1,4 +1,6 @@
 /** The types that give the study of a scenario its completions. */
+
+import type { ColumnOptions } from "../analyses/sweep/read-column.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import type { PointFunctions } from "../measure/comparison/compare-spec.ts";
 import type { ComparableModel, CompareOptions } from "../measure/comparison/comparison.ts";
@@ -33,6 +35,7 @@ export interface ScenarioStudy<Settings, Swept extends string = never> extends S
     axes: SettingAxes<Settings, Name>,
   ): ScenarioStudy<Settings, Swept | Name>;
   zip(axes: Axes<AnyPoint>): ScenarioStudy<Settings, Swept>;
+  withColumn(equations: string, options?: ColumnOptions): ScenarioStudy<Settings, Swept>;
   compareWith(
     given: ComparableModel | string,
     options?: CompareOptions<SweptPoint<Swept>>,

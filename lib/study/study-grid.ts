@@ -1,5 +1,6 @@
 /** Describes a study: its definition, its points, and the system and workload at each point. */
 
+import type { ColumnOptions } from "../analyses/sweep/read-column.ts";
 import { inspect } from "../charts/display-symbols.ts";
 import { withUnitTexts } from "../core/cell-units.ts";
 import { mapValues } from "../core/collections/records.ts";
@@ -59,6 +60,8 @@ export interface Parts {
   readonly toDerive?: CompareOptions<never> | undefined;
   readonly closedForms?: readonly ClosedForm[];
   readonly measured?: readonly (readonly [MeasurementSource, MeasurementOptions])[];
+  /** The arguments of each call of `withColumn`. */
+  readonly columns?: readonly (readonly [equations: string, options: ColumnOptions])[];
   /** The calibrations that are still to be done. */
   readonly toFit?: readonly CalibrationRequest[];
   /** True if the run only evaluates the models at the measurements. */

@@ -11,6 +11,7 @@ import {
   type TimeRecord,
   timePlot,
 } from "../analyses/sweep/over-time.ts";
+import type { ColumnOptions } from "../analyses/sweep/read-column.ts";
 import { PointResult } from "../analyses/sweep/replay.ts";
 import { labelsOf, splitByLabel } from "../analyses/sweep/split-by-label.ts";
 import type { GapOptions } from "../analyses/where-it-holds/gap.ts";
@@ -315,8 +316,8 @@ export class StudyResult<P extends PointShape = PointShape>
    *
    * @throws DomainError for an unknown name or inconsistent units
    */
-  withColumn(equations: string): StudyResult<P> {
-    const { rows, facts } = withComputedColumn(this, equations, this.study.units);
+  withColumn(equations: string, options: ColumnOptions = {}): StudyResult<P> {
+    const { rows, facts } = withComputedColumn(this, equations, options, this.study.units);
     return new StudyResult(this.study, rows as StudyRow<P>[], facts, this.measurements);
   }
 
@@ -345,7 +346,7 @@ export class StudyResult<P extends PointShape = PointShape>
     return Object.values(this.facts.columns ?? {})
       .filter(({ inputs }) => inputs.every(({ measure }) => rows.some((row) => measure in row.measures)))
       .reduce(
-        (all, { meaning }) => all.withColumn(meaning),
+        (all, { meaning, better }) => all.withColumn(meaning, better && { better }),
         new StudyResult<P & AnyPoint>(split, rows as never, facts),
       );
   }

@@ -20,6 +20,7 @@ import type { SensitivityOptions } from "../analyses/sensitivity/sensitivity.ts"
 import type { Range } from "../analyses/sizing/candidates.ts";
 import type { SizingAnswer } from "../analyses/sizing/result.ts";
 import type { SizingOptions } from "../analyses/sizing/smallest.ts";
+import { type ColumnOptions, checkColumn } from "../analyses/sweep/read-column.ts";
 import type { ValidityOptions } from "../analyses/where-it-holds/holds.ts";
 import type { ValidityResult } from "../analyses/where-it-holds/holds-result.ts";
 import { withUnitTexts } from "../core/cell-units.ts";
@@ -28,7 +29,7 @@ import { checkNames, orElse, show, UsageError } from "../core/errors.ts";
 import { calibrationOf } from "../core/spec/calibration.ts";
 import { DERIVED } from "../formula/solvers.ts";
 import { type Comparable, compareSpec, type PointFunctions } from "../measure/comparison/compare-spec.ts";
-import type { ComparableModel, CompareOptions } from "../measure/comparison/comparison.ts";
+import type { ComparableModel, CompareOptions, CompareSpec } from "../measure/comparison/comparison.ts";
 import { checkedForDerived } from "../measure/comparison/read-compare.ts";
 import { isModelFile, ONLY_RUN_DERIVES } from "../measure/comparison/stated-model.ts";
 import type { StudyTask, TaskResult } from "../measure/estimation/task.ts";
@@ -57,6 +58,7 @@ import type { DeriveOptions } from "./derive-study.ts";
 import type { PlaceOptions } from "./place-study.ts";
 import { fitStudy, runStudy } from "./run-study.ts";
 import type { StudyOf } from "./scenario-study.ts";
+import { withStudyColumns } from "./study-columns.ts";
 import { type Parts, type StudyDefinition, StudyGrid } from "./study-grid.ts";
 import type { StudyResult } from "./study-result.ts";
 import type { GivenExecutor, OpenStudy } from "./sweep-run.ts";
@@ -154,8 +156,21 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     if (given === DERIVED) return this.with({ toDerive: checkedForDerived(options) });
     if (typeof given === "string" && isModelFile(given))
       return this.with({ modelFiles: [...modelFiles, [given, options as CompareOptions<never>]] });
-    const spec = compareSpec(this, given, options, this.namedProtocols(), this.definition.units);
+    const own = this.namedProtocols();
+    const read = (): CompareSpec => compareSpec(this, given, options, own, this.definition.units);
+    const spec = this.parts.columns
+      ? withProtocols(own, () => withStudyColumns(this.opened, [], read))
+      : read();
     return this.with({ compared: [...compared, spec] });
+  }
+
+  /**
+   * Declares a computed column, as `StudyResult.withColumn` adds one. It becomes the main metric. A later `compareWith`
+   * can predict it, and `calibrate`, `difference`, `sensitivity`, `crossover`, `size`, and `whereItHolds` can name it.
+   */
+  withColumn(equations: string, options: ColumnOptions = {}): Study<P> {
+    checkColumn(equations, options);
+    return this.with({ columns: [...(this.parts.columns ?? []), [equations, { ...options }]] });
   }
 
   /**
@@ -193,7 +208,8 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
   async fitCosts(options: Partial<RunOptions> = {}): Promise<Calibrations> {
     if (!this.parts.toFit?.length)
       throw new UsageError("study: fitCosts needs at least 1 call of calibrate, got 0");
-    const fits = await fitStudy(this.opened, withSeed(options, this.statedSeed) as RunOptions);
+    const seeded = withSeed(options, this.statedSeed) as RunOptions;
+    const fits = await withStudyColumns(this.opened, [], () => fitStudy(this.opened, seeded));
     return savable([...calibrationOf(this.systemAt(this.points()[0])).fits, ...fits]);
   }
 
@@ -235,7 +251,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     onPlanned: (plans: readonly PointPlan[]) => void = () => {},
   ): Promise<StudyResult<P>> {
     return this.now(
-      () => runStudy(this.opened, options, given, onPlanned),
+      () => withStudyColumns(this.opened, [], () => runStudy(this.opened, options, given, onPlanned)),
       this.namedProtocols() ?? this.builtProtocols(),
     );
   }
@@ -408,7 +424,9 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
       throw new UsageError(
         "study: only run calibrates; pass the result of await study.fitCosts() to scenario as the setting calibration",
       );
-    return new StudyAnalyses(this as never, this.definition.presets, this.parts.factors);
+    return new StudyAnalyses(this as never, this.definition.presets, this.parts.factors, (varied, call) =>
+      withStudyColumns(this.opened, varied, call),
+    );
   }
 }
 

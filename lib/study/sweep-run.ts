@@ -1,5 +1,6 @@
 /** Plans, simulates, and compares the points of a study whose defaults have been applied. */
 
+import { withDeclaredColumns } from "../analyses/sweep/computed-column.ts";
 import {
   defaultMetricsWithoutWorkload,
   defaultMetricsWithWorkload,
@@ -14,11 +15,13 @@ import { runPlans } from "../analyses/sweep/schedule.ts";
 import { fittedNotes } from "../core/spec/calibration.ts";
 import type { Warning } from "../core/warning.ts";
 import { refuseInapplicable } from "../measure/comparison/comparison.ts";
+import { statedLoads } from "../measure/comparison/stated-loads.ts";
 import { sweepFairness } from "../measure/diagnosis/fairness.ts";
 import { scaledParameterWarnings, withWarnings } from "../measure/diagnosis/scaled-parameters.ts";
 import { longRuns, studyRuns } from "../measure/estimation/single-run.ts";
 import { openRunner } from "../measure/execution/backend.ts";
 import { partOf, splitIntoParts } from "../measure/execution/part.ts";
+import { computedMetric, declaredColumns } from "../measure/metrics/computed-metrics.ts";
 import {
   type MeasureReference,
   momentsAmong,
@@ -59,6 +62,9 @@ const noRuns = (points: number): RunCounts => ({
   workers: 1,
   ended: new Date(),
 });
+
+/** Lists the metrics that the study's columns read. */
+const columnInputs = (): MeasureReference[] => declaredColumns().flatMap(({ inputs }) => inputs);
 
 /** An executor, a function that wraps the default executor, or null for the default executor. */
 export type GivenExecutor = Executor | ((chosen: Executor) => Executor) | null;
@@ -104,9 +110,11 @@ export class SweepRun<P extends PointShape> {
     const baseMetrics = settings.measures ?? this.defaultMetrics();
     const references = [
       ...baseMetrics,
+      ...columnInputs(),
       ...this.parts.compared.flatMap((spec) => spec.map.map((m) => m.reference)),
     ];
-    const quantiles = quantilesWith(settings, references);
+    const stated = this.parts.compared.flatMap(statedLoads).map(({ reference }) => reference);
+    const quantiles = quantilesWith(settings, [...references, ...stated]);
     const known = { settings: { ...settings, quantiles }, started };
     const moments = momentsAmong(references);
     const planned = await this.plan(known.settings, moments, options);
@@ -136,7 +144,8 @@ export class SweepRun<P extends PointShape> {
         study: this.study,
         name: this.study.title,
         settings: facts.settings,
-        measures: facts.measures,
+        measures: [...facts.measures, ...columnInputs()],
+        shown: stated,
         compared: this.parts.compared,
         predictions: planned.predictions,
         defaultMachines: this.parts.defaultMachines ?? [],
@@ -152,8 +161,8 @@ export class SweepRun<P extends PointShape> {
       const checked = options.signal?.aborted
         ? planned.plans.filter(({ key }) => finished.has(key))
         : planned.plans;
-      const stated = rows.map((row) => withKeptSettings(row, settingsByKey.get(row.key)));
-      const warned = withWarnings(stated, this.warningsAt(checked, facts.measures));
+      const kept = rows.map((row) => withKeptSettings(row, settingsByKey.get(row.key)));
+      const warned = withWarnings(kept, this.warningsAt(checked, facts.measures));
       const result = this.resultOf(warned, { ...facts, ...ran }, measurements);
       if (lost !== undefined) throw Object.defineProperty(lost, "result", { value: result });
       return result;
@@ -179,14 +188,19 @@ export class SweepRun<P extends PointShape> {
     }
   }
 
-  private resultOf(
-    simulated: readonly StudyRow[],
-    facts: RunFacts,
-    measurements: Measurement[],
-  ): StudyResult<P> {
+  private resultOf(ran: readonly StudyRow[], ofRuns: RunFacts, measurements: Measurement[]): StudyResult<P> {
     const { parts, definition } = this;
+    const { rows: simulated, facts } = withDeclaredColumns(
+      { rows: ran, facts: ofRuns },
+      declaredColumns(),
+      parts.compared,
+    );
+    // No default model predicts a column.
+    const modeled = ofRuns.measures.filter(
+      ({ measure }) => !parts.hasDefaultModels || !computedMetric(measure),
+    );
     const why = parts.hasDefaultModels ? definition.presets?.whyNoModel : undefined;
-    const { rows, compared, ...ofModels } = finishComparison(simulated, parts.compared, facts.measures, why);
+    const { rows, compared, ...ofModels } = finishComparison(simulated, parts.compared, modeled, why);
     const own = ofModels.notes.filter(({ code }) => code !== "solver" || !parts.closedForms);
     const notes = [...(facts.notes ?? []), ...own];
     const study = compared === parts.compared ? this.study : this.copy({ compared }).study;

@@ -14,6 +14,7 @@ import {
 } from "../where-it-holds/search.fixture.ts";
 import { type Subject, specOf } from "../where-it-holds/subject.ts";
 import { formula, MM1 } from "../where-it-holds/validity.fixture.ts";
+import type { CrossoverOptions } from "./crossover.ts";
 import { checkMeaning, findCrossover, isOpen, prepare, upToCapacity } from "./crossover.ts";
 import type { Duel } from "./duel.ts";
 
@@ -48,7 +49,6 @@ test("a search compares client latency by default, and needs equal workloads", (
   const from = { ...STATION, compared: [spec], points: [{ serviceTime: 0.001 }, { serviceTime: 0.002 }] };
   const { fineness, margin, reference, points } = prepare(from, AUTO, OPTIONS);
   assert.deepEqual([fineness, margin, reference, points.length], [{ grid: 5, refine: 32 }, 0.1, CLIENT, 10]);
-  assert.throws(() => prepare(from, AUTO, { ...OPTIONS, measure: "throughput" }), /capacity or a latency/);
   const span = { ...AUTO, name: "serviceTime", values: [0.001, 0.002] };
   assert.equal(
     prepare({ ...from, points: [{ side: 1 }, { side: 2 }] }, span, { ...OPTIONS, measure: "capacity" })
@@ -59,6 +59,16 @@ test("a search compares client latency by default, and needs equal workloads", (
     () => prepare({ ...from, points: [{ rate: 1 }, { rate: 2 }] }, span, OPTIONS),
     /differ in arrivals/,
   );
+});
+
+test("a search follows the metric's direction, unless the call states another", () => {
+  const from = { ...STATION, points: [{ serviceTime: 0.001 }, { serviceTime: 0.002 }] };
+  const betterIn = (options: Partial<CrossoverOptions>): string | undefined =>
+    prepare(from, AUTO, { ...OPTIONS, ...options }).better;
+  assert.equal(betterIn({ measure: "throughput" }), "higher");
+  assert.equal(betterIn({ measure: "utilization" }), "lower");
+  assert.equal(betterIn({ measure: "utilization", better: "higher" }), "higher");
+  assert.throws(() => betterIn({ better: "more" as never }), /unknown value of better "more"/);
 });
 
 /** Clients wait 100 s for A and 200 s for B, of which `gaps` are not part of the commit latency. */

@@ -68,8 +68,10 @@ interface Found {
   readonly models: readonly string[];
   readonly protocols: readonly string[];
   readonly axis: Axis;
-  /** The compared latency, or null for capacity. */
+  /** The compared metric, or null for capacity. */
   readonly reference: MeasureReference | null;
+  /** Whether it is known which value is better. */
+  readonly isDirected?: boolean;
   readonly crossings: readonly Matched[];
   readonly duels: readonly (Duel & {
     readonly value: number;
@@ -159,9 +161,10 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     return !this.found.models.includes(NO_MODEL);
   }
 
-  /** Only of a time and a capacity is it known which way is better. */
+  /** A time without a direction is taken to be better if it is lower. */
   private get verb(): string {
-    return this.found.reference === null || this.metric.dimension === "time" ? "beats" : "is below";
+    const { reference, isDirected } = this.found;
+    return reference === null || isDirected || this.metric.dimension === "time" ? "beats" : "is below";
   }
 
   private at(value: number): string {

@@ -4,13 +4,22 @@
  * models misplace or miss.
  */
 
-import { DomainError, show, UsageError } from "../../core/errors.ts";
+import { checkNames, DomainError, show, UsageError } from "../../core/errors.ts";
+import type { Direction } from "../../core/general-metrics.ts";
+import { DIRECTIONS } from "../../core/general-metrics.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
 import { CAPACITY_LEVEL } from "../../measure/capacity/saturation-search.ts";
 import { valueIn } from "../../measure/estimation/estimates.ts";
-import { isLatency, type MeasureReference, metricIn, readMetric } from "../../measure/metrics/metrics.ts";
+import {
+  isLatency,
+  type MeasureReference,
+  metricInfo,
+  protocolsOf,
+  readMetric,
+  referenceText,
+} from "../../measure/metrics/metrics.ts";
 import { withOperations } from "../../measure/planning/plan.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import { findProtocol } from "../../protocols/index.ts";
@@ -32,7 +41,8 @@ import {
 import { axisAt, caseAt, type Subject } from "../where-it-holds/subject.ts";
 import { matchCrossings, predictedWinner, solveModels } from "./crossings.ts";
 import { CrossoverResult, NO_MODEL } from "./crossover-result.ts";
-import { capacityDuel, type Duel, latencyDuel } from "./duel.ts";
+import type { Winner } from "./duel.ts";
+import { capacityDuel, type Duel, pairedDuel } from "./duel.ts";
 import {
   checkModels,
   modelOf,
@@ -48,10 +58,12 @@ export interface CrossoverOptions extends SearchOptions {
   /** The swept parameter whose two values are the systems to compare. Defaults to the only swept parameter. */
   readonly between?: string;
   /**
-   * `capacity`, or a latency such as `clientLatency.p99`. Defaults to the mean client latency, because commit
-   * latency ends at a different point in different protocols.
+   * The metric, such as `clientLatency.p99`, `utilization`, or `capacity`. Defaults to the mean client latency, because
+   * commit latency ends at a different point in different protocols.
    */
   readonly measure?: string;
+  /** Whether the `lower` or the `higher` value wins. Defaults to the metric's own direction. */
+  readonly better?: Direction;
   /**
    * The model of each side, by its value of `between`: a model, or the name of a shipped one. Defaults to the
    * compared model that applies to the side, or else to the scenario's default model.
@@ -72,6 +84,8 @@ interface Prepared {
   readonly fineness: Fineness;
   readonly margin: number;
   readonly reference: ReturnType<typeof readComparedMetric>;
+  /** Undefined for a quantity of processes without a direction, whose lower value is reported. */
+  readonly better: Direction | undefined;
   readonly sides: ReturnType<typeof readSides>;
   readonly models: ReturnType<typeof modelOf>[];
   /** The points of the first grid, for both sides. */
@@ -82,7 +96,7 @@ const pointsOf = (sides: Prepared["sides"], name: string, value: number): PointS
   sides.map(({ point }) => ({ ...point, [name]: value }));
 
 export function prepare(from: Subject, given: Span, options: CrossoverOptions): Prepared {
-  checkOptions(WHERE, options, ["between", "models", "margin"]);
+  checkOptions(WHERE, options, ["between", "models", "margin", "better"]);
   const fineness = readFineness(WHERE, options, { grid: 5, refine: 32 });
   const margin = checkFraction(WHERE, "margin", options.margin ?? 0.1);
   const sides = readSides(from, given.name, options.between);
@@ -100,13 +114,14 @@ export function prepare(from: Subject, given: Span, options: CrossoverOptions): 
   );
   const systems = pointsAt(grid[0]).map((point) => from.systemAt(point));
   const measure = options.measure ?? mainMetricOf(systems, from.workloadAt(pointsAt(grid[0])[0]));
-  const reference = readComparedMetric(measure, given.name, systems[0].protocol);
+  const reference = readComparedMetric(measure, given.name);
+  const better = directionOf(reference, options.better, protocolsOf(systems.map((system) => ({ system }))));
   checkWorkloads(from, sides, pointsAt(grid[0]), isAuto || reference === null);
   const models = sides.map((side, i) => {
     const own = grid.map((value) => pointsAt(value)[i]);
     return modelOf(from, side, own, reference, stated[side.key]);
   });
-  return { fineness, margin, reference, sides, models, points: grid.flatMap(pointsAt) };
+  return { fineness, margin, reference, better, sides, models, points: grid.flatMap(pointsAt) };
 }
 
 /** Fraction of the client latency by which commit latency may differ and still count as the same. */
@@ -118,7 +133,7 @@ export async function findCrossover(
   options: CrossoverOptions,
 ): Promise<CrossoverResult> {
   const started = new Date();
-  const { fineness, margin, reference, sides, models, points } = prepare(from, given, options);
+  const { fineness, margin, reference, better, sides, models, points } = prepare(from, given, options);
   const pointsAt = (value: number): PointShape[] => pointsOf(sides, given.name, value);
   const bases = sides.map(({ point }) => point);
   const measured = reference ?? readMetric(WHERE, "clientLatency");
@@ -135,13 +150,20 @@ export async function findCrossover(
       predictions.set(value, found);
       return found;
     };
-    const winnerAt = (value: number) => predictedWinner(predictedAt(value), reference === null);
+    // An unstable model loses in either direction. Only a capacity can itself be infinite.
+    const worst =
+      better === "higher" && reference !== null ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
+    const winnerAt = (value: number): Winner =>
+      predictedWinner(
+        predictedAt(value).map((one) => (one === Number.POSITIVE_INFINITY ? worst : one)),
+        better === "higher",
+      );
     const { solved, samples } = await solveModels(fine, winnerAt, margin);
     const duel = async (value: number): Promise<Duel & { readonly value: number }> => ({
       value,
       ...(await (reference === null
         ? capacityDuel(on, from, pointsAt(value))
-        : latencyDuel(on, pointsAt(value), reference, options.precision ?? DEFAULT_PRECISION))),
+        : pairedDuel(on, pointsAt(value), reference, options.precision ?? DEFAULT_PRECISION, better))),
     });
     const start = [...axis.grid, ...solved.flatMap(({ low, high }) => [low, high])];
     const duels = await searchLine(axis, start, duel, (a, b) => {
@@ -157,6 +179,7 @@ export async function findCrossover(
       protocols: pointsAt(axis.grid[0]).map((point) => from.systemAt(point).protocol),
       axis,
       reference,
+      isDirected: better !== undefined,
       crossings: matchCrossings(solved, duels),
       duels: duels.map(([value, one]) => ({
         ...one,
@@ -192,20 +215,30 @@ export function isOpen(a: Duel, b: Duel): boolean {
   return won.difference === null || Math.abs(won.difference.mean) > 4 * width;
 }
 
-/** Returns the latency to compare, or null for capacity. */
-function readComparedMetric(measure: string, searched: string, protocol: string): MeasureReference | null {
-  if (measure === CAPACITY) {
-    if (searched !== "rate") return null;
-    throw new UsageError(`${WHERE}: capacity does not depend on rate; search another parameter`);
+/** Returns the metric to compare, or null for capacity. */
+function readComparedMetric(measure: string, searched: string): MeasureReference | null {
+  if (measure !== CAPACITY) return readMetric(WHERE, measure);
+  if (searched !== "rate") return null;
+  throw new UsageError(`${WHERE}: capacity does not depend on rate; search another parameter`);
+}
+
+/** @throws UsageError if neither the call nor the metric says which value wins */
+function directionOf(
+  reference: MeasureReference | null,
+  stated: Direction | undefined,
+  protocols: readonly string[],
+): Direction | undefined {
+  checkNames(WHERE, "value of better", stated === undefined ? [] : [String(stated)], DIRECTIONS);
+  if (reference === null) {
+    if (stated !== "lower") return "higher";
+    throw new UsageError(`${WHERE}: better must be higher for the capacity, got "lower"`);
   }
-  if (
-    typeof measure !== "string" ||
-    !(isLatency(metricIn(measure)) || metricIn(measure) in profileOf(findProtocol(protocol)).quantities)
-  )
-    throw new UsageError(
-      `${WHERE}: measure must be capacity or a latency, such as clientLatency or clientLatency.p99, got ${show(measure)}`,
-    );
-  return readMetric(WHERE, measure);
+  const better = stated ?? metricInfo(reference.measure, protocols).better;
+  if (better !== undefined || reference.measure in profileOf(findProtocol(protocols[0])).quantities)
+    return better;
+  throw new UsageError(
+    `${WHERE}: ${referenceText(reference)} has no direction; say which value wins, with better: "lower" or "higher" (--better in a command)`,
+  );
 }
 
 function checkWorkloads(

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { RunSummary } from "../../measure/estimation/task.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { COMMIT, LIMITED, running, runWith, STATION, UNUSED } from "../where-it-holds/search.fixture.ts";
-import { capacityDuel, latencyDuel } from "./duel.ts";
+import { capacityDuel, pairedDuel } from "./duel.ts";
 
 const [FAST, SLOW, OVERLOADED] = [0.001, 0.002, 0.02].map((serviceTime) => ({ serviceTime }));
 
@@ -14,7 +14,7 @@ async function against(second: (index: number) => RunSummary) {
     runs = Math.max(runs, i + 1);
     return system.settings.serviceTime === FAST.serviceTime ? runWith(0.01) : second(i);
   });
-  return { ...(await latencyDuel(on, [FAST, SLOW], COMMIT, 0.01)), runs };
+  return { ...(await pairedDuel(on, [FAST, SLOW], COMMIT, 0.01)), runs };
 }
 
 /** After five runs, the half-width of the difference is 4.6/√5 = 2.06 times the noise. */
@@ -70,14 +70,14 @@ test("a side whose latency has not settled neither wins nor loses", async () => 
 });
 
 test("a proven overload loses without a run, and two of them tie", async () => {
-  const one = await latencyDuel(
+  const one = await pairedDuel(
     running(() => runWith(0.01)),
     [OVERLOADED, FAST],
     COMMIT,
     0.01,
   );
   assert.deepEqual([one.winner, one.overloaded], [1, [true, false]]);
-  const both = await latencyDuel(UNUSED, [OVERLOADED, OVERLOADED], COMMIT, 0.01);
+  const both = await pairedDuel(UNUSED, [OVERLOADED, OVERLOADED], COMMIT, 0.01);
   assert.deepEqual([both.winner, both.overloaded], [null, [true, true]]);
 });
 
@@ -97,4 +97,13 @@ test("the higher capacity wins only if the two brackets are disjoint", async () 
     assert.deepEqual([winner, overloaded], [expected, [false, false]]);
     assert.deepEqual(difference, { mean: b.mean - a.mean, low: b.low - a.high, high: b.high - a.low });
   }
+});
+
+test("the higher value wins if that is the better direction", async () => {
+  const on = running((i, { system }) =>
+    runWith((system.settings.serviceTime === FAST.serviceTime ? 0.01 : 0.013) + i / 1e4),
+  );
+  assert.equal((await pairedDuel(on, [FAST, SLOW], COMMIT, 0.01, "higher")).winner, 1);
+  assert.equal((await pairedDuel(on, [FAST, SLOW], COMMIT, 0.01, "lower")).winner, 0);
+  assert.equal((await pairedDuel(on, [FAST, OVERLOADED], COMMIT, 0.01, "higher")).winner, 0);
 });

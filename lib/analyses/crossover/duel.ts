@@ -1,13 +1,15 @@
 /** Simulates both sides of a crossover at one value of the parameter, and decides which is better. */
 
+import type { Direction } from "../../core/general-metrics.ts";
 import type { Warning } from "../../core/warning.ts";
 import { provenOverload } from "../../measure/diagnosis/demand.ts";
-import { warningsFor } from "../../measure/diagnosis/relevance.ts";
+import { growthOf, warningsFor } from "../../measure/diagnosis/relevance.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
 import { intervalOf } from "../../measure/estimation/estimates.ts";
 import { countRequests, isIncomplete, unservedShare } from "../../measure/estimation/requests.ts";
 import { type PointOutcome, type PrecisionTarget, runGroup } from "../../measure/execution/point-run.ts";
 import type { MeasureReference } from "../../measure/metrics/metrics.ts";
+import { isRequestShare } from "../../measure/metrics/metrics.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { differenceOf } from "../difference/differences.ts";
@@ -35,27 +37,35 @@ export interface Duel {
 const boundsOf = (interval: Bounds | undefined): Bounds | null =>
   interval === undefined ? null : { mean: interval.mean, low: interval.low, high: interval.high };
 
-const lowerOf = (difference: Bounds | null): Winner =>
-  difference === null ? null : difference.low > 0 ? 0 : difference.high < 0 ? 1 : null;
+/** Returns the side that a difference clearly favors. */
+function betterOf(difference: Bounds | null, better: Direction): Winner {
+  if (difference === null || !(difference.low > 0 || difference.high < 0)) return null;
+  return difference.low > 0 === (better === "higher") ? 1 : 0;
+}
 
 /**
- * Compares latencies by paired runs, which are added until the difference has a clear sign. A side that serves
- * its load beats one that does not.
- * @param precision half-width, relative to the latency, at which a tie gets no more runs
+ * Compares a metric by paired runs, which are added until the difference has a clear sign. A side that serves
+ * its load beats one that does not, and one whose metric has a mean beats one where it grows.
+ * @param precision half-width, relative to the metric, at which a tie gets no more runs
  */
-export async function latencyDuel(
+export async function pairedDuel(
   on: Simulator,
   points: readonly PointShape[],
   reference: MeasureReference,
   precision: number,
+  better: Direction = "lower",
 ): Promise<Duel> {
   const { level } = on.context.settings;
   const plans = points.map((point) => on.plan(point));
   const runnable = plans.filter(({ system, workload }) => provenOverload(system, workload) === null);
-  const fails = ({ diagnosis: { state }, summaries, plan }: PointOutcome): boolean =>
-    state === "unstable" ||
-    state === "no answers" ||
-    (hasMeans(state) && isIncomplete(unservedShare(countRequests(summaries), plan.system), reference));
+  // Lost requests make a time or a load look better than it is. A throughput or a fraction of requests counts them.
+  const countsLosses = reference.measure === "throughput" || isRequestShare(reference.measure);
+  const fails = ({ diagnosis, summaries, plan }: PointOutcome): boolean => {
+    const { state } = diagnosis;
+    if (!hasMeans(state)) return state === "unstable" || state === "no answers";
+    const unserved = countsLosses ? 0 : unservedShare(countRequests(summaries), plan.system);
+    return isIncomplete(unserved, reference) || growthOf(diagnosis, reference) !== null;
+  };
   const estimate = (one: PointOutcome | undefined): Interval | undefined =>
     one !== undefined && hasMeans(one.diagnosis.state) && !fails(one)
       ? (one.control?.intervalOf(one.summaries, reference, level) ??
@@ -65,7 +75,7 @@ export async function latencyDuel(
     a && b && estimate(a) && estimate(b) ? differenceOf(a, b, reference, level) : undefined;
   const targetsOf = (soFar: readonly PointOutcome[]): PrecisionTarget[] => {
     const difference = differenceIn(soFar);
-    if (difference === undefined || lowerOf(difference) !== null) return [];
+    if (difference === undefined || betterOf(difference, better) !== null) return [];
     const floor = precision * Math.abs(estimate(soFar[0])?.mean ?? 0);
     return [
       { difference, targetHalfWidth: Math.max(floor, Math.abs(difference.mean) / 2, Number.MIN_VALUE) },
@@ -78,7 +88,7 @@ export async function latencyDuel(
   const difference = boundsOf(differenceIn(sides));
   const survivor = ([0, 1] as const).find((i) => simulated[i] !== null && overloaded[1 - i]);
   const warnings = sides.map((one, i) => (overloaded[i] || !one ? [] : warningsFor(one, [reference])));
-  return { winner: survivor ?? lowerOf(difference), simulated, overloaded, difference, warnings };
+  return { winner: survivor ?? betterOf(difference, better), simulated, overloaded, difference, warnings };
 }
 
 /** Compares capacities. A side wins if its whole interval lies above the other's. */
@@ -89,9 +99,8 @@ export async function capacityDuel(
 ): Promise<Duel> {
   const [a, b] = await Promise.all(points.map((point) => simulatedCapacity(on, from, point)));
   const difference = { mean: b.mean - a.mean, low: b.low - a.high, high: b.high - a.low };
-  const lower = lowerOf(difference);
   return {
-    winner: lower === null ? null : lower === 0 ? 1 : 0,
+    winner: betterOf(difference, "higher"),
     simulated: [a, b].map(boundsOf),
     overloaded: [false, false],
     difference,

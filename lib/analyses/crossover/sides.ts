@@ -4,7 +4,15 @@ import { type ComparableModel, type CompareSpec, predict } from "../../measure/c
 import { type MeasureReference, referenceText } from "../../measure/metrics/metrics.ts";
 import type { PointShape, PointValue } from "../../measure/planning/points.ts";
 import { modeledCapacity } from "../where-it-holds/capacity.ts";
-import { caseAt, fixedPoint, predictorOf, type Subject, specOf } from "../where-it-holds/subject.ts";
+import type { Predictor } from "../where-it-holds/subject.ts";
+import {
+  caseAt,
+  defaultModelsFor,
+  fixedPoint,
+  predictorOf,
+  type Subject,
+  specOf,
+} from "../where-it-holds/subject.ts";
 
 export const WHERE = "crossover";
 
@@ -24,7 +32,7 @@ export interface SideModel {
   readonly spec: CompareSpec | null;
   /** Whether the model's commit latency is used because it predicts no client latency. */
   readonly usesCommitLatency: boolean;
-  /** Returns the predicted metric, or null if the model does not apply. An unstable latency is Infinity. */
+  /** Returns the predicted metric, or null if the model does not apply. It is Infinity if the model is unstable. */
   valueAt(point: PointShape): number | null;
 }
 
@@ -80,14 +88,17 @@ export function modelOf(
   const applying = (specs: readonly CompareSpec[]): CompareSpec[] =>
     specs.filter((spec) => points.some((point) => reasonAt(spec, point) === null));
   const named = from.compared.find(({ model }) => model === stated || model.id === stated);
-  const own = stated === undefined ? from.compared : [named ?? specOf(WHERE, stated, from.units)];
+  const own =
+    stated === undefined ? from.compared : [named ?? specOf(WHERE, stated, from.units, reference?.measure)];
   const usable = applying(own);
   if (usable.length > 1)
     throw new UsageError(
       `${WHERE}: ${side.name} must have one model, got ${usable.map(({ model }) => model.id).join(" and ")}; pass where to compareWith, or name it in models`,
     );
-  const spec = usable[0] ?? (stated === undefined ? applying(from.defaultModels(points))[0] : undefined);
-  if (spec === undefined && stated === undefined)
+  const spec = usable[0] ?? (stated === undefined ? defaultModelsFor(from, points, reference)[0] : undefined);
+  // Only a model that the call names must predict the metric.
+  const isSilent = spec !== undefined && reference !== null && predictorFor(spec, reference) === undefined;
+  if ((spec === undefined || isSilent) && stated === undefined)
     return { spec: null, usesCommitLatency: false, valueAt: () => null };
   if (spec === undefined)
     throw new DomainError(
@@ -101,21 +112,26 @@ export function modelOf(
   return { spec, usesCommitLatency: false, valueAt };
 }
 
+/** A model of the commit latency stands in for one of the client latency. */
+const predictorFor = (spec: CompareSpec, reference: MeasureReference): Predictor | undefined =>
+  predictorOf(spec, reference) ??
+  (reference.measure === "clientLatency"
+    ? predictorOf(spec, { ...reference, measure: "commitLatency" })
+    : undefined);
+
 function metricModel(from: Subject, spec: CompareSpec, reference: MeasureReference): SideModel {
-  const exact = predictorOf(spec, reference);
-  const isClient = reference.measure === "clientLatency";
-  const found =
-    exact ?? (isClient ? predictorOf(spec, { ...reference, measure: "commitLatency" }) : undefined);
+  const found = predictorFor(spec, reference);
   if (found === undefined)
     throw new UsageError(
       `${WHERE}: ${spec.model.id} must predict ${referenceText(reference)}, but its outputs are ${Object.keys(spec.model.outputs).join(", ")}`,
     );
   return {
     spec,
-    usesCommitLatency: exact === undefined,
+    usesCommitLatency: predictorOf(spec, reference) === undefined,
     valueAt(point) {
       const { outputs, inapplicable } = predict(found.spec, caseAt(from, point));
-      return inapplicable !== null ? null : (outputs?.[found.output] ?? Number.POSITIVE_INFINITY);
+      if (inapplicable !== null) return null;
+      return outputs === null ? Number.POSITIVE_INFINITY : (outputs[found.output] ?? null);
     },
   };
 }

@@ -4,7 +4,7 @@ import { DomainError, show, UsageError } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { Bottleneck } from "../../measure/diagnosis/diagnose.ts";
-import { warningsFor } from "../../measure/diagnosis/relevance.ts";
+import { growthOf, warningsFor } from "../../measure/diagnosis/relevance.ts";
 import { hasMeans, type LoadState } from "../../measure/diagnosis/state.ts";
 import { intervalOf } from "../../measure/estimation/estimates.ts";
 import { countRequests, lostShare } from "../../measure/estimation/requests.ts";
@@ -140,6 +140,9 @@ function readNames(systems: Readonly<Record<string, SystemSpec>>): string[] {
   return names;
 }
 
+const hasMean = ({ diagnosis }: PointOutcome, reference: MeasureReference): boolean =>
+  hasMeans(diagnosis.state) && growthOf(diagnosis, reference) === null;
+
 function simulated(
   design: string,
   point: PointOutcome,
@@ -149,7 +152,7 @@ function simulated(
   const { summaries, diagnosis } = point;
   const { state, reason, bottleneck } = diagnosis;
   const measures = references.flatMap((reference) => {
-    const interval = hasMeans(state) ? intervalOf(summaries, reference, level) : undefined;
+    const interval = hasMean(point, reference) ? intervalOf(summaries, reference, level) : undefined;
     return interval === undefined ? [] : [[referenceText(reference), interval] as const];
   });
   const goodput = summaries.length < 2 ? undefined : intervalOf(summaries, GOODPUT, level);
@@ -179,7 +182,7 @@ function differencesFrom(
   const nameOf = ({ plan }: PointOutcome): string => String(plan.point.design);
   return references.flatMap((reference) =>
     others.map((other) => {
-      const isKnown = [first, other].every(({ diagnosis }) => hasMeans(diagnosis.state));
+      const isKnown = [first, other].every((design) => hasMean(design, reference));
       const difference = isKnown ? differenceOf(first, other, reference, level) : undefined;
       return {
         design: nameOf(other),

@@ -1,9 +1,18 @@
 /** Estimates the difference in a metric between two points simulated with common random numbers. */
 
-import { intervalOf, isResult, sampleOf, valueIn } from "../../measure/estimation/estimates.ts";
+import { columnValues } from "../../measure/estimation/column-values.ts";
+import {
+  columnIn,
+  intervalOf,
+  isResult,
+  loadInterval,
+  sampleOf,
+  valueIn,
+} from "../../measure/estimation/estimates.ts";
 import { latencyValues, scalarValues } from "../../measure/estimation/run-values.ts";
 import type { RunSummary } from "../../measure/estimation/task.ts";
 import type { PointOutcome } from "../../measure/execution/point-run.ts";
+import { simulatedMetrics } from "../../measure/metrics/computed-metrics.ts";
 import {
   isLatency,
   isScalar,
@@ -11,6 +20,7 @@ import {
   quantileOfLabel,
 } from "../../measure/metrics/metrics.ts";
 import { BucketCounts } from "../../statistics/bucket-counts.ts";
+import type { BusiestEstimate } from "../../statistics/busiest.ts";
 import { LatencyHistogram } from "../../statistics/histogram.ts";
 import { type PairedInterval, pairedDifference, replicationInterval } from "../../statistics/interval.ts";
 import { Moments } from "../../statistics/moments.ts";
@@ -19,8 +29,18 @@ import { quantileValues } from "../../statistics/quantile-values.ts";
 import { adjustDifferences } from "./adjusted-differences.ts";
 
 /** Returns one value per run, such that their mean estimates the metric. */
-function valuesOf(summaries: readonly RunSummary[], reference: MeasureReference): readonly number[] {
+function valuesOf(
+  summaries: readonly RunSummary[],
+  reference: MeasureReference,
+  level: number,
+): readonly number[] {
   const { measure, statistic } = reference;
+  const column = columnIn(summaries, measure);
+  if (column !== undefined) {
+    const inputs = column.reads.map((one) => valuesOf(summaries, one, level));
+    return columnValues(column.valueAt, inputs, summaries.length);
+  }
+  if (summaries.some(({ peers }) => peers?.[measure])) return busiestIn(summaries, measure, level).values;
   const p = quantileOfLabel(statistic);
   if (p === undefined && isLatency(measure)) return latencyValues(summaries, measure);
   if (isScalar(measure)) return scalarValues(summaries, measure);
@@ -46,11 +66,15 @@ export function differenceOf(
   reference: MeasureReference,
   level: number,
 ): PairedInterval | undefined {
-  const { measure, statistic } = reference;
+  const { measure } = reference;
+  const quantiles = simulatedMetrics([reference]).filter(({ statistic }) => statistic !== "mean");
   const isUnpaired = ({ summaries }: PointOutcome): boolean =>
-    isResult(summaries, measure) || summaries.some((run) => sampleOf(run, measure)?.negative);
-  if (statistic !== "mean" && [a, b].some(isUnpaired)) return unpaired(a, b, reference, level);
-  const [before, after] = [a, b].map(({ summaries }) => valuesOf(summaries, reference));
+    quantiles.some(
+      (one) =>
+        isResult(summaries, one.measure) || summaries.some((run) => sampleOf(run, one.measure)?.negative),
+    );
+  if ([a, b].some(isUnpaired)) return unpaired(a, b, reference, level);
+  const [before, after] = [a, b].map(({ summaries }) => valuesOf(summaries, reference, level));
   if (![...before, ...after].every(Number.isFinite)) return undefined;
   const paired = pairedDifference(after, before, level);
   if (isConstant(before) && isConstant(after)) {
@@ -62,10 +86,24 @@ export function differenceOf(
   if (differences.every((value) => value === 0)) return paired;
   const interval = withControlVariates(a, b, reference, differences, paired);
   // Histograms resolve values to about 0.1%.
-  const isQuantile = quantileOfLabel(reference.statistic) !== undefined;
-  const rounding = isQuantile ? LatencyHistogram.relativeError : ROUNDING;
+  const rounding = quantiles.length > 0 ? LatencyHistogram.relativeError : ROUNDING;
   const margin = rounding * (Math.abs(before[0]) + Math.abs(after[0]));
-  return widened(interval, interval.low - margin, interval.high + margin);
+  const [ofA, ofB] = [a, b].map(({ summaries }) => biasOf(summaries, measure, level));
+  return widened(interval, interval.low - margin - ofA, interval.high + margin + ofB);
+}
+
+const busiestIn = (summaries: readonly RunSummary[], measure: string, level: number): BusiestEstimate =>
+  loadInterval(
+    summaries.map(({ own }) => own[measure]),
+    summaries.map(({ peers }) => peers?.[measure]),
+    level,
+  );
+
+/** Returns how much too low the values of the busiest of many resources may be. It is 0 for any other metric. */
+function biasOf(summaries: readonly RunSummary[], measure: string, level: number): number {
+  if (!summaries.some(({ peers }) => peers?.[measure])) return 0;
+  const { values, interval } = busiestIn(summaries, measure, level);
+  return Math.max(0, interval.high - replicationInterval(values, level).high);
 }
 
 /**

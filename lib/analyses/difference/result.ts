@@ -138,11 +138,20 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
       .some(({ code, metrics }) => code === "identical-runs" && metrics?.includes(measure));
   }
 
+  private grows({ measures, warnings }: SimulatedDesign, measure: string): boolean {
+    return warnings.some(({ code }) => code === "growing-quantity") && !(measure in measures);
+  }
+
   private sentenceOf({ design, than, measure, difference }: DesignDifference): string {
     if (difference === null) {
       const unsteady = this.designs.find(
         ({ design: name, state }) => [design, than].includes(name) && !hasMeans(state),
       );
+      const growing = this.designs.find(
+        (one) => [design, than].includes(one.design) && this.grows(one, measure),
+      );
+      if (unsteady === undefined && growing !== undefined)
+        return `${design} and ${than} cannot be compared: ${shownReference(this.named(measure), this.protocols)} grows without bound in ${growing.design}.`;
       if (unsteady === undefined)
         return `${design} and ${than} cannot be compared: ${shownReference(this.named(measure), this.protocols)} was not measured.`;
       const other = unsteady.design === design ? than : design;
@@ -176,7 +185,8 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
     const names = [...new Set(this.differences.map(({ measure }) => measure))];
     const rows = names.flatMap((measure) => this.designs.map((design) => ({ ...design, measure })));
     const isLossy = this.designs.some(({ lost }) => lost > 0);
-    const cells = rows.map(({ design, measure, measures, state, lost }) => {
+    const cells = rows.map((row) => {
+      const { design, measure, measures, state, lost } = row;
       const reference = this.named(measure);
       const own = measures[measure];
       const { dimension } = metricInfo(reference.measure, this.protocols);
@@ -187,7 +197,7 @@ export class DesignComparison extends BaseResult implements Result<SimulatedDesi
       return [
         design,
         shownReference(reference, this.protocols),
-        own === undefined ? state : text(own),
+        own !== undefined ? text(own) : hasMeans(state) && this.grows(row, measure) ? "grows" : state,
         ...(isLossy ? [percent(lost)] : []),
         difference === null ? "" : text(difference),
         difference === null || !base ? "" : `${digits((100 * difference.mean) / Math.abs(base), 3)}%`,

@@ -5,7 +5,8 @@
 
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { causeOf } from "../../formula/model-point.ts";
-import { type CompareSpec, inputsOf } from "../../measure/comparison/comparison.ts";
+import type { Prediction } from "../../measure/comparison/comparison.ts";
+import { type CompareSpec, inputsOf, predict } from "../../measure/comparison/comparison.ts";
 import { type MeasureReference, referenceText } from "../../measure/metrics/metrics.ts";
 import { errorAtPoint } from "../../measure/planning/point-function.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
@@ -59,7 +60,7 @@ function findModel(
   const clientsColocated = from.workloadAt(centre).clients.every(({ at }) => at === "leader");
   const wanted = { reference, dimension: "one", isUpper: true, limit: 0 } as const;
   const compared = from.compared.filter((spec) => spec.where?.(centre) !== false);
-  const [reader] = formulasFor(compared, protocol, [wanted], clientsColocated);
+  const [reader] = formulasFor(compared, protocol, [wanted], clientsColocated, true);
   if (reader === undefined || !reader.isExact)
     throw new UsageError(
       `${where}: no model predicts ${referenceText(reference)} for ${protocol}. Simulate it, or supply a model with compareWith`,
@@ -70,6 +71,8 @@ function findModel(
     model: model.id,
     valueAt: (point) => {
       const [system, workload] = [from.systemAt(point), from.workloadAt(point)];
+      if (!(outputs[0] in model.outputs))
+        return impliedValue(predict(spec, { point, system, workload }), outputs[0]);
       try {
         const evaluation = model.evaluate(inputsOf(spec, { point, system, workload }) as never);
         return evaluation.stable ? evaluation.outputs[outputs[0]] : causeOf(evaluation.reason);
@@ -80,6 +83,15 @@ function findModel(
     },
   };
 }
+
+/** Returns a metric that follows from a model's outputs, or the reason why it has none. */
+const impliedValue = (
+  { model, outputs, unstable, inapplicable }: Prediction,
+  output: string,
+): number | string =>
+  outputs?.[output] ??
+  inapplicable ??
+  (unstable === null ? `${model} does not predict it here` : causeOf(unstable));
 
 function outcomesFrom({ valueAt }: ModelReader, points: readonly PointShape[], level: number): Outcomes {
   const values = points.map(valueAt);

@@ -1,6 +1,6 @@
 /** Evaluates the points of a sensitivity analysis by simulation with common random numbers. */
 
-import { warningsFor } from "../../measure/diagnosis/relevance.ts";
+import { growthOf, warningsFor } from "../../measure/diagnosis/relevance.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
 import { intervalOf, intervalOnly, valueIn } from "../../measure/estimation/estimates.ts";
 import type { PointOutcome } from "../../measure/execution/point-run.ts";
@@ -42,7 +42,8 @@ export function simulationEvaluator(session: Session, { settings, references }: 
 }
 
 function outcomesFrom(points: readonly PointOutcome[], reference: MeasureReference, level: number): Outcomes {
-  const isKnown = (point: number): boolean => hasMeans(points[point].diagnosis.state);
+  const isKnown = (point: number): boolean =>
+    hasMeans(points[point].diagnosis.state) && growthOf(points[point].diagnosis, reference) === null;
   return {
     value: (point) =>
       (isKnown(point) ? intervalOf(points[point].summaries, reference, level) : undefined) ?? null,
@@ -53,8 +54,10 @@ function outcomesFrom(points: readonly PointOutcome[], reference: MeasureReferen
     },
     warnings: (point) => warningsFor(points[point], [reference]),
     reason: (point) => {
-      const { state, reason } = points[point].diagnosis;
-      return isKnown(point) ? null : (reason ?? state);
+      const { diagnosis } = points[point];
+      return hasMeans(diagnosis.state)
+        ? growthOf(diagnosis, reference)
+        : (diagnosis.reason ?? diagnosis.state);
     },
   };
 }

@@ -3,6 +3,7 @@ import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { CompareSpec } from "../../measure/comparison/comparison.ts";
 import { billingSentence, machineCost, pricedMachines } from "../../measure/costs/run-cost.ts";
+import { simulatedMetrics } from "../../measure/metrics/computed-metrics.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import { ROUGH_SPEED } from "../../measure/planning/study-size.ts";
 import type { ScenarioRequirement, SearchFindings } from "./facts.ts";
@@ -138,7 +139,9 @@ export class Search {
       !highest &&
       !this.question.isOneOfMany &&
       // The capacity does not depend on the load.
-      requirements.some(({ reference }) => reference.measure !== "capacity") &&
+      simulatedMetrics(requirements.map(({ reference }) => reference)).some(
+        ({ measure }) => measure !== "capacity",
+      ) &&
       hasClients(from.workloadAt(points[0]));
     const withMoreLoad = checksHeadroom ? { load: HEADROOM_FACTOR, index: await this.headroom(index) } : null;
     const shown = index ?? this.count - 1;

@@ -5,7 +5,7 @@
 
 import { messageOf } from "../../core/errors.ts";
 import type { WorkloadSpec } from "../../core/spec/system.ts";
-import { type CompareSpec, inputsOf, predict } from "../../measure/comparison/comparison.ts";
+import { type CompareSpec, forMetrics, inputsOf, predict } from "../../measure/comparison/comparison.ts";
 import { formulasReading } from "../../measure/comparison/protocol-formulas.ts";
 import { isLatency, LATENCY_NAMES, quantileOfLabel } from "../../measure/metrics/metrics.ts";
 import type { PointShape, PointValue } from "../../measure/planning/points.ts";
@@ -52,19 +52,26 @@ const P99_TO_MEAN = 4.6;
 /**
  * Returns the models that can predict every target, best first. Exact predictions come before approximations.
  * Within each group, the study's own comparisons come before the protocol's built-in models.
+ *
+ * @param mayImply whether a built-in model counts if it only implies a metric, as it does the utilization
  */
 export function formulasFor(
   compared: readonly CompareSpec[],
   protocol: string,
   requirements: readonly Requirement[],
   clientsColocated: boolean,
+  mayImply = false,
 ): TargetPredictor[] {
-  const specs = formulasReading(protocol).map(
-    (model): CompareSpec => ({ model, tolerance: 0, map: [], inputs: null }),
+  const shipped = formulasReading(protocol).map(
+    (model): CompareSpec => ({ model, tolerance: 0, map: [], inputs: null, mapsByName: true }),
   );
-  const readers = [...compared, ...specs].flatMap(
-    (spec) => predictorOf(spec, requirements, clientsColocated) ?? [],
-  );
+  const references = requirements.map(({ reference }) => reference);
+  const read = (spec: CompareSpec): TargetPredictor | undefined =>
+    predictorOf(spec, requirements, clientsColocated);
+  const readFor = (spec: CompareSpec): TargetPredictor | undefined =>
+    read(spec) ?? read(forMetrics(spec, references));
+  const readers = [...compared.map(readFor), ...shipped.map(read)].flatMap((one) => one ?? []);
+  if (readers.length === 0 && mayImply) readers.push(...shipped.flatMap((spec) => readFor(spec) ?? []));
   return [...readers.filter(({ isExact }) => isExact), ...readers.filter(({ isExact }) => !isExact)];
 }
 
@@ -149,6 +156,8 @@ function meets(
       const { inapplicable, outputs: values } = predict(spec, { point, system, workload });
       if (inapplicable !== null) return inapplicable;
       if (values === null) return false;
+      if (outputs.some((output) => values[output] === undefined))
+        return "it does not predict the targets here";
       levels.push({ values: outputs.map((output) => values[output]), weight });
     }
     return requirements.every(({ isUpper, limit, reference }, i) => {

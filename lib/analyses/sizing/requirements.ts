@@ -56,7 +56,7 @@ export function readRequirements(caller: string, given: Targets, protocol: strin
 function fromText(where: string, text: unknown, protocol: string): Requirement {
   const match =
     typeof text === "string"
-      ? /^\s*([\w.]+|\S.*\s(?:mean|p[\d.]+)|\w+\(.+\)[\w.]*)\s*(<=|>=|<|>|≤|≥)\s*(.+?)\s*$/.exec(text)
+      ? /^\s*([\w.]+|\S.*\s(?:mean|p[\d.]+)|[\w.]+\(.+\)[\w.]*)\s*(<=|>=|<|>|≤|≥)\s*(.+?)\s*$/.exec(text)
       : null;
   if (match === null) throw new UsageError(`${where} must be a target such as ${EXAMPLE}, got ${show(text)}`);
   const [, name, sign, limit] = match;
@@ -83,11 +83,15 @@ function requirement(
   const { main, hasArrivals, quantities } = profileOf(findProtocol(protocol));
   const isBare = main !== undefined && (quantileOfLabel(name) !== undefined || name === "mean");
   const reference = readMetric(where, isBare ? `${hasArrivals ? "responseTime" : main}.${name}` : name);
-  const { dimension, better } = metricInfo(reference.measure, [protocol]);
+  const { dimension, better, source } = metricInfo(reference.measure, [protocol]);
+  if (source === "column" && statedUpper === undefined && better === undefined)
+    throw new UsageError(
+      `${where}: ${name} has no direction; begin its limit with <= or >=, or pass better to withColumn`,
+    );
   const isUpper = statedUpper ?? better !== "higher";
   const limit = parseQuantity(`${where}: ${name}`, given, dimension);
-  const hasSign = reference.measure in quantities && limit < 0;
-  if (!(limit >= 0 || hasSign) || (isUpper && limit === 0 && dimension === "time"))
+  const hasSign = (reference.measure in quantities || source === "column") && limit < 0;
+  if (!(limit >= 0 || hasSign) || (isUpper && limit === 0 && dimension === "time" && source !== "column"))
     throw new DomainError(`${where}: ${name} must be > 0, got ${show(given)}`);
   const found = { reference, dimension, isUpper, limit };
   const notes =

@@ -14,7 +14,7 @@ import type { PriceOptions } from "../../measure/costs/prices.ts";
 import { machineCost } from "../../measure/costs/run-cost.ts";
 import { studyRuns } from "../../measure/estimation/single-run.ts";
 import { openRunner } from "../../measure/execution/backend.ts";
-import { refuseForeign } from "../../measure/metrics/metrics.ts";
+import { refuseForeign, refuseMeaningless } from "../../measure/metrics/metrics.ts";
 import { SHARED_RUN_KEYS, type SharedRunOptions } from "../../measure/planning/analysis-options.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../../measure/planning/job-options.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
@@ -302,6 +302,11 @@ export function problemOf(
     .map(({ reference }) => reference)
     .filter(({ measure }) => deploymentInfo(measure));
   refuseForeign(where, named, [{ protocol: system.protocol, system, workload: from.workloadAt(points[0]) }]);
+  refuseMeaningless(
+    where,
+    requirements.map(({ reference }) => reference),
+    [{ protocol: system.protocol, system, workload: from.workloadAt(points[0]) }],
+  );
   requireSamples(
     where,
     requirements.map(({ reference }) => reference),

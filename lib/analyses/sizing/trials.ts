@@ -14,6 +14,7 @@ import { hasMeans, type LoadState } from "../../measure/diagnosis/state.ts";
 import { countRequests, lostShare } from "../../measure/estimation/requests.ts";
 import { studyRuns as work } from "../../measure/estimation/single-run.ts";
 import { type PointOutcome, runPoint } from "../../measure/execution/point-run.ts";
+import { simulatedMetrics } from "../../measure/metrics/computed-metrics.ts";
 import { momentsAmong, quantileOfLabel } from "../../measure/metrics/metrics.ts";
 import {
   needsHistory,
@@ -407,7 +408,7 @@ function settingsOf(
   system: SystemSpec | null,
 ): RunSettings {
   const references = requirements.map(({ reference }) => reference);
-  const quantiles = references.flatMap(({ statistic }) => quantileOfLabel(statistic) ?? []);
+  const quantiles = simulatedMetrics(references).flatMap(({ statistic }) => quantileOfLabel(statistic) ?? []);
   // The verdicts on the targets have their own level.
   const { level: _, ...own } = stated ?? {};
   const { operations, duration, warmUp, ...counts } = own;

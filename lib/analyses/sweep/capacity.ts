@@ -31,9 +31,10 @@ import {
 import type { PointShape } from "../../measure/planning/points.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import type { StudyRow } from "../../results/row.ts";
+import { simulatedAt } from "../../results/row-estimates.ts";
 import { buildsSameSystems, predictsAsBefore } from "../../results/unchanged.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import { parameterNames, simulatedAt } from "../../views/tables/estimate-tables.ts";
+import { parameterNames } from "../../views/tables/estimate-tables.ts";
 import { capacityText } from "./capacity-text.ts";
 
 /**

@@ -4,6 +4,7 @@ import { UsageError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { CompareSpec } from "../../measure/comparison/comparison.ts";
+import { declaredColumns, simulatedMetrics } from "../../measure/metrics/computed-metrics.ts";
 import {
   deploymentMetrics,
   isLatency,
@@ -48,6 +49,8 @@ export function mainQuantityOf<P>(study: {
 
 /** Returns the metric that an analysis of some systems is about by default, which is the first one in their table. */
 export function mainMetricOf(systems: readonly SystemSpec[], workload: WorkloadSpec): string {
+  const column = declaredColumns().at(-1);
+  if (column !== undefined) return column.name;
   const [first, ...others] = systems.map(({ protocol }) => profileOf(findProtocol(protocol)));
   if (!hasClients(workload))
     return defaultMetricsWithoutWorkload(systems[0].protocol)[0]?.measure ?? CLIENT.measure;
@@ -61,7 +64,9 @@ export function requireSamples(
   references: readonly MeasureReference[],
   { system, workload }: { readonly system: SystemSpec; readonly workload: WorkloadSpec },
 ): void {
-  const empty = references.find(({ measure }) => isLatency(measure) || measure === "throughput");
+  const empty = simulatedMetrics(references).find(
+    ({ measure }) => isLatency(measure) || measure === "throughput",
+  );
   if (empty === undefined || hasClients(workload)) return;
   const [own] = defaultMetricsWithoutWorkload(system.protocol);
   throw new UsageError(

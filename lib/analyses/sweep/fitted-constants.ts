@@ -7,9 +7,10 @@ import type { NumberInput } from "../../formula/model-types.ts";
 import { type CompareSpec, inputsOf, type Prediction, predict } from "../../measure/comparison/comparison.ts";
 import { compare } from "../../measure/comparison/verdicts.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
-import { type Estimates, pickEstimate } from "../../measure/estimation/estimates.ts";
+import { pickEstimate } from "../../measure/estimation/estimates.ts";
 import { unservedShare } from "../../measure/estimation/requests.ts";
 import type { StudyRow } from "../../results/row.ts";
+import { estimatesOf } from "../../results/row-estimates.ts";
 
 /** The rows and models of a sweep, and the notes on its models. */
 export interface Compared {
@@ -30,9 +31,6 @@ export function requirePointsToFit({ model }: CompareSpec, predictions: readonly
       `study: fitting ${unknowns.join(", ")} needs at least ${unknowns.length + 1} points, got ${count}`,
     );
 }
-
-export const estimatesOf = ({ measures }: StudyRow): Estimates =>
-  Object.fromEntries(Object.entries(measures).filter(([, one]) => one !== null)) as Estimates;
 
 const named = ({ model }: CompareSpec, constants: readonly number[]): Record<string, number> =>
   Object.fromEntries(constants.map((value, k) => [model.unknowns?.[k], value]));

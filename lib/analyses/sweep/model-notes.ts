@@ -22,7 +22,8 @@ import {
   shownReference,
 } from "../../measure/metrics/metrics.ts";
 import type { StudyRow } from "../../results/row.ts";
-import { type Compared, estimatesOf, requirePointsToFit, withFit } from "./fitted-constants.ts";
+import { estimatesOf } from "../../results/row-estimates.ts";
+import { type Compared, requirePointsToFit, withFit } from "./fitted-constants.ts";
 
 /** Says why no default model predicts a metric at a row. */
 type Explanation = (row: StudyRow, metric: string) => string;

@@ -5,9 +5,12 @@ import { checkNames, DomainError, show, UsageError, unknownName } from "../../co
 import { checkNumber } from "../../core/settings/parameters.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { parseQuantity, SI_UNIT, type TimeInput } from "../../core/units.ts";
+import { columnInterval } from "../../measure/estimation/column-values.ts";
 import { loadInterval } from "../../measure/estimation/estimates.ts";
 import type { MeasuredSeries } from "../../measure/estimation/series-run.ts";
 import { measureSeries } from "../../measure/estimation/series-run.ts";
+import type { Column } from "../../measure/metrics/computed-metrics.ts";
+import { computedMetric, simulatedMetrics } from "../../measure/metrics/computed-metrics.ts";
 import {
   type MeasureReference,
   metricInfo,
@@ -30,6 +33,7 @@ import type { Interval } from "../../statistics/interval.ts";
 import { quantileRank } from "../../statistics/rank.ts";
 import { doubtsOf, Replayer } from "../../views/replay/replayer.ts";
 import { plot, type RowPlotOptions } from "../../views/rows/plot.ts";
+import { columnsOf } from "./computed-column.ts";
 import { requireSamples } from "./default-metrics.ts";
 import { labelsOf } from "./split-by-label.ts";
 
@@ -164,7 +168,7 @@ function refuseTimeless(
 ): void {
   refuseMeaningless(WHERE, references, [{ protocol: system.protocol, system, workload }]);
   requireSamples(WHERE, references, { system, workload });
-  for (const { measure } of references)
+  for (const { measure } of simulatedMetrics(references))
     if (!quantities?.[measure] && metricInfo(measure, [system.protocol])?.source === "run")
       throw new UsageError(`${WHERE}: ${measure} has one value per run, so it has no course over time`);
 }
@@ -231,35 +235,64 @@ function timeRecords(
     (hasClients(rows[0].workload) ? Math.min : Math.max)(
       ...rows.map((row, i) => endOf(replayers[i], row, indexesAt(row))),
     );
-  const grid = { ...gridOf(options, end, hasRounds), wanted: references.map(({ measure }) => measure) };
+  const grid = {
+    ...gridOf(options, end, hasRounds),
+    wanted: simulatedMetrics(references).map(({ measure }) => measure),
+  };
+  const hasColumn = references.some(({ measure }) => computedMetric(measure));
+  const columns = hasColumn ? columnsOf(result, result.study.units ?? {}) : new Map<string, Column>();
   const records = rows.flatMap((row, point) => {
     const indexes = indexesAt(row);
     replayers[point].confirm(indexes);
     const runs = indexes.map((run) => replay(replayers[point], row, run, grid));
     const { level } = result.facts.settings;
+    const by = isByRun ? undefined : options.by;
+    const estimateOf = (
+      own: readonly MeasuredSeries[],
+      index: number,
+      part: Part,
+      statistic: string,
+    ): Interval => {
+      const computation = columns.get(part[0])?.computation;
+      if (computation === undefined) return estimateAt(own, index, part, statistic, level);
+      const settings = computation.settingsAt(row);
+      const inputs = computation.reads.map((one) =>
+        estimateOf(own, index, seriesBehind(one.measure)[0], one.statistic),
+      );
+      return (
+        columnInterval((values) => computation.valueAt(settings, values), inputs, level, own.length) ??
+        estimateAt([], index, part, statistic, level)
+      );
+    };
+    const seriesBehind = (measure: string, label?: string): Part[] => {
+      if (!columns.has(measure)) return partsOf(row, runs, metricBehind(row, measure), label);
+      if (label === undefined) return [[measure, undefined]];
+      throw new UsageError(
+        `${WHERE}: ${measure} is computed; split the result with by(${show(label)}) first`,
+      );
+    };
     return references.flatMap((reference) =>
-      partsOf(row, runs, metricBehind(row, reference.measure), isByRun ? undefined : options.by).flatMap(
-        (part) => {
-          const [name, info] = part;
-          const metric = referenceText(reference);
-          const unit = SI_UNIT[(info ?? metricInfo(name, [row.system.protocol])).dimension];
-          const label = info?.part && { [info.part.label]: info.part.value };
-          const isQueueOfNode = metric.endsWith(".waiting") && !row.quantities?.[metric];
-          const offset = hasRounds ? 0 : isQueueOfNode ? 1 : 0.5;
-          const seriesOf = (own: readonly MeasuredSeries[], key = {}): TimeRecord[] =>
-            Array.from({ length: grid.count }, (_, i) => {
-              const { mean: estimate, low, high } = estimateAt(own, i, part, reference.statistic, level);
-              const at = {
-                [hasRounds ? "round" : "time"]: Number(((i + offset) * grid.interval).toPrecision(12)),
-              };
-              return { ...row.point, ...label, ...key, ...at, metric, unit, estimate, low, high } as never;
-            });
-          const series = isByRun
-            ? runs.flatMap((run, i) => seriesOf([run], { run: indexes[i] }))
-            : seriesOf(runs);
-          return withRecordOrigin(series, result, row);
-        },
-      ),
+      seriesBehind(reference.measure, by).flatMap((part) => {
+        const [name, info] = part;
+        const metric = referenceText(reference);
+        const unit =
+          columns.get(name)?.unit ?? SI_UNIT[(info ?? metricInfo(name, [row.system.protocol])).dimension];
+        const label = info?.part && { [info.part.label]: info.part.value };
+        const isQueueOfNode = metric.endsWith(".waiting") && !row.quantities?.[metric];
+        const offset = hasRounds ? 0 : isQueueOfNode ? 1 : 0.5;
+        const seriesOf = (own: readonly MeasuredSeries[], key = {}): TimeRecord[] =>
+          Array.from({ length: grid.count }, (_, i) => {
+            const { mean: estimate, low, high } = estimateOf(own, i, part, reference.statistic);
+            const at = {
+              [hasRounds ? "round" : "time"]: Number(((i + offset) * grid.interval).toPrecision(12)),
+            };
+            return { ...row.point, ...label, ...key, ...at, metric, unit, estimate, low, high } as never;
+          });
+        const series = isByRun
+          ? runs.flatMap((run, i) => seriesOf([run], { run: indexes[i] }))
+          : seriesOf(runs);
+        return withRecordOrigin(series, result, row);
+      }),
     );
   });
   return { records, doubts: doubtsOf(replayers) };

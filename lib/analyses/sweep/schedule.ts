@@ -33,6 +33,7 @@ export interface Schedule {
   readonly study?: StudyDescription;
   readonly settings: RunSettings;
   readonly measures: readonly MeasureReference[];
+  readonly shown?: RunContext["shown"];
   readonly compared: readonly CompareSpec[];
   /** Predictions, indexed by point and then by model. */
   readonly predictions: readonly (readonly Prediction[])[];
@@ -153,6 +154,7 @@ async function runAllPoints(
   const context: RunContext = {
     settings,
     measures: schedule.measures,
+    shown: schedule.shown,
     executor: ahead.executor,
     codes: schedule.codes,
     work: schedule.work,

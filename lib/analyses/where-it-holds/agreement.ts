@@ -6,12 +6,13 @@ import { type Prediction, predict } from "../../measure/comparison/comparison.ts
 import { judgedState, mayBeTooShort } from "../../measure/comparison/verdicts.ts";
 import { overloadText, provenOverload } from "../../measure/diagnosis/demand.ts";
 import type { Bottleneck } from "../../measure/diagnosis/diagnose.ts";
-import { warningsFor } from "../../measure/diagnosis/relevance.ts";
+import { growthOf, warningsFor } from "../../measure/diagnosis/relevance.ts";
 import { hasMeans, type LoadState } from "../../measure/diagnosis/state.ts";
 import { intervalOf, intervalOnly } from "../../measure/estimation/estimates.ts";
 import { countRequests, isIncomplete, unservedShare } from "../../measure/estimation/requests.ts";
 import { type PointOutcome, runPoint } from "../../measure/execution/point-run.ts";
-import { LATENCY_NAMES, type MeasureReference } from "../../measure/metrics/metrics.ts";
+import { simulatedMetrics } from "../../measure/metrics/computed-metrics.ts";
+import { isLatency, type MeasureReference, referenceText } from "../../measure/metrics/metrics.ts";
 import type { PointPlan } from "../../measure/planning/plan.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import type { Interval } from "../../statistics/interval.ts";
@@ -97,6 +98,11 @@ export async function checkPoint(
   });
   if (prediction.inapplicable !== null)
     return unsimulated(without("inapplicable", prediction.inapplicable), null);
+  if (prediction.outputs !== null && predicted === null)
+    return unsimulated(
+      without("inapplicable", `${prediction.model} does not predict ${referenceText(claim.reference)} here`),
+      null,
+    );
   const demand = provenOverload(plan.system, plan.workload);
   if (demand !== null) return unsimulated(overloaded(prediction, overloadText(demand)), "unstable");
   const { settings, finished } = on.context;
@@ -145,9 +151,11 @@ export function findingOf(
   const reason = diagnosis.reason ?? state;
   if (state === "unstable") return overloaded(prediction, reason);
   if (!hasMeans(state) && state !== "unsettled") return without("undecided", reason);
-  const isLatency = (LATENCY_NAMES as string[]).includes(reference.measure);
+  const growth = state === "unsettled" ? null : growthOf(diagnosis, reference);
+  if (growth !== null) return overloaded(prediction, growth);
+  const isOfRequests = simulatedMetrics([reference]).some(({ measure }) => isLatency(measure));
   const unserved = unservedShare(countRequests(summaries), plan.system);
-  if (isLatency && isIncomplete(unserved, reference))
+  if (isOfRequests && isIncomplete(unserved, reference))
     return overloaded(prediction, `${percent(unserved)} of the requests are not served`);
   const adjusted = control?.stoppingInterval(summaries, reference, level);
   const interval = adjusted
@@ -168,7 +176,10 @@ export function findingOf(
   const error = relativeError(simulated.mean, prediction.outputs[output]);
   const found = verdict(simulated, prediction.outputs[output], tolerance);
   // A latency that is still rising is a lower bound, so it can show only that the model is too low.
-  if (state === "unsettled" && !(isLatency && found === "differs" && error > 0 && !isImproving))
+  if (
+    state === "unsettled" &&
+    !(isLatency(reference.measure) && found === "differs" && error > 0 && !isImproving)
+  )
     return without("undecided", reason);
   return {
     verdict: found === "agrees" ? "inside" : found === "differs" ? "outside" : found,

@@ -9,6 +9,7 @@ import type { Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
 import { percent } from "../../core/words.ts";
 import type { Bottleneck } from "../../measure/diagnosis/diagnose.ts";
+import { hasMeans } from "../../measure/diagnosis/state.ts";
 import { mergeWarnings } from "../../measure/diagnosis/warning-text.ts";
 import { metricInfo, referenceText, statisticTitle } from "../../measure/metrics/metrics.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
@@ -185,7 +186,7 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
         ...axes.map(({ name }, i) => digits((point[name] as number) / units[i].factor)),
         bottleneck?.utilization ? percent(bottleneck.utilization.mean) : "",
         predicted !== null ? digits(predicted / unit.factor) : verdict === "inapplicable" ? "" : "unstable",
-        simulated === null ? (state ?? "") : intervalText(simulated, unit),
+        simulated === null ? withoutMean(state) : intervalText(simulated, unit),
         error === null ? "" : signedPercent(error),
         words[verdict] ?? verdict,
         String(runs),
@@ -300,11 +301,18 @@ const boundariesOf = (line: Line): ValidityBoundary[] =>
     bottleneck: row.bottleneck,
   }));
 
+/** Returns the text for a point whose metric has no mean. The point itself may have means, as while only a lag grows. */
+const withoutMean = (state: ValidityRow["state"]): string =>
+  state !== null && hasMeans(state) ? "no mean" : (state ?? "");
+
 function cellOf({ verdict, error, predicted, state }: ValidityRow): Omit<HeatmapCell, "x" | "y"> {
   if (verdict === "inapplicable") return { note: "does not apply" };
   if (verdict === "overloaded") return { note: verdict };
   if (error !== null) return { value: error, verdict: CELL_VERDICTS[verdict] };
-  return { verdict: CELL_VERDICTS[verdict], note: predicted === null ? "model unstable" : (state ?? "") };
+  return {
+    verdict: CELL_VERDICTS[verdict],
+    note: predicted === null ? "model unstable" : withoutMean(state),
+  };
 }
 
 /** Collects the warnings of the points, and adds one for undecided points that no bracket accounts for. */

@@ -13,6 +13,7 @@ import {
   predict,
 } from "../../measure/comparison/comparison.ts";
 import { usualMap } from "../../measure/comparison/predicted-metrics.ts";
+import type { MeasureReference } from "../../measure/metrics/metrics.ts";
 import { LATENCY_NAMES, readMetric, referenceText } from "../../measure/metrics/metrics.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import { factsSince, withResultOrigin } from "../../results/origin.ts";
@@ -32,7 +33,15 @@ import {
   settingsOf,
   withSimulator,
 } from "./simulator.ts";
-import { axisAt, caseAt, fixedPoint, predictorOf, type Subject, specOf } from "./subject.ts";
+import {
+  axisAt,
+  caseAt,
+  defaultModelsFor,
+  fixedPoint,
+  predictorOf,
+  type Subject,
+  specOf,
+} from "./subject.ts";
 
 /**
  * Options of `Study.whereItHolds`. `grid` and `refine` default to 9 and 16 for one parameter, and to 7 and 8 for
@@ -189,10 +198,11 @@ export async function traceBoundaries(
 
 /** Picks the model, the metric, and the tolerance. */
 export function claimOf(from: Subject, points: readonly PointShape[], options: ValidityOptions): Claim {
-  const spec = modelOf(from, points, options.model);
+  const asked = options.measure === undefined ? null : readMetric(WHERE, options.measure);
+  const spec = modelOf(from, points, options.model, asked);
   const { id, outputs } = spec.model;
   const usual = spec.map[0] ? referenceText(spec.map[0].reference) : usualMap(spec.model)[0]?.[0];
-  const reference = readMetric(WHERE, options.measure ?? usual ?? LATENCY_NAMES[0]);
+  const reference = asked ?? readMetric(WHERE, usual ?? LATENCY_NAMES[0]);
   const measure = referenceText(reference);
   const predictor = predictorOf(spec, reference);
   if (predictor === undefined)
@@ -207,9 +217,17 @@ export function claimOf(from: Subject, points: readonly PointShape[], options: V
   return { ...predictor, reference, tolerance, precision: options.precision ?? relative / 10 };
 }
 
-function modelOf(from: Subject, points: readonly PointShape[], given: ValidityOptions["model"]): CompareSpec {
+function modelOf(
+  from: Subject,
+  points: readonly PointShape[],
+  given: ValidityOptions["model"],
+  asked: MeasureReference | null,
+): CompareSpec {
   const named = from.compared.find(({ model }) => model === given || model.id === given);
-  const own = given === undefined ? from.compared : [named ?? specOf(WHERE, given, from.units)];
+  const own =
+    given === undefined ? from.compared : [named ?? specOf(WHERE, given, from.units, asked?.measure)];
+  const [usual] = own.length > 0 ? [] : defaultModelsFor(from, points, asked);
+  if (usual !== undefined) return usual;
   const specs = own.length > 0 ? own : from.defaultModels(points);
   if (specs.length === 0)
     throw new UsageError(
@@ -222,7 +240,7 @@ function modelOf(from: Subject, points: readonly PointShape[], given: ValidityOp
     throw new DomainError(
       `${WHERE}: ${specs[0].model.id} must apply somewhere in the range: ${reasonAt(specs[0], points[0])}`,
     );
-  if (usable.length > 1 && own.length > 0)
+  if (usable.length > 1)
     throw new UsageError(
       `${WHERE}: model must name one of the compared models (${usable.map(({ model }) => model.id).join(", ")})`,
     );

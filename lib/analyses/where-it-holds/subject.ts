@@ -5,10 +5,12 @@ import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import type { ComparableModel, CompareSpec } from "../../measure/comparison/comparison.ts";
+import { predict } from "../../measure/comparison/comparison.ts";
 import { firstAccepted, inScope, likelyScopes } from "../../measure/comparison/formula-scope.ts";
 import { readCompare } from "../../measure/comparison/read-compare.ts";
-import { statedModel } from "../../measure/comparison/stated-model.ts";
+import { judgedLoad, statedModel } from "../../measure/comparison/stated-model.ts";
 import type { MeasureReference } from "../../measure/metrics/metrics.ts";
+import { referenceText } from "../../measure/metrics/metrics.ts";
 import type { PointPlan } from "../../measure/planning/plan.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import { ownProtocols, withProtocols } from "../../protocols/registry.ts";
@@ -24,8 +26,8 @@ export interface Subject extends PairedSystems {
   unitOf(parameter: string): Dimension;
   /** The dimensions of the names that equations can use. */
   readonly units?: Readonly<Record<string, Dimension>>;
-  /** Returns the default models of the study's scenario for these points. */
-  defaultModels(points: readonly PointShape[]): readonly CompareSpec[];
+  /** Returns the default models of the study's scenario for these points, and for a metric besides the latencies. */
+  defaultModels(points: readonly PointShape[], measure?: string): readonly CompareSpec[];
   /** Returns the reasons why a comparison of these points may be unfair. */
   fairness?(points: readonly PointShape[]): readonly Warning[];
 }
@@ -75,18 +77,24 @@ export function axisAt(
   return axis;
 }
 
-/** Wraps a model, the name of a shipped model, or equations. The inputs come from the system. */
+/**
+ * Wraps a model, the name of a shipped model, or equations. The inputs come from the system.
+ *
+ * @param measure the metric in question, which equations then predict even if it is a load
+ */
 export function specOf(
   where: string,
   given: ComparableModel | string,
   units: Subject["units"] = {},
+  measure?: string,
 ): CompareSpec {
-  const model =
+  const model = judgedLoad.during(measure === undefined ? [] : [measure], () =>
     typeof given === "string"
       ? firstAccepted([ownProtocols(), ...likelyScopes(given)], (scope) =>
           withProtocols(scope, () => statedModel(given, units)),
         )
-      : inScope(given, {});
+      : inScope(given, {}),
+  );
   if (typeof model?.evaluate !== "function" || typeof model.id !== "string")
     throw new UsageError(`${where}: model must be a model or the name of one, got ${show(given)}`);
   if (model.fromSystem === undefined && model.inputs === undefined)
@@ -96,7 +104,7 @@ export function specOf(
   if (model.unknowns?.length)
     throw new UsageError(`${where}: only a sweep fits constants; give ${model.unknowns.join(", ")} a value`);
   const map = model.fromSystem === undefined ? readCompare(model, {}).map : [];
-  return { model, tolerance: 0, map, inputs: null };
+  return { model, tolerance: 0, map, inputs: null, mapsByName: true };
 }
 
 /** A model, and the name of its output that predicts a metric. */
@@ -109,4 +117,18 @@ export interface Predictor {
 export function predictorOf(spec: CompareSpec, reference: MeasureReference): Predictor | undefined {
   const [found] = formulasFor([spec], "", [{ reference } as Requirement], false);
   return found?.isExact ? { spec: found.spec, output: found.outputs[0] } : undefined;
+}
+
+/** Returns the default models that apply at some of the points. Those that predict a metric come first. */
+export function defaultModelsFor(
+  from: Subject,
+  points: readonly PointShape[],
+  reference: MeasureReference | null,
+): CompareSpec[] {
+  const applying = (specs: readonly CompareSpec[]): CompareSpec[] =>
+    specs.filter((spec) => points.some((point) => predict(spec, caseAt(from, point)).inapplicable === null));
+  const usual = applying(from.defaultModels(points));
+  if (reference === null || (usual.length > 0 && predictorOf(usual[0], reference))) return usual;
+  const others = applying(from.defaultModels(points, referenceText(reference)));
+  return [...others.filter((spec) => predictorOf(spec, reference)), ...usual];
 }

@@ -8,7 +8,7 @@ import { show, UsageError } from "../errors.ts";
 export type Settings = Readonly<Record<string, string>>;
 
 /**
- * Splits each `key=value` string at its first `=`.
+ * Splits each `key=value` string at its first `=`. A key may have a label, as in `sentDataRate(node=0)=2Mbit/s`.
  *
  * @param option the flag to name in errors, such as `--set`
  * @throws UsageError for a missing `=`, an empty key, or a duplicate key
@@ -16,7 +16,7 @@ export type Settings = Readonly<Record<string, string>>;
 export function readSettings(where: string, option: string, texts: readonly string[]): Settings {
   const settings = new Map<string, string>();
   for (const text of texts) {
-    const equals = text.indexOf("=");
+    const equals = text.indexOf("=", /^\s*[\w.]+\([^()]*\)(?=[\w.]*\s*=)/.exec(text)?.[0].length);
     if (equals < 1) throw new UsageError(`${where}: ${option} must be key=value, got ${show(text)}`);
     const key = text.slice(0, equals).trim();
     if (settings.has(key)) throw new UsageError(`${where}: ${key} must be set once, got it twice`);

@@ -39,6 +39,7 @@ import { withRandomTrips } from "./random-trips.ts";
 import { sharesBatches, withSharedBatches } from "./shared-batches.ts";
 import { cycleWithSharedWrites, sharesWrites } from "./shared-writes.ts";
 import { someOutputs } from "./some-outputs.ts";
+import { loadsIn } from "./stated-loads.ts";
 import {
   commitsAsFast,
   dependsOnHardware,
@@ -71,6 +72,8 @@ export interface ComparableModel {
   readonly ignores?: readonly Feature[];
   readonly predicts?: Readonly<Record<string, string>>;
   readonly loads?: readonly string[];
+  /** The outputs of equations that have the name of a load, but are not judged on it, by metric. */
+  readonly unjudged?: Readonly<Record<string, string>>;
   readonly functions?: object;
   readonly inputs?: InputTable;
   /** The equations and the constants to fit, if the user wrote the model as a line of text. */
@@ -147,6 +150,8 @@ export interface Prediction {
   readonly model: string;
   /** All model outputs, or null if the model is unstable or does not apply at this point. */
   readonly outputs: Readonly<Record<string, number>> | null;
+  /** The loads that a user's model states without being judged on them, by metric. Absent if there are none. */
+  readonly loads?: Readonly<Record<string, number>>;
   /** Why the model has no steady state, or null. */
   readonly unstable: string | null;
   /** The capacity of a model that is unstable at the point's rate. Absent unless that metric is compared. */
@@ -293,7 +298,8 @@ function predictAt(spec: CompareSpec, stated: Case, tolerated: readonly string[]
       return { ...known, unstable: "unstable: the equation gives a negative time" };
     // Some ignored features matter only at high CPU utilization.
     const busiest = outputs.busiestCpu ?? outputs.cpuUtilisation ?? 0;
-    return { ...known, outputs, notRepresented: ignoredAt(busiest) };
+    const loads = loadsIn(spec, outputs);
+    return { ...known, outputs, ...(loads && { loads }), notRepresented: ignoredAt(busiest) };
   } catch (error) {
     if (error instanceof DomainError) return { ...empty, inapplicable: error.message };
     throw errorAtPoint(`inputs of ${model.id}`, point, error);
@@ -508,6 +514,10 @@ export function withMeasured(spec: CompareSpec, measures: readonly MeasureRefere
   });
   return added.length === 0 ? spec : { ...spec, map: [...map, ...added] };
 }
+
+/** Returns a comparison that also covers some metrics, if its equations or its outputs predict them. */
+export const forMetrics = (spec: CompareSpec, measures: readonly MeasureReference[]): CompareSpec =>
+  withMeasured(spec.reread?.(measures.map(({ measure }) => measure)) ?? spec, measures);
 
 /** Throws a DomainError if a model applies to none of the points. */
 export function refuseInapplicable(predictions: readonly Prediction[]): void {

@@ -86,8 +86,8 @@ export function inScope(model: ComparableModel, units: Units): ComparableModel {
     () => Reflect.get(Object(model), REREAD)?.(units) ?? model,
   );
   if (reread === model) return model;
-  const [before, after] = [model, reread].map(({ inputs, outputs, predicts }) =>
-    readingOf([inputs, outputs, predicts]),
+  const [before, after] = [model, reread].map(({ inputs, outputs, predicts, unjudged }) =>
+    readingOf([inputs, outputs, predicts, unjudged]),
   );
   return before === after ? model : reread;
 }

@@ -1,7 +1,7 @@
 /** Reads a model that a user states as the name of a shipped model or as equations. */
 
 import { Ambient } from "../../core/ambient.ts";
-import { DomainError, UsageError } from "../../core/errors.ts";
+import { DomainError, orElse, UsageError } from "../../core/errors.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import type { Dimension } from "../../core/units.ts";
 import {
@@ -11,6 +11,7 @@ import {
   type Vocabulary,
 } from "../../formula/short-equations.ts";
 import { DERIVED } from "../../formula/solvers.ts";
+import { readNode } from "../metrics/metric.ts";
 import { isBare, isLoad, metricInfo, ownersOf, readMetric, referenceText } from "../metrics/metrics.ts";
 import type { ComparableModel } from "./comparison.ts";
 import { functionNamed } from "./formula-functions.ts";
@@ -23,14 +24,15 @@ export const ONLY_RUN_DERIVES = `study: only a sweep's run derives closed forms;
 export const isModelFile = (text: string): boolean =>
   /\.[cm]?[jt]s$/.test(text) || (!isEquation(text) && /[\\/]/.test(text));
 
-/** The metrics of load that equations predict. Any other stays an intermediate value, which may mean one lock or server. */
+/** The metrics of load that equations predict. Any other is only shown, because it may mean one lock or server. */
 export const judgedLoad = new Ambient<readonly string[]>();
 
 /** Returns the metric of a name, or undefined if the name is free for an intermediate value. */
 export function metricNamed(name: string): ReturnType<Vocabulary["metric"]> {
   try {
     const reference = readMetric("model", name);
-    if (isLoad(reference.measure) && !judgedLoad.value?.includes(reference.measure)) return undefined;
+    const names = [reference.measure, readNode(reference.measure).stem];
+    if (isLoad(reference.measure) && !names.some((one) => judgedLoad.value?.includes(one))) return undefined;
     const owners = ownersOf(reference.measure);
     const { dimension } = metricInfo(reference.measure, owners.slice(-1));
     return {
@@ -46,10 +48,22 @@ export function metricNamed(name: string): ReturnType<Vocabulary["metric"]> {
   }
 }
 
+/** Returns the load of a name that a study's equations define, although they are not judged on it. */
+function unjudgedLoad(name: string): string | undefined {
+  if (judgedLoad.value === undefined) return undefined;
+  const reference = orElse([UsageError, DomainError], undefined, () => readMetric("model", name));
+  return reference && isLoad(reference.measure) ? referenceText(reference) : undefined;
+}
+
 /** Returns the names that equations can use, given the dimensions of a study's own settings and parameters. */
 export function vocabularyWith(units: Readonly<Record<string, Dimension>>): Vocabulary {
   const shared = Object.entries(SETTING_VALUES).map(([name, [dimension]]) => [name, dimension]);
-  return { settings: { ...Object.fromEntries(shared), ...units }, metric: metricNamed, functionNamed };
+  return {
+    settings: { ...Object.fromEntries(shared), ...units },
+    metric: metricNamed,
+    unjudged: unjudgedLoad,
+    functionNamed,
+  };
 }
 
 /** Turns a model's name into its ID, such as `withTheQueue`. A name without Latin letters gives `formula`. */

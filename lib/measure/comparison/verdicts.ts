@@ -8,7 +8,8 @@ import { relativeError, type Verdict, verdict } from "../../statistics/verdict.t
 import { hasMeans, type LoadState } from "../diagnosis/state.ts";
 import { type Estimates, pickEstimate } from "../estimation/estimates.ts";
 import { isIncomplete } from "../estimation/requests.ts";
-import { isLoad, LATENCY_NAMES, referenceText, SCALAR_NAMES } from "../metrics/metrics.ts";
+import { simulatedMetrics } from "../metrics/computed-metrics.ts";
+import { isLatency, isLoad, isScalar, referenceText } from "../metrics/metrics.ts";
 import type { CompareSpec, Comparison, Prediction } from "./comparison.ts";
 
 /** The simulation results at a point that a model is checked against. */
@@ -53,10 +54,10 @@ export function compare(
     const isShown =
       hasMeans(state) ||
       (state === "unstable" &&
-        ((SCALAR_NAMES as string[]).includes(reference.measure) || isLoad(reference.measure)));
+        simulatedMetrics([reference]).every(({ measure }) => isScalar(measure) || isLoad(measure)));
     if (!isShown || simulated === undefined)
       return { ...base, prediction: predicted, error: null, verdict: steadyVerdict(state) };
-    if ((LATENCY_NAMES as string[]).includes(reference.measure) && isIncomplete(unserved, reference))
+    if (isLatency(reference.measure) && isIncomplete(unserved, reference))
       return { ...base, prediction: predicted, error: null, verdict: "differs" };
     const error = relativeError(simulated.mean, predicted);
     return {
@@ -112,7 +113,7 @@ export function mayBeTooShort(
   { measure, error }: Pick<Comparison, "measure" | "error">,
   warnings: readonly Warning[],
 ): boolean {
-  const mayBeTooLow = (error === null || error < 0) && !(SCALAR_NAMES as string[]).includes(measure);
+  const mayBeTooLow = (error === null || error < 0) && !isScalar(measure);
   return warnings.some((warning) => {
     const { doubts } = declared(warning);
     return doubts === "lower"

@@ -6,7 +6,7 @@ import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { declared, type Scope } from "../../core/warning-codes.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
-import { computedMetric } from "../metrics/computed-metrics.ts";
+import { computedMetric, simulatedMetrics } from "../metrics/computed-metrics.ts";
 import { UTILIZATION } from "../metrics/load-metrics.ts";
 import { isLatency, isLoad, LATENCY_NAMES, type MeasureReference, metricInfo } from "../metrics/metrics.ts";
 
@@ -113,3 +113,19 @@ export const warningsFor = (
   }: { readonly diagnosis: { readonly warnings: readonly Warning[] }; readonly plan: Point },
   references: readonly MeasureReference[],
 ): Warning[] => warningsAbout(diagnosis.warnings, shownStatistics(references, [plan]));
+
+/** Says why a metric has no mean although its point has means, or returns null. A column has none if an input has none. */
+export function growthOf(
+  {
+    unbounded = [],
+    warnings,
+  }: { readonly unbounded?: readonly string[]; readonly warnings: readonly Warning[] },
+  reference: MeasureReference,
+): string | null {
+  const found = simulatedMetrics([reference]).find(({ measure }) => unbounded.includes(measure));
+  if (found === undefined) return null;
+  const warning = warnings.find(
+    ({ code, metrics }) => code === "growing-quantity" && metrics?.includes(found.measure),
+  );
+  return warning?.finding ?? `${found.measure} grows with the length of the runs`;
+}

@@ -13,6 +13,7 @@ import { type Interval, replicationInterval } from "../../statistics/interval.ts
 import { quantileInterval } from "../../statistics/quantiles.ts";
 import { sectionedQuantiles } from "../../statistics/sections.ts";
 import { type Counts, SignedCounts } from "../../statistics/signed-counts.ts";
+import { computedMetric } from "../metrics/computed-metrics.ts";
 import { loadInfo } from "../metrics/load-metrics.ts";
 import {
   type ByMeasure,
@@ -30,6 +31,7 @@ import {
   SHARE_NAMES,
   type ShareName,
 } from "../metrics/metrics.ts";
+import { columnInterval } from "./column-values.ts";
 import { type EndedRequests, openIn, requestsIn } from "./requests.ts";
 import { latencyValues, ownValues, scalarValues } from "./run-values.ts";
 import type { LatencySample, RunSummary } from "./task.ts";
@@ -362,12 +364,31 @@ function recoveryInterval(
   return { ...(isBounded ? quantileInterval(sorted, p, level) : { ...mean, halfWidth: mean.mean }), n };
 }
 
+/** Returns a computed column as a function of the metrics that it reads, at the point of some runs. */
+export function columnIn(
+  [run]: readonly RunSummary[],
+  measure: string,
+): { readonly reads: readonly MeasureReference[]; valueAt(values: readonly number[]): number } | undefined {
+  const computation = computedMetric(measure)?.computation;
+  const settings = run?.columnSettings?.[measure] ?? {};
+  return (
+    computation && { reads: computation.reads, valueAt: (values) => computation.valueAt(settings, values) }
+  );
+}
+
 /** Returns the confidence interval of one metric or quantile, for use by the stopping rule. */
 export function intervalOf(
   summaries: readonly RunSummary[],
   { measure, statistic }: MeasureReference,
   level: number,
 ): Interval | undefined {
+  const column = columnIn(summaries, measure);
+  if (column !== undefined) {
+    const inputs = column.reads.flatMap((one) => intervalOf(summaries, one, level) ?? []);
+    if (inputs.length < column.reads.length) return undefined;
+    const interval = columnInterval(column.valueAt, inputs, level, summaries.length);
+    return Number.isNaN(interval?.low) ? undefined : interval;
+  }
   if (readRecoveryMetric(measure) !== undefined) {
     const values = summaries.map((r) => r.own[timeName(measure)] ?? Number.NaN);
     return recoveryInterval(values, { measure, statistic }, level);
@@ -417,6 +438,8 @@ export function pickEstimate(
 
 /** Returns a metric's value in a single run, or NaN if the run had nothing to measure. */
 export function valueIn(summary: RunSummary, { measure, statistic }: MeasureReference): number {
+  const column = columnIn([summary], measure);
+  if (column !== undefined) return column.valueAt(column.reads.map((one) => valueIn(summary, one)));
   const p = quantileOfLabel(statistic);
   if (p !== undefined) {
     const sample = sampleOf(summary, measure);

@@ -11,6 +11,7 @@ import type { HistogramData } from "../../statistics/histogram.ts";
 import type { MomentsData } from "../../statistics/moments.ts";
 import type { Clusters } from "../../statistics/narrow-values.ts";
 import type { SaturatedRun } from "../capacity/saturated-run.ts";
+import type { ColumnSettings } from "../metrics/computed-metrics.ts";
 import type { Course } from "../metrics/metric.ts";
 import type { LatencyName, ScalarName } from "../metrics/metrics.ts";
 import type { SystemTask } from "./protocol-run.ts";
@@ -95,6 +96,8 @@ export interface RunSummary
    * Omits metrics with fewer than 40 values.
    */
   readonly quarters?: Readonly<Record<string, readonly number[]>>;
+  /** The settings that each computed column reads. A study adds them after the run. */
+  readonly columnSettings?: Readonly<Record<string, ColumnSettings>>;
   /** The rivals behind each metric that describes the busiest of many resources. Absent if there is none. */
   readonly peers?: Readonly<Record<string, Peers>>;
   /** The course of each measured metric that declares one. Absent if there is none. */

@@ -25,6 +25,7 @@ import { hasMeans, type Runs } from "../diagnosis/state.ts";
 import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "../estimation/control-variates.ts";
 import { runsForRecovery } from "../estimation/rare-tails.ts";
 import type { Pilot, RunSummary, StudyTask } from "../estimation/task.ts";
+import { simulatedMetrics } from "../metrics/computed-metrics.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import { LOCKED_DISKS, settingsAt } from "../planning/batches.ts";
 import { CHEAP_REQUESTS, costFactorOf } from "../planning/cycles.ts";
@@ -43,6 +44,8 @@ import { checkPrecision, runsForTails, stoppingFactor, stoppingInterval } from "
 export interface RunContext {
   readonly settings: RunSettings;
   readonly measures: readonly MeasureReference[];
+  /** Further loads to measure. They decide neither the length nor the number of the runs. */
+  readonly shown?: readonly MeasureReference[] | undefined;
   readonly executor: Executor;
   /** Source code of user-defined protocols, by protocol name. */
   readonly codes: ReadonlyMap<string, ProtocolCode>;
@@ -147,7 +150,10 @@ export async function runPoint(planned: PointPlan, context: RunContext): Promise
 }
 
 /** Runs points together, as `runPoint` runs one. A point gets no more runs once it is found to have no steady state. */
-export async function runGroup(planned: readonly PointPlan[], context: RunContext): Promise<PointOutcome[]> {
+export async function runGroup(planned: readonly PointPlan[], asked: RunContext): Promise<PointOutcome[]> {
+  // The precision applies to the metrics behind a computed column.
+  const inputs = simulatedMetrics(asked.measures);
+  const context = inputs.length > 0 ? { ...asked, measures: inputs } : asked;
   const { targetsOf } = context;
   const plans = await Promise.all(planned.map((plan) => withMeasuredRate(built(plan), context)));
   // A load that is too high to simulate is diagnosed without runs.

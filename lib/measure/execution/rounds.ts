@@ -16,6 +16,7 @@ import { quantitiesOf, withQuantities } from "../estimation/quantity-runs.ts";
 import { requestsIn } from "../estimation/requests.ts";
 import type { Pilot, RunSummary, StudyTask } from "../estimation/task.ts";
 import { runTrialsTask } from "../estimation/transport-trials.ts";
+import { declaredColumns, simulatedMetrics } from "../metrics/computed-metrics.ts";
 import { learnQuantities } from "../metrics/learned-metrics.ts";
 import { loadAmong } from "../metrics/metrics.ts";
 import { cyclesOf } from "../planning/cycles.ts";
@@ -23,7 +24,6 @@ import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { type PointPlan, runTimeLimit, timesOf, withOperations } from "../planning/plan.ts";
 import { plannedLengths } from "../planning/run-lengths.ts";
 import { capacityRunOf, saturationOf, wantsCapacity } from "./capacities.ts";
-
 import type { RunContext } from "./point-run.ts";
 
 /**
@@ -69,7 +69,8 @@ export async function runRound(
   for (const [i, outcome] of results.flat().entries()) {
     if (outcome.is === "limit") return outcome.message;
     if (outcome.is === "error") throw runError(outcome, plan, context, round.first + i, "replication");
-    summaries.push(withSourceLines(outcome.value as RunSummary, context.codes.get(plan.protocol)));
+    const run = withSourceLines(outcome.value as RunSummary, context.codes.get(plan.protocol));
+    summaries.push(withColumnSettings(run, plan));
   }
   const all = quantitiesOf(summaries);
   if (Object.keys(all).length > 0) {
@@ -98,13 +99,14 @@ export const timeLimitOf = (
 /** Describes some runs of a point for a worker. */
 export function taskOf(
   plan: PointPlan,
-  context: Pick<RunContext, "settings" | "codes" | "measures">,
+  context: Pick<RunContext, "settings" | "codes" | "measures" | "shown">,
   round: Round,
   purpose: SeedPurpose,
 ): StudyTask {
   const { settings } = context;
   const code = context.codes.get(plan.protocol)?.text;
-  const load = loadAmong(context.measures, plan.protocol);
+  const measures = simulatedMetrics(context.measures);
+  const load = loadAmong([...measures, ...(context.shown ?? [])], plan.protocol);
   return {
     ...(code === undefined ? {} : { code }),
     kind: purpose === "pilot" ? "pilot" : "measure",
@@ -120,7 +122,7 @@ export function taskOf(
     attribution: settings.attribution,
     histories: settings.histories,
     ...(plan.moments.length === 0 || purpose === "pilot" ? {} : { moments: plan.moments }),
-    ...(wantsCapacity(context.measures, plan.protocol) && {
+    ...(wantsCapacity(measures, plan.protocol) && {
       saturated: capacityRunOf(plan.system, plan.workload),
     }),
     ...(load.length > 0 && { load }),
@@ -243,11 +245,12 @@ export async function withTrials<Point extends { readonly plan: PointPlan; reado
 /** Collects the facts that the diagnosis of a point needs. If it has batches, they count as its runs. */
 export function runsOf(
   plan: PointPlan,
-  { measures, settings: { precision, level } }: RunContext,
+  { measures: asked, settings: { precision, level } }: RunContext,
   summaries: readonly RunSummary[],
   warmUp: number,
   canLengthen: boolean,
 ): Runs {
+  const measures = simulatedMetrics(asked);
   const { system, workload, duration, isSpread, batches = 1 } = plan;
   const operations = operationsIn({ ...plan, operations: Math.floor(plan.operations / batches) }, summaries);
   const lengths = {
@@ -277,4 +280,15 @@ function withSourceLines(run: RunSummary, code: CodePlaces | undefined): RunSumm
     ...(stuck && { stuck: inSource(stuck) }),
     ...(findings && { findings: mapValues(findings, inSource) }),
   };
+}
+
+/** Gives a run the settings that the study's columns read, so that its summary alone decides their values. */
+function withColumnSettings(run: RunSummary, plan: PointPlan): RunSummary {
+  const columns = declaredColumns();
+  if (columns.length === 0) return run;
+  const columnSettings = Object.fromEntries(
+    columns.map(({ name, computation }) => [name, computation.settingsAt(plan)]),
+  );
+  const batches = run.batches?.map((batch) => ({ ...batch, columnSettings }));
+  return { ...run, columnSettings, ...(batches && { batches }) };
 }

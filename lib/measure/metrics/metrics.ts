@@ -20,7 +20,7 @@ import { readRecoveryMetric, recoveryMetricInfo, timeName } from "../../simulati
 import { groupsOf, metricsOfGroup, readGroupMetric } from "../../simulation/request-groups.ts";
 import { roleInfo, roleLatencies, roleOfMeasure } from "../../simulation/role-names.ts";
 import { costsOf } from "../costs/run-cost.ts";
-import { computedMetric, computedMetrics } from "./computed-metrics.ts";
+import { computedMetric, computedMetrics, simulatedMetrics } from "./computed-metrics.ts";
 import { learnedMetrics, learnedPart } from "./learned-metrics.ts";
 import { LOAD_METRICS, loadInfo } from "./load-metrics.ts";
 import type { MeasuredPoint, Metric } from "./metric.ts";
@@ -284,6 +284,10 @@ export function shownReference(reference: MeasureReference, protocols: readonly 
   return referenceText({ ...reference, measure: own ? RESPONSE_TIME.name : name });
 }
 
+/** Whether only some shipped protocols have a metric. */
+export const isProtocolMetric = (name: string): boolean =>
+  Object.hasOwn(PROTOCOL_METRICS, name) && !(name in definedMeasures());
+
 /** Lists the metrics that are specific to a protocol. */
 export const ownMetricsOf = (protocol: string): string[] =>
   Object.keys(findProtocol(protocol)?.measures ?? {});
@@ -326,7 +330,7 @@ export const momentsOf = (protocol: string): string[] =>
 /** Lists the recovery-time metrics that the given references depend on, without duplicates. */
 export const momentsAmong = (references: readonly MeasureReference[]): string[] => [
   ...new Set(
-    references.flatMap(({ measure }) =>
+    simulatedMetrics(references).flatMap(({ measure }) =>
       readRecoveryMetric(measure) === undefined ? [] : [timeName(measure)],
     ),
   ),
@@ -346,9 +350,10 @@ export type ByMeasure<T> = Readonly<Record<MeasureName, T> & Record<string, T>>;
  */
 export function refuseForeign(
   where: string,
-  references: readonly MeasureReference[],
+  asked: readonly MeasureReference[],
   plans: readonly MeasuredPoint[],
 ): void {
+  const references = simulatedMetrics(asked);
   const protocols = [...new Set(plans.map(({ protocol }) => protocol))];
   const ofRoles = references.some(({ measure }) => roleOfMeasure(measure) !== undefined);
   const ofGroup = references.find(({ measure }) => readGroupMetric(measure) !== undefined)?.measure;
@@ -395,7 +400,8 @@ export function refuseMeaningless(
   points: readonly MeasuredPoint[],
 ): void {
   const protocols = [...new Set(points.map(({ protocol }) => protocol))];
-  for (const { measure } of references) metricInfo(measure, protocols)?.check?.(where, points);
+  for (const { measure } of simulatedMetrics(references))
+    metricInfo(measure, protocols)?.check?.(where, points);
 }
 
 /** A reference to the mean or a quantile of a metric. */

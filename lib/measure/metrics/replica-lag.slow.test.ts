@@ -194,3 +194,20 @@ test("a replica that keeps up has its lag beside one that does not, and a fault 
   assert.deepEqual(lost, [Number.NaN, Number.NaN]);
   assertNear((await lagsOf("at=3s lasts=1s"))[2], 1, 0.1);
 });
+
+test("no analysis gives a mean to a lag that grows", async () => {
+  // The link carries about 1,170 writes per second.
+  const link = { rtts: "20 ms", siteBandwidth: "10 Mbit/s", payload: "1 kB", rate: 500 };
+  const subject = study(scenario("primary-backup", { mode: "asynchronous", failover: false, ...link }));
+  const options = { seed: 1, workers: 1, progress: false, measure: "replicaLag" } as const;
+  const search = { ...options, over: { rate: [500, 2000] }, grid: 2, refine: 1 } as const;
+  const [{ from, to }] = (await subject.sensitivity({ rate: [400, 2000] }, options)).rows;
+  assert.deepEqual([from.value === null, to.value], [false, null]);
+  const holds = await subject.compareWith("replicaLag = 10 ms").whereItHolds(search);
+  assert.deepEqual([holds.rows[0].verdict, holds.rows.at(-1)?.verdict], ["inside", "outside"]);
+  assert.match(String(holds.table()), /no mean +differs/);
+  const links = { wide: { siteBandwidth: 1e7 }, narrow: { siteBandwidth: 2e6 } };
+  assert.match((await subject.difference(links, options)).headline, /grows without bound in narrow/);
+  const race = await subject.sweep({ siteBandwidth: [1e7, 1e8] }).crossover(search);
+  assert.match(String(race), /siteBandwidth = 100000000 beats .* at 2 of 2/);
+});

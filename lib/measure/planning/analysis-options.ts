@@ -2,7 +2,9 @@
 import { DomainError } from "../../core/errors.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { withOwnLengths } from "../../simulation/profile.ts";
+import { simulatedMetrics } from "../metrics/computed-metrics.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
+import { isLoad } from "../metrics/metrics.ts";
 import { MIN_RUNS, type RunOptions, type RunSettings, readRunOptions, withRunLimits } from "./options.ts";
 
 /** The options of `Study.run` that set the number, the length, and the confidence level of runs. */
@@ -17,7 +19,10 @@ type Usual = Pick<RunOptions, "seed" | "level" | "quantiles" | "measure"> &
   Required<Pick<RunOptions, "minRuns" | "maxRuns">>;
 
 /** Whether a metric may need a history. Checking one takes as long as the simulation itself. */
-export const needsHistory = ({ measure }: MeasureReference): boolean => !/Latency$|throughput/.test(measure);
+export const needsHistory = (reference: MeasureReference): boolean =>
+  simulatedMetrics([reference]).some(
+    ({ measure }) => !/Latency$|throughput/.test(measure) && !isLoad(measure),
+  );
 
 /**
  * Validates an analysis's shared options, and fills in its defaults. The analysis reads `precision` in its own way.

@@ -6,6 +6,7 @@ import { domainOf, RUN_SETTINGS, type SharedKey } from "../../core/settings/shar
 import type { Grouping } from "../../core/spec/system.ts";
 import type { TimeInput } from "../../core/units.ts";
 import { checkSeed } from "../../runs/seeds.ts";
+import { simulatedMetrics } from "../metrics/computed-metrics.ts";
 import type { MeasureReference, MetricName } from "../metrics/metrics.ts";
 import { hasQuantiles, quantileLabel, readMetric, referenceText } from "../metrics/metrics.ts";
 import { readGroupings } from "./groupings.ts";
@@ -418,7 +419,7 @@ function readMeasures(given: RunOptions): MeasureReference[] {
  */
 export function quantilesWith(settings: RunSettings, references: readonly MeasureReference[]): number[] {
   const labels = new Map(settings.quantiles.map((p) => [quantileLabel(p), p]));
-  const extra = references
+  const extra = simulatedMetrics(references)
     .filter(({ measure, statistic }) => statistic !== "mean" && hasQuantiles(measure))
     .filter(({ statistic }) => !labels.has(statistic))
     .map((reference) => {

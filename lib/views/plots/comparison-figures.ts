@@ -21,8 +21,9 @@ import {
 } from "../../measure/metrics/metrics.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import type { StudyRow } from "../../results/row.ts";
+import { simulatedAt } from "../../results/row-estimates.ts";
 import { withAllModels } from "../../results/shown-models.ts";
-import { parameterNames, simulatedAt } from "../tables/estimate-tables.ts";
+import { parameterNames } from "../tables/estimate-tables.ts";
 import { notesOf } from "../tables/table-notes.ts";
 import { noneSeenNotes } from "./figure-notes.ts";
 import {

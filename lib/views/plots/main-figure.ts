@@ -8,16 +8,15 @@ import { warningOf } from "../../core/warning-codes.ts";
 import { listed } from "../../core/words.ts";
 import { predictedMetrics } from "../../measure/comparison/predicted-metrics.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
-import { UTILIZATION } from "../../measure/metrics/load-metrics.ts";
 import { hasQuantiles, metricIn, referenceText } from "../../measure/metrics/metrics.ts";
 import type { PointValue } from "../../measure/planning/points.ts";
 import { withLoadModels } from "../../results/load-models.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import type { StudyRow } from "../../results/row.ts";
+import { simulatedAt } from "../../results/row-estimates.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { plotEstimates } from "../common.ts";
 import { defaultColumns } from "../tables/default-columns.ts";
-import { simulatedAt } from "../tables/estimate-tables.ts";
 import { downsample } from "./downsample.ts";
 import { type FixedValues, parameterTitle, studyTitle, WORD_KEYS } from "./figure-text.ts";
 import { loadOrRatePlot } from "./rate-axis.ts";
@@ -69,7 +68,7 @@ export function studyPlot(result: ResultData, options: SweepPlotOptions = {}): C
   const sets = (keys: readonly (keyof SweepPlotOptions)[]): boolean =>
     keys.some((key) => options[key] !== undefined);
   if (typeof options !== "object" || options === null) return plot(result, options);
-  const compared = [options.y].flat().includes(UTILIZATION) ? withLoadModels(result) : result;
+  const compared = withLoadModels(result, [options.y ?? []].flat());
   if (compared !== result) return studyPlot(compared, options);
   const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
   const describesMetric = sets(METRIC_KEYS) || Boolean(options.title);

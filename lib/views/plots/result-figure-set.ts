@@ -8,7 +8,7 @@ import { referenceText } from "../../measure/metrics/metrics.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import { isTraced } from "../../results/breakdowns.ts";
 import type { ResultData } from "../../results/result-data.ts";
-import { simulatedAt } from "../tables/estimate-tables.ts";
+import { simulatedAt } from "../../results/row-estimates.ts";
 import { attributionPlot } from "./breakdown-plot.ts";
 import { comparisonPlot, takeTurns } from "./comparison-figures.ts";
 import { downsample } from "./downsample.ts";

@@ -1,10 +1,7 @@
 /** Chooses the metrics that a study's table shows by default. */
 
-import { IMPLIED_LOAD } from "../../measure/comparison/predicted-metrics.ts";
-import { UTILIZATION } from "../../measure/metrics/load-metrics.ts";
 import {
   LATENCY_NAMES,
-  loadAmong,
   type MeasureReference,
   protocolsOf,
   referenceText,
@@ -15,7 +12,7 @@ import type { StudyRow } from "../../results/row.ts";
 import { shownQuantities } from "../../simulation/processes/model.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { countedGroups, groupMetric, groupsOf } from "../../simulation/request-groups.ts";
-import { digits, headed, intervalText, PERCENT, type TableColumn } from "./text-table.ts";
+import { digits, type TableColumn } from "./text-table.ts";
 
 const isLatency = ({ measure }: MeasureReference): boolean => (LATENCY_NAMES as string[]).includes(measure);
 
@@ -125,45 +122,4 @@ export function rateColumn(
   const cells = rows.map(({ rate }) => (rate === undefined ? "" : digits(rate)));
   const isUseful = cells.some(Boolean) && shown.some(({ measure }) => measure !== "capacity");
   return isUseful ? [{ heading: "rate [1/s]", cells }] : [];
-}
-
-/** Most characters in a line of a table that gains the load. */
-const MAX_WIDTH = 110;
-
-type Column = TableColumn & { readonly cells: readonly string[] };
-
-const widthOf = (columns: readonly Column[]): number =>
-  columns.reduce(
-    (all, { heading, cells }) =>
-      all + 2 + cells.reduce((most, { length }) => Math.max(most, length), heading.length),
-    -2,
-  );
-
-/** Returns the utilization and its prediction, if the user has named no metric and they fit beside the other columns. */
-export function loadColumns(
-  result: ResultData,
-  rows: readonly StudyRow[],
-  others: readonly Column[],
-): Column[] {
-  const { setup, settings } = result.facts;
-  const isGeneral = rows.every(
-    ({ system }) => loadAmong([{ measure: UTILIZATION, statistic: "mean" }], system.protocol).length > 0,
-  );
-  if (setup === undefined || settings.measures !== null || !isGeneral) return [];
-  const simulated = rows.map(({ measures }) => measures[UTILIZATION]);
-  const predicted = rows.map(
-    ({ predictions }) =>
-      predictions.find(({ outputs }) => outputs?.[IMPLIED_LOAD] !== undefined)?.outputs?.[IMPLIED_LOAD],
-  );
-  const columns = [
-    {
-      heading: headed("utilization", PERCENT),
-      cells: simulated.map((one) => (one ? intervalText(one, PERCENT, true) : "")),
-    },
-    {
-      heading: headed("model", PERCENT),
-      cells: predicted.map((one) => (one === undefined ? "" : digits(100 * one, 3))),
-    },
-  ].filter(({ cells }) => cells.some(Boolean));
-  return simulated.some((one) => one?.mean) && widthOf([...others, ...columns]) <= MAX_WIDTH ? columns : [];
 }

@@ -13,16 +13,10 @@ import {
 import type { BreakdownPart } from "../../results/breakdowns.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import type { StudyRow } from "../../results/row.ts";
+import { simulatedAt } from "../../results/row-estimates.ts";
 import { PARTS } from "../../simulation/timed/tracer.ts";
 import { breakdownAt } from "../replay/row-breakdown.ts";
-import {
-  type Column,
-  EMPTY,
-  parameterColumns,
-  shareColumns,
-  simulatedAt,
-  transposed,
-} from "./estimate-tables.ts";
+import { type Column, EMPTY, parameterColumns, shareColumns, transposed } from "./estimate-tables.ts";
 import { screenNotes } from "./screen-notes.ts";
 import { shownNotes, tableNotes } from "./table-notes.ts";
 import { columnUnit, headed, plusMinus, signedPercent, TextTable } from "./text-table.ts";

@@ -22,10 +22,12 @@ import type { PointShape, PointValue } from "../../measure/planning/points.ts";
 import { loadNotes } from "../../results/load-notes.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import type { StudyRow } from "../../results/row.ts";
+import { simulatedAt } from "../../results/row-estimates.ts";
 import { neverName, readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import { defaultColumns, limitColumn, loadColumns, rateColumn } from "./default-columns.ts";
+import { defaultColumns, limitColumn, rateColumn } from "./default-columns.ts";
+import { loadColumns, unjudgedNotes } from "./load-columns.ts";
 import { type Comparisons, measuredColumns, percentileNotes, predictionCells } from "./measured-columns.ts";
 import { screenNotes } from "./screen-notes.ts";
 import { type Line, recordsOf } from "./table-lines.ts";
@@ -57,15 +59,6 @@ export const EMPTY = "";
 /** Returns the names of the swept parameters, in sweep order. */
 export function parameterNames(rows: readonly { readonly point: PointShape }[]): string[] {
   return keysIn(rows, "point");
-}
-
-/**
- * Returns a row's estimate of a metric, or undefined if it has none, such as a latency without a steady
- * state.
- */
-export function simulatedAt(row: StudyRow, reference: MeasureReference): Interval | undefined {
-  const estimate = row.measures[reference.measure];
-  return estimate == null ? undefined : pickEstimate({ [reference.measure]: estimate } as never, reference);
 }
 
 /** Like `simulatedAt`, but falls back to the transient estimate if the row has no steady state. */
@@ -151,17 +144,18 @@ export function resultTable(
   ]
     .flat()
     .map((column) => spread(column));
-  const load = measures === undefined ? loadColumns(result, rows, [...first, ...last]) : [];
+  const load = measures === undefined ? loadColumns(result, rows, references, [...first, ...last]) : [];
   const columns = [...first, ...load.map((column) => spread(column)), ...last];
   const more = [
     ...percentileNotes(result, references),
     ...(firstLatency === undefined ? [] : unseenNotes(rows)),
   ];
   const busiest = load.length === 0 ? [] : loadNotes(rows).filter(({ code }) => code === "busiest");
-  const notes = [
-    ...new Set([...tableNotes(result, references), ...busiest.map(({ text }) => text), ...more]),
-  ];
-  const screen = screenNotes(result, shownNotes(result, references), notes, verbose, references);
+  const unjudged = unjudgedNotes(result);
+  const ofLoad = [...unjudged, ...busiest].map(({ text }) => text);
+  const notes = [...new Set([...tableNotes(result, references), ...ofLoad, ...more])];
+  const method = [...shownNotes(result, references), ...unjudged];
+  const screen = screenNotes(result, method, notes, verbose, references);
   return new TextTable(columns, transposed(columns), recordsOf(lines), notes, { forPrint, screen });
 }
 

@@ -8,9 +8,10 @@ import {
   referenceText,
 } from "../../measure/metrics/metrics.ts";
 import type { ResultData } from "../../results/result-data.ts";
+import { simulatedAt } from "../../results/row-estimates.ts";
 import type { PredictedValue } from "../../results/unsimulated.ts";
 import { withKnownBounds } from "../../statistics/interval-image.ts";
-import { missingEstimateText, simulatedAt, unitOfMeasure } from "./estimate-tables.ts";
+import { missingEstimateText, unitOfMeasure } from "./estimate-tables.ts";
 import { isEstimated, missingPercentile } from "./measured-columns.ts";
 import {
   decimalsOfValue,

@@ -54,7 +54,7 @@ export function screenNotes(
     ),
     ...notes.flatMap((one) => (one.code === "equation" && isNamed(one.model) ? one.text : [])),
   ];
-  const equations = about("calibration", "equation", "fit", "comparable-sweep").filter(
+  const equations = about("calibration", "equation", "fit", "comparable-sweep", "unjudged-load").filter(
     (text) => rest.includes(text) && !routine.includes(text),
   );
   const placed = [...runs, ...models, ...equations, ...full, ...routine];

@@ -1,7 +1,6 @@
 /** Reads the options of `StudyResult.table` and chooses between the full table and the layout for print. */
 
 import { checkNames, UsageError } from "../../core/errors.ts";
-import { UTILIZATION } from "../../measure/metrics/load-metrics.ts";
 import { type MeasureReference, type MetricName, referenceText } from "../../measure/metrics/metrics.ts";
 import { type PointSelector, readSelector } from "../../measure/planning/point-selector.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
@@ -36,7 +35,7 @@ const printedTable: typeof printTable = (result, ...others) =>
 
 /** Builds the main table of a study's result. */
 export function studyTable(given: ResultData, options: TableOptions): TextTable {
-  const result = withShownModels(options.measures?.includes(UTILIZATION) ? withLoadModels(given) : given);
+  const result = withShownModels(withLoadModels(given, [options.measures ?? []].flat()));
   checkNames("study: table", "option", Object.getOwnPropertyNames(options), [
     "measures",
     "first",

@@ -222,7 +222,14 @@ export function addValidity(add: Add, choose: Choose): void {
     "crossover raft chain --over payload=1KiB:1MiB nodes=5",
   )
     .option("--over <parameter[=from:to]>", "the setting to search and its range, as in holds", collect, [])
-    .option("--capacity", "compare capacity instead of client latency")
+    .option(
+      "--capacity",
+      "compare capacity instead of client latency; measure=NAME compares any other metric",
+    )
+    .option(
+      "--better <direction>",
+      "whether the lower or the higher value wins (default: the direction of the metric)",
+    )
     .option(
       "--model <system=name|file>",
       "the model of one system, such as raft=./my-model.ts (default: as in simulate); repeatable",

@@ -5,6 +5,7 @@ import type { SearchResult } from "../../../lib/analyses/where-it-holds/search-r
 import { show, UsageError } from "../../../lib/core/errors.ts";
 import { readSettings } from "../../../lib/core/settings/setting-texts.ts";
 import { metricNamed } from "../../../lib/measure/comparison/stated-model.ts";
+import { isLoad } from "../../../lib/measure/metrics/metrics.ts";
 import { readDesigns, splitDesign, systemsOf } from "../../../lib/scenario/designs.ts";
 import { modelArgument, splitModel } from "./model-argument.ts";
 import { checkOutputFile } from "./output-paths.ts";
@@ -27,6 +28,7 @@ export interface HoldsFlags extends SearchFlags {
 export interface CrossoverFlags extends SearchFlags {
   readonly model: readonly string[];
   readonly capacity?: true;
+  readonly better?: string;
 }
 
 function readOver(
@@ -81,7 +83,7 @@ export async function crossover(
   // An equation without a system's name applies to both systems.
   const isShared = (text: string): boolean =>
     splitModel(text, [...given, ...names]).system === undefined &&
-    metricNamed(text.split(/[.=]/)[0].trim()) !== undefined;
+    [text.split(/[.=(]/)[0].trim()].some((name) => metricNamed(name) !== undefined || isLoad(name));
   const stated = flags.model.flatMap((text) =>
     isShared(text) ? names.map((name) => `${name}=${text}`) : text,
   );
@@ -92,6 +94,7 @@ export async function crossover(
     models: flags.model.length > 0 ? models : undefined,
     grid: numberOf("crossover: --grid", flags.grid),
     measure: flags.capacity && "capacity",
+    better: flags.better,
   };
   return report(
     terminal,

@@ -252,7 +252,8 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     properties: {
       system: { kind: "systems", description: "two systems from list_systems, separated by a comma" },
       over: values('the range of one setting, such as {"payload": "1KiB:1MiB"}'),
-      metric: text("capacity, or a latency such as clientLatency.p99; defaults to clientLatency"),
+      metric: text("such as capacity, utilization, or clientLatency.p99; defaults to clientLatency"),
+      better: text("lower or higher, for a metric without a direction of its own"),
       formulas: values(
         'model names by system, such as {"raft": "rttPlusFsync"}; defaults to those of simulate',
       ),
@@ -260,11 +261,12 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       faults: FAULTS,
     },
     required: ["system", "over"],
-    words: ({ metric, ...given }) => [
+    words: ({ metric, better, ...given }) => [
       "crossover",
       ...String(given["system"]).split(","),
       ...pairs(given["over"], "--over"),
       ...pairs(given["formulas"], "--model"),
+      ...(better === undefined ? [] : ["--better", String(better)]),
       ...(metric === undefined
         ? []
         : metric === "capacity"

@@ -6,7 +6,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { isRejection } from "../../../lib/core/errors.ts";
 import { referenceText } from "../../../lib/measure/metrics/metrics.ts";
-import { simulatedAt } from "../../../lib/views/tables/estimate-tables.ts";
+import { simulatedAt } from "../../../lib/results/row-estimates.ts";
 import { type Cells, readCells } from "./cells.ts";
 import { GRID_FILE, gridPoints, predictionAt, studyAt } from "./model-grid.ts";
 
