@@ -126,7 +126,7 @@ export { claim } from "../notebook/claim.ts";
 export type { MetricSuffixes, SharedSettings, SystemSettings } from "../protocols/settings/names.ts";
 export type { Breakdown, BreakdownPart } from "../results/breakdowns.ts";
 export type { ClosedForm } from "../results/closed-forms.ts";
-export type { Measurement, MeasurementOptions } from "../results/measurements.ts";
+export type { Measurement, MeasurementOptions } from "../results/measured/measurements.ts";
 export type { RunFacts } from "../results/result-data.ts";
 export type { RowAttribution, StudyRow } from "../results/row.ts";
 export { TimeSample } from "../results/time-sample.ts";

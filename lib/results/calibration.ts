@@ -7,8 +7,8 @@ import type { Case } from "../measure/comparison/bound-inputs.ts";
 import { metricIn } from "../measure/metrics/metrics.ts";
 import { pointKey } from "../measure/planning/points.ts";
 import { isExperiment } from "./fitted-experiment.ts";
-import { isLatency } from "./measurement-groups.ts";
-import type { Measurement } from "./measurements.ts";
+import { isLatency } from "./measured/measurement-groups.ts";
+import type { Measurement } from "./measured/measurements.ts";
 import type { ResultData, StudyDescription } from "./result-data.ts";
 import { caseAt } from "./unsimulated.ts";
 

@@ -11,7 +11,7 @@ import type { RunSettings } from "../measure/planning/options.ts";
 import type { PointShape } from "../measure/planning/points.ts";
 import type { OwnProtocol } from "../protocols/registry.ts";
 import type { ClosedForm } from "./closed-forms.ts";
-import type { Measurement } from "./measurements.ts";
+import type { Measurement } from "./measured/measurements.ts";
 import type { StudyRow } from "./row.ts";
 import type { FixedSetting } from "./setup.ts";
 import type { MeasuredPoints } from "./unsimulated.ts";

@@ -18,7 +18,7 @@ import { readSelector } from "../measure/planning/point-selector.ts";
 import { type PointShape, valuesOfParameter } from "../measure/planning/points.ts";
 import { announceBeforeRuns } from "../measure/progress/progress.ts";
 import { rejectIdleSettings } from "../protocols/idle-settings.ts";
-import { LOADS } from "../results/measurement-names.ts";
+import { LOADS } from "../results/measured/measurement-names.ts";
 import type { StudyRow } from "../results/row.ts";
 import { simulatedAt } from "../results/row-estimates.ts";
 import { pointText } from "../results/row-warnings.ts";

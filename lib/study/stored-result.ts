@@ -24,7 +24,7 @@ import { pointKey } from "../measure/planning/points.ts";
 import { readWarmUpText } from "../measure/planning/run-lengths.ts";
 import { asRun } from "../results/as-run.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
-import { checkedMeasurement, type Measurement } from "../results/measurements.ts";
+import { checkedMeasurement, type Measurement } from "../results/measured/measurements.ts";
 import type { RunFacts } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import type { FixedSetting } from "../results/setup.ts";

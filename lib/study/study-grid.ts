@@ -22,7 +22,7 @@ import {
 } from "../measure/planning/points.ts";
 import { unitByName } from "../measure/planning/units-by-name.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
-import type { MeasurementOptions, MeasurementSource } from "../results/measurements.ts";
+import type { MeasurementOptions, MeasurementSource } from "../results/measured/measurements.ts";
 import { setupNotes } from "../results/setup.ts";
 import { atOnce } from "../runs/yielding.ts";
 import type { CalibrationRequest } from "./calibrate-study.ts";

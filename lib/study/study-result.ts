@@ -38,13 +38,13 @@ import { viewsAsRun } from "../results/as-run.ts";
 import { timesIn } from "../results/breakdowns.ts";
 import { withFitted } from "../results/calibration.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
-import { measuredScope } from "../results/measurement-columns.ts";
+import { measuredScope } from "../results/measured/measurement-columns.ts";
 import {
   addMeasurements,
   type Measurement,
   type MeasurementOptions,
   type MeasurementSource,
-} from "../results/measurements.ts";
+} from "../results/measured/measurements.ts";
 import { withResultOrigin, withSourceOf } from "../results/origin.ts";
 import type { RunFacts } from "../results/result-data.ts";
 import type { RowAttribution, StudyRow } from "../results/row.ts";

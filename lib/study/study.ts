@@ -47,7 +47,7 @@ import {
 } from "../measure/planning/points.ts";
 import { warnOfTextComparisons } from "../measure/planning/text-comparisons.ts";
 import { allOwnProtocols, type OwnProtocol, ownProtocol, withProtocols } from "../protocols/registry.ts";
-import type { MeasurementOptions, MeasurementSource } from "../results/measurements.ts";
+import type { MeasurementOptions, MeasurementSource } from "../results/measured/measurements.ts";
 import { copyingOnce } from "../runs/code/protocol-code.ts";
 import type { Outcomes, Task } from "../runs/task.ts";
 import { type Calibrations, savable } from "../views/export/calibration-file.ts";

@@ -42,8 +42,8 @@ import { checkGridSize, isLongStudy, isShortStudy } from "../measure/planning/st
 import { ownProtocol } from "../protocols/registry.ts";
 import { calibrationsAt } from "../results/calibration.ts";
 import { withKeptSettings } from "../results/kept-runs.ts";
-import { measuredScope } from "../results/measurement-columns.ts";
-import { addMeasurements, type Measurement } from "../results/measurements.ts";
+import { measuredScope } from "../results/measured/measurement-columns.ts";
+import { addMeasurements, type Measurement } from "../results/measured/measurements.ts";
 import type { RunFacts } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { keptProtocol } from "../runs/code/protocol-code.ts";

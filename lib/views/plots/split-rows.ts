@@ -1,7 +1,7 @@
 /** Presents the groups of a study that ran with `by` as points, so that every chart can show them. */
 
 import { LATENCY_NAMES, metricIn } from "../../measure/metrics/metrics.ts";
-import type { Measurement } from "../../results/measurements.ts";
+import type { Measurement } from "../../results/measured/measurements.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import type { StudyRow } from "../../results/row.ts";
 import { groupMetric, groupsOf, readGroupMetric } from "../../simulation/request-groups.ts";

@@ -4,7 +4,7 @@ import { pickEstimate } from "../../measure/estimation/estimates.ts";
 import type { RunRange } from "../../measure/estimation/run-ranges.ts";
 import { readMetric } from "../../measure/metrics/metrics.ts";
 import { type PointShape, pointKey } from "../../measure/planning/points.ts";
-import type { Measurement } from "../../results/measurements.ts";
+import type { Measurement } from "../../results/measured/measurements.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import type { StudyRow } from "../../results/row.ts";
 import { withAllModels } from "../../results/shown-models.ts";

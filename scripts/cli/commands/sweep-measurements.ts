@@ -2,7 +2,7 @@
 import { parse } from "node:path";
 import { show, UsageError } from "../../../lib/core/errors.ts";
 import { readSettings, type Settings } from "../../../lib/core/settings/setting-texts.ts";
-import type { MeasurementOptions } from "../../../lib/results/measurements.ts";
+import type { MeasurementOptions } from "../../../lib/results/measured/measurements.ts";
 import type { StudyFile } from "../../../lib/study/backends/study-file.ts";
 
 export interface MeasurementFlags {

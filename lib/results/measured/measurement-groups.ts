@@ -1,8 +1,8 @@
 /** Matches measurements of one site, or of one kind of request, to the groups of a study that runs with `by`. */
-import { DataError, show } from "../core/errors.ts";
-import type { Grouping } from "../core/spec/system.ts";
-import { LATENCY_NAMES, metricIn } from "../measure/metrics/metrics.ts";
-import { groupMetric } from "../simulation/request-groups.ts";
+import { DataError, show } from "../../core/errors.ts";
+import type { Grouping } from "../../core/spec/system.ts";
+import { LATENCY_NAMES, metricIn } from "../../measure/metrics/metrics.ts";
+import { groupMetric } from "../../simulation/request-groups.ts";
 import type { MeasuredScope, Source } from "./measurement-columns.ts";
 import { type Meaning, meaningOf, nameAndUnit, words } from "./measurement-names.ts";
 import { skipping } from "./measurement-options.ts";

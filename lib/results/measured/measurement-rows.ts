@@ -1,7 +1,7 @@
 /** Selects rows of measurements, and checks that unlike rows are never averaged. */
-import { DataError, show } from "../core/errors.ts";
-import { cellsText } from "../input/tables/column-names.ts";
-import type { PointValue } from "../measure/planning/points.ts";
+import { DataError, show } from "../../core/errors.ts";
+import { cellsText } from "../../input/tables/column-names.ts";
+import type { PointValue } from "../../measure/planning/points.ts";
 import type { Source } from "./measurement-columns.ts";
 import { words } from "./measurement-names.ts";
 import { type MeasurementOptions, remedy, skipping } from "./measurement-options.ts";

@@ -1,9 +1,9 @@
 /** Matches the columns of a table of measurements to a study's parameters and metrics, by name. */
-import { DataError, nearest, show, UsageError } from "../core/errors.ts";
-import type { Grouping } from "../core/spec/system.ts";
-import type { Dimension } from "../core/units.ts";
-import { cellsText } from "../input/tables/column-names.ts";
-import type { Case } from "../measure/comparison/bound-inputs.ts";
+import { DataError, nearest, show, UsageError } from "../../core/errors.ts";
+import type { Grouping } from "../../core/spec/system.ts";
+import type { Dimension } from "../../core/units.ts";
+import { cellsText } from "../../input/tables/column-names.ts";
+import type { Case } from "../../measure/comparison/bound-inputs.ts";
 import {
   CAPACITY_HINT,
   COSTS,
@@ -14,10 +14,11 @@ import {
   ownMetricsOf,
   protocolsOf,
   referenceText,
-} from "../measure/metrics/metrics.ts";
-import { type PointValue, pointKey } from "../measure/planning/points.ts";
-import { groupsOf } from "../simulation/request-groups.ts";
-import { roleLatencies } from "../simulation/role-names.ts";
+} from "../../measure/metrics/metrics.ts";
+import { type PointValue, pointKey } from "../../measure/planning/points.ts";
+import { groupsOf } from "../../simulation/request-groups.ts";
+import { roleLatencies } from "../../simulation/role-names.ts";
+import type { RunFacts } from "../result-data.ts";
 import {
   GROUPINGS,
   type Group,
@@ -39,7 +40,6 @@ import {
   words,
 } from "./measurement-names.ts";
 import { type MeasurementOptions, remedy, skipping } from "./measurement-options.ts";
-import type { RunFacts } from "./result-data.ts";
 
 /** The parameters and metrics of a study that measurements can refer to. They are known before it runs. */
 export interface MeasuredScope {

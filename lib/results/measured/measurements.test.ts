@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import type { PointValue } from "../measure/planning/points.ts";
-import { StudyResult } from "../study/study-result.ts";
+import type { PointValue } from "../../measure/planning/points.ts";
+import { StudyResult } from "../../study/study-result.ts";
+import { QUICK, withFastModel } from "../two-systems.fixture.ts";
 import type { Measurement, MeasurementOptions } from "./measurements.ts";
-import { QUICK, withFastModel } from "./two-systems.fixture.ts";
 
 const result = await withFastModel.run(QUICK);
 const folder = mkdtempSync(join(tmpdir(), "measurements-"));

@@ -1,12 +1,12 @@
 /** Checks that the rows of a table describe the system that a study simulates. */
-import { DataError, show } from "../core/errors.ts";
-import { domainText, type NumberParameter } from "../core/settings/numbers.ts";
-import { preferredNames, storedKey } from "../core/settings/preferred-names.ts";
-import { LOAD_SETTINGS, MACHINE_SETTINGS } from "../core/settings/shared-settings.ts";
-import { formatInline } from "../core/units.ts";
-import { type Case, numericSetting, settingAt } from "../measure/comparison/bound-inputs.ts";
-import type { PointValue } from "../measure/planning/points.ts";
-import { findProtocol } from "../protocols/index.ts";
+import { DataError, show } from "../../core/errors.ts";
+import { domainText, type NumberParameter } from "../../core/settings/numbers.ts";
+import { preferredNames, storedKey } from "../../core/settings/preferred-names.ts";
+import { LOAD_SETTINGS, MACHINE_SETTINGS } from "../../core/settings/shared-settings.ts";
+import { formatInline } from "../../core/units.ts";
+import { type Case, numericSetting, settingAt } from "../../measure/comparison/bound-inputs.ts";
+import type { PointValue } from "../../measure/planning/points.ts";
+import { findProtocol } from "../../protocols/index.ts";
 import { booleanIn, quantityOf, type Table } from "./measurement-cells.ts";
 import type { MeasuredScope, MeasurementColumns, Source } from "./measurement-columns.ts";
 import { key, LOADS, nameAndUnit, synonymOf } from "./measurement-names.ts";

@@ -1,13 +1,13 @@
 /** A measurement stands beside the quantity that it measured, or is rejected. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sampleFiles } from "../input/sample-files.fixture.ts";
-import type { Axes, PointShape } from "../measure/planning/points.ts";
-import { type ScenarioSettings, scenario } from "../scenario/scenario.ts";
-import { slow } from "../slow.fixture.ts";
-import { study } from "../study/study.ts";
-import type { StudyResult } from "../study/study-result.ts";
-import { comparedMeasurements } from "../views/tables/table-lines.ts";
+import { sampleFiles } from "../../input/sample-files.fixture.ts";
+import type { Axes, PointShape } from "../../measure/planning/points.ts";
+import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
+import { slow } from "../../slow.fixture.ts";
+import { study } from "../../study/study.ts";
+import type { StudyResult } from "../../study/study-result.ts";
+import { comparedMeasurements } from "../../views/tables/table-lines.ts";
 import type { MeasurementOptions } from "./measurements.ts";
 
 const write = sampleFiles();

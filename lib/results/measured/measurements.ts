@@ -1,12 +1,12 @@
 /** Reads measurements of a real system, so that tables and charts can show them beside a study's results. */
-import { withUnitTexts } from "../core/cell-units.ts";
-import { Memo } from "../core/collections/memo.ts";
-import { checkNames, DataError, show, UsageError } from "../core/errors.ts";
-import { fileNotes, withFileNotes } from "../core/spec/file-notes.ts";
-import { readHeadedTable } from "../input/tables/headed-table.ts";
-import { readMetric, referenceText } from "../measure/metrics/metrics.ts";
-import { type PointShape, type PointValue, pointKey } from "../measure/planning/points.ts";
-import { replicationInterval } from "../statistics/interval.ts";
+import { withUnitTexts } from "../../core/cell-units.ts";
+import { Memo } from "../../core/collections/memo.ts";
+import { checkNames, DataError, show, UsageError } from "../../core/errors.ts";
+import { fileNotes, withFileNotes } from "../../core/spec/file-notes.ts";
+import { readHeadedTable } from "../../input/tables/headed-table.ts";
+import { readMetric, referenceText } from "../../measure/metrics/metrics.ts";
+import { type PointShape, type PointValue, pointKey } from "../../measure/planning/points.ts";
+import { replicationInterval } from "../../statistics/interval.ts";
 import {
   findDecimalMark,
   isMissing,

@@ -1,13 +1,13 @@
 /** Result tables that were not written for Protolab load, and the result lists what was left out. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sampleFiles } from "../input/sample-files.fixture.ts";
-import type { PointShape } from "../measure/planning/points.ts";
-import { slow } from "../slow.fixture.ts";
-import { StudyResult } from "../study/study-result.ts";
-import { defaultFigures } from "../views/plots/result-figure-set.ts";
+import { sampleFiles } from "../../input/sample-files.fixture.ts";
+import type { PointShape } from "../../measure/planning/points.ts";
+import { slow } from "../../slow.fixture.ts";
+import { StudyResult } from "../../study/study-result.ts";
+import { defaultFigures } from "../../views/plots/result-figure-set.ts";
+import { QUICK, withFastModel } from "../two-systems.fixture.ts";
 import type { MeasurementOptions } from "./measurements.ts";
-import { QUICK, withFastModel } from "./two-systems.fixture.ts";
 
 const base = await withFastModel.run(QUICK);
 const write = sampleFiles();

@@ -1,14 +1,14 @@
 /** Converts the cells of a table of measurements to parameter values and SI units. */
-import { unitsOfCells, withUnitTexts } from "../core/cell-units.ts";
-import { Memo } from "../core/collections/memo.ts";
-import { DataError, show } from "../core/errors.ts";
-import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../core/units.ts";
-import type { HeadedTable } from "../input/tables/headed-table.ts";
-import { isGap, Numerals } from "../input/tables/numerals.ts";
-import { unitWritten } from "../input/tables/stated-units.ts";
-import { metricInfo, readMetric } from "../measure/metrics/metrics.ts";
-import type { PointShape, PointValue } from "../measure/planning/points.ts";
-import { studentInterval } from "../statistics/interval.ts";
+import { unitsOfCells, withUnitTexts } from "../../core/cell-units.ts";
+import { Memo } from "../../core/collections/memo.ts";
+import { DataError, show } from "../../core/errors.ts";
+import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../../core/units.ts";
+import type { HeadedTable } from "../../input/tables/headed-table.ts";
+import { isGap, Numerals } from "../../input/tables/numerals.ts";
+import { unitWritten } from "../../input/tables/stated-units.ts";
+import { metricInfo, readMetric } from "../../measure/metrics/metrics.ts";
+import type { PointShape, PointValue } from "../../measure/planning/points.ts";
+import { studentInterval } from "../../statistics/interval.ts";
 import type { MeasuredScope, MetricColumns, Source } from "./measurement-columns.ts";
 import { countsClients, nameAndUnit, unitSize, unitSpelled } from "./measurement-names.ts";
 import { remedy } from "./measurement-options.ts";

@@ -1,5 +1,5 @@
 /** Recognizes the parameters, metrics, and units that the headers of result tables name. */
-import { type Dimension, parseQuantity, SI_UNIT } from "../core/units.ts";
+import { type Dimension, parseQuantity, SI_UNIT } from "../../core/units.ts";
 import {
   hasQuantiles,
   LATENCY_NAMES,
@@ -7,7 +7,7 @@ import {
   quantileOfLabel,
   referenceText,
   shownReference,
-} from "../measure/metrics/metrics.ts";
+} from "../../measure/metrics/metrics.ts";
 import type { MeasuredScope } from "./measurement-columns.ts";
 import type { Group } from "./measurement-groups.ts";
 

@@ -1,6 +1,6 @@
 /** The options of `withMeasurements`, and the words that recommend them in errors. */
-import { checkNames, show, UsageError } from "../core/errors.ts";
-import type { PointShape, PointValue } from "../measure/planning/points.ts";
+import { checkNames, show, UsageError } from "../../core/errors.ts";
+import type { PointShape, PointValue } from "../../measure/planning/points.ts";
 
 /** Options of `StudyResult.withMeasurements`. */
 export interface MeasurementOptions {
