@@ -61,6 +61,10 @@ const BY_KIND = {
   },
   unfinished: {
     limit: "a run reached the limit on events",
+    "lower-bound": [
+      "some writes never reached a running replica, so their delay is too low",
+      { doubts: "all" },
+    ],
     "unfinished-measurements": ["some durations outlasted the run, so the mean omits them", { separate }],
     "unknown-time": [
       "a time stays level under overload, but may omit the jobs that still wait",
@@ -108,6 +112,7 @@ const BY_KIND = {
     "cut-short": "the simulation of a day reached a limit",
     stopped: "the study was stopped before all points had finished",
     "undecided-points": "a search left some verdicts undecided",
+    "no-samples": "no write was replicated, so it has no delay",
     "no-outage": "no run had an outage",
     "no-data-loss": "no run lost data",
   },

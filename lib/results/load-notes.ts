@@ -46,7 +46,7 @@ export function loadNotes(rows: readonly StudyRow[]): Note[] {
   )
     notes.push({
       code: "time-average",
-      text: "The replica lag is averaged over time, and is 0 while no write is pending",
+      text: "The replica lag is averaged over time, and is 0 while no write is pending; replicationDelay times each write",
     });
   const unstored = rows.find(
     ({ system, measures }) =>

@@ -108,6 +108,11 @@ export class Observations {
     this.isMeasuring = true;
   }
 
+  /** Takes no further samples. */
+  stop(): void {
+    this.isMeasuring = false;
+  }
+
   /** Starts a duration. If the ID is already open, the earlier start time is kept. */
   began(name: string, id: number, time: number): void {
     const seen = this.stateOf(name);

@@ -60,7 +60,7 @@ export interface Measuring<Settings, Node, Rules> {
   readonly moments?: Readonly<
     Record<string, (atFault: readonly Node[]) => (nodes: readonly Node[]) => boolean>
   >;
-  /** Describes the one log that all replicas apply. It gives the protocol the metric `replicaLag`. */
+  /** Describes the one log that all replicas apply. It gives the protocol the metrics `replicaLag` and `replicationDelay`. */
   readonly replicatedLog?: {
     /** Returns null for a node that holds no replica. */
     progress(node: Node): LogProgress | null;

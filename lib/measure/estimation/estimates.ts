@@ -18,6 +18,7 @@ import { loadInfo } from "../metrics/load-metrics.ts";
 import {
   type ByMeasure,
   isLatency,
+  isLoad,
   isRequestShare,
   isScalar,
   LATENCY_NAMES,
@@ -186,14 +187,13 @@ export function estimateOwn(
 }
 
 /**
- * Leaves out the runs that have no weight in a mean over events: any without a request of a group, and batches without an
+ * Leaves out the runs that have no weight in a mean over events: any without a request of a group or a replicated write, and batches without an
  * observation. A whole run without an observation stays, because it may have ended too early for one.
  */
 function withSamples(runs: readonly RunSummary[], name: string): readonly RunSummary[] {
   const sampled = runs.filter(({ observed }) => observed?.[name] !== undefined);
-  return sampled.length > 0 && (runs[0].isBatch || runs[0].quantities?.[name] || readGroupMetric(name))
-    ? sampled
-    : runs;
+  const isComplete = runs[0]?.isBatch || runs[0]?.quantities?.[name] || readGroupMetric(name) || isLoad(name);
+  return sampled.length > 0 && isComplete ? sampled : runs;
 }
 
 /**

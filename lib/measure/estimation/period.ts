@@ -1,7 +1,8 @@
 /** Completes the counters of a run, a batch, or an interval, and reads the metrics of load from them. */
 import type { RequestOutcomes } from "../../core/general-metrics.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
-import { hasOneLog, LagWatch } from "../../simulation/timed/replica-lag.ts";
+import type { DelayNames } from "../../simulation/timed/replicas/delay-meter.ts";
+import { hasOneLog, LagWatch } from "../../simulation/timed/replicas/replica-lag.ts";
 import type { RunResult, SimulateOptions } from "../../simulation/timed/run.ts";
 import { loadInfo, UTILIZATION } from "../metrics/load-metrics.ts";
 import type { Metric, Period } from "../metrics/metric.ts";
@@ -39,9 +40,20 @@ export function watchesFor(
 ): Required<Pick<SimulateOptions, "traffic" | "lag">> {
   const lags = names.filter((name) => loadInfo(name)?.watches === "lag");
   const nodes = new Set(lags.flatMap((name) => readNode(name).node ?? []));
+  const hasLag = lags.length > 0 && hasOneLog(protocol, system.settings);
   return {
     traffic: names.some((name) => loadInfo(name)?.watches === "traffic"),
-    lag: lags.length > 0 && hasOneLog(protocol, system.settings) ? new LagWatch([...nodes]) : undefined,
+    lag: hasLag ? new LagWatch([...nodes], delaysAmong(lags)) : undefined,
+  };
+}
+
+function delaysAmong(lags: readonly string[]): DelayNames | undefined {
+  const sampled = lags.filter((name) => loadInfo(name)?.source === "samples");
+  if (sampled.length === 0) return undefined;
+  const ofNodes = sampled.filter((name) => readNode(name).node !== undefined);
+  return {
+    all: sampled.find((name) => !ofNodes.includes(name)),
+    byNode: Object.fromEntries(ofNodes.map((name) => [readNode(name).node, name])),
   };
 }
 
@@ -49,8 +61,15 @@ export function watchesFor(
 export const usualLoad = ({ measures = {}, profile }: AnyProtocol, { load }: Period): string[] =>
   load && profile === undefined && !(UTILIZATION in measures) ? [UTILIZATION] : [];
 
-export const loadValues = (names: readonly string[], period: Period): Record<string, number> =>
-  Object.fromEntries(names.map((name) => [name, loadInfo(name)?.of?.(period) ?? Number.NaN]));
+/** @param observed the period's samples, whose mean is the value of a metric without a function */
+export const loadValues = (
+  names: readonly string[],
+  period: Period,
+  observed: RunSummary["observed"] = {},
+): Record<string, number> =>
+  Object.fromEntries(
+    names.map((name) => [name, loadInfo(name)?.of?.(period) ?? observed[name]?.moments.mean ?? Number.NaN]),
+  );
 
 /** Reads one kind of evidence from each metric of load that has it. Returns undefined if none has. */
 function evidenceOf<Evidence>(
@@ -61,9 +80,13 @@ function evidenceOf<Evidence>(
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-export function coursesOf(names: readonly string[], period: Period): Pick<RunSummary, "courses"> {
+export function coursesOf(
+  names: readonly string[],
+  period: Period,
+): Pick<RunSummary, "courses" | "censored"> {
   const courses = evidenceOf(names, (metric) => metric?.course?.(period));
-  return courses ? { courses } : {};
+  const censored = evidenceOf(names, (metric) => metric?.censored?.(period) || undefined);
+  return { ...(courses && { courses }), ...(censored && { censored }) };
 }
 
 export function peersOf(names: readonly string[], period: Period): Pick<RunSummary, "peers"> {

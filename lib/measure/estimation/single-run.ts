@@ -281,6 +281,7 @@ type SharedFacts = Pick<
   | "setbacks"
   | "breakdown"
   | "slowWait"
+  | "replication"
   | "changedMessage"
   | "seen"
 >;
@@ -329,7 +330,7 @@ function summaryOf(
   seed: number | null,
 ): RunSummary {
   const [ok, failed, unknown] = recorder.counts;
-  const { traced, parts } = recorder;
+  const { traced, parts, observations } = recorder;
   const saturated = seed === null ? undefined : capacityOf(task, seed);
   const period = periodOf(task, protocol, run, { ok, failed, unanswered: run.measured - ok - failed });
   const scalars = mapValues(SCALARS, ({ of }) => of(period)) as RunSummary["scalars"];
@@ -338,10 +339,10 @@ function summaryOf(
     latencies: recorder.latencies,
     // Without clients, throughput is undefined rather than zero.
     scalars: { ...scalars, ...(hasClients(task.workload) ? {} : { throughput: Number.NaN }) },
-    ...recorder.observations,
+    ...observations,
     ...withOwn(measuresOf(protocol, run, counts), {
       ...costsOf(task.system, run),
-      ...loadValues(load, period),
+      ...loadValues(load, period, observations.observed),
       ...(saturated && { capacity: saturated.capacity }),
     }),
     ...coursesOf(load, period),

@@ -102,6 +102,8 @@ export interface RunSummary
   readonly peers?: Readonly<Record<string, Peers>>;
   /** The course of each measured metric that declares one. Absent if there is none. */
   readonly courses?: Readonly<Record<string, Course>>;
+  /** The number of samples that are only lower bounds, by metric. Absent if there are none. */
+  readonly censored?: Readonly<Record<string, number>>;
   /** Number of measurements still in progress when the run ended, by observed metric. */
   readonly unfinished?: Readonly<Record<string, number>>;
   /** Number of times that a timeout was extended because messages queued at links or disks. */

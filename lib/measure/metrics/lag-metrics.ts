@@ -1,14 +1,15 @@
 /** Declares the metrics of how far replicas are behind. */
 
-import { mapValues } from "../../core/collections/records.ts";
 import { UsageError } from "../../core/errors.ts";
+import { largest } from "../../core/general-metrics.ts";
+import { average } from "../../core/math/sum.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import type { Lag } from "../../simulation/timed/lag-meter.ts";
-import { joinedLag } from "../../simulation/timed/lag-meter.ts";
-import { hasOneLog } from "../../simulation/timed/replica-lag.ts";
+import type { Lag } from "../../simulation/timed/replicas/lag-meter.ts";
+import { joinedLag } from "../../simulation/timed/replicas/lag-meter.ts";
+import { hasOneLog } from "../../simulation/timed/replicas/replica-lag.ts";
 import type { Course, MeasuredPoint, Metric, Period } from "./metric.ts";
-import { readNode, requireNode } from "./metric.ts";
+import { readNode, requireNode, SAMPLED_TIME } from "./metric.ts";
 
 /** Rejects a lag unless some point has one replicated log, and clients that write to it. */
 function requireLog(where: string, name: string, points: readonly MeasuredPoint[]): void {
@@ -59,9 +60,49 @@ const DECLARED: Readonly<Record<string, Declared>> = {
   },
 };
 
-/** Returns the record of a name such as `replicaLag` or `replicaLag.max(node=2)`. */
+const DELAY = "replicationDelay";
+/** With fewer writes, the last one is often the slowest by chance. */
+const MIN_WRITES_FOR_COURSE = 20;
+
+function checkOf(name: string): NonNullable<Metric["check"]> {
+  return (where, points) => {
+    requireLog(where, name, points);
+    requireNode(where, name, points);
+  };
+}
+
+/** Returns the course of the longest delay of each write. */
+function courseOfDelays(longest: readonly number[]): Course | undefined {
+  if (longest.length < MIN_WRITES_FOR_COURSE) return undefined;
+  const middle = Math.floor(longest.length / 2);
+  const late = Math.floor((3 * longest.length) / 4);
+  const parts = [longest.slice(0, middle), longest.slice(middle, late), longest.slice(late)];
+  return { means: parts.map(average), peaks: parts.map(largest), last: longest[longest.length - 1] };
+}
+
+function delayMetric(name: string, node: number | undefined): Metric {
+  return {
+    dimension: "time",
+    title: node === undefined ? "replication delay" : `replication delay of node ${node}`,
+    meaning:
+      "time from a write's commit until a replica has executed it, for each write and replica apart from the node that committed it",
+    better: "lower",
+    ...SAMPLED_TIME,
+    watches: "lag",
+    course(period) {
+      const { longest = [], lacking = 0 } = period.replication?.[name] ?? {};
+      // The later of the writes that never arrive are younger, so their ages would hide the growth.
+      return lacking > 0 ? courseOf(partsOf(period, node)) : courseOfDelays(longest);
+    },
+    censored: ({ replication }) => replication?.[name]?.lacking ?? 0,
+    check: checkOf(name),
+  };
+}
+
+/** Returns the record of a name such as `replicaLag`, `replicaLag.max(node=2)`, or `replicationDelay`. */
 export function lagMetric(name: string): Metric | undefined {
   const { stem, node } = readNode(name);
+  if (stem === DELAY) return delayMetric(name, node);
   if (!Object.hasOwn(DECLARED, stem)) return undefined;
   const { title, value, ...declared } = DECLARED[stem];
   return {
@@ -77,11 +118,10 @@ export function lagMetric(name: string): Metric | undefined {
       return lag.seconds > 0 ? value(lag) : Number.NaN;
     },
     course: (period) => courseOf(partsOf(period, node)),
-    check(where, points) {
-      requireLog(where, name, points);
-      requireNode(where, name, points);
-    },
+    check: checkOf(name),
   };
 }
 
-export const LAG_METRICS = mapValues(DECLARED, (_, name) => lagMetric(name) as Metric);
+export const LAG_METRICS: Readonly<Record<string, Metric>> = Object.fromEntries(
+  [DELAY, ...Object.keys(DECLARED)].map((name) => [name, lagMetric(name) as Metric]),
+);

@@ -8,11 +8,13 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Demand } from "../../simulation/capacity.ts";
 import type { Batch } from "../../simulation/timed/batches.ts";
 import type { LoadProfile } from "../../simulation/timed/load-watch.ts";
+import type { RunResult } from "../../simulation/timed/run.ts";
 
 /** The counters of a run, of a batch, or of an interval of a time plot. */
 export interface Period
   extends GeneralCounters,
-    Pick<Batch, "seconds" | "carried" | "own" | "traffic" | "lag"> {
+    Pick<Batch, "seconds" | "carried" | "own" | "traffic" | "lag">,
+    Pick<RunResult, "replication"> {
   readonly system: SystemSpec;
   readonly outcomes: RequestOutcomes;
   /** Null if the resources were not sampled. */
@@ -55,8 +57,10 @@ export interface Metric extends MetricInfo {
   peers?(period: Period): Peers | undefined;
   /** True if it can grow without bound. It has no mean while it does. */
   readonly canGrow?: boolean;
-  /** Returns the course from which the diagnosis tells whether it grows. Samples are judged by their order instead. */
+  /** Returns the course from which the diagnosis tells whether it grows. Without it, samples are judged by their order. */
   course?(period: Period): Course | undefined;
+  /** Returns the number of samples that are only lower bounds, because the run ended first. */
+  censored?(period: Period): number;
   /** True if it has quantiles, over its samples or over the runs. */
   readonly hasQuantiles?: boolean;
   /** True for the fraction of trials in which an event occurred. */

@@ -484,7 +484,9 @@ export function readMetric(where: string, text: unknown): MeasureReference {
   }
   if (statistic === "mean") return { measure, statistic };
   if (names.includes(`${readNode(measure).stem}.max`) && !hasQuantiles(measure))
-    throw new DomainError(`${where}: statistic of ${measure} must be mean or max, got ${show(statistic)}`);
+    throw new DomainError(
+      `${where}: statistic of ${measure} must be mean or max, got ${show(statistic)}${metricInfo(measure, [])?.watches === "lag" ? "; replicationDelay has percentiles" : ""}`,
+    );
   if (!hasQuantiles(measure) && moment?.never !== false)
     throw new DomainError(
       `${where}: ${measure} has only one value per run, so it has no statistic ${show(statistic)}`,

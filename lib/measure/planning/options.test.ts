@@ -74,7 +74,7 @@ test("invalid options are rejected with consistent messages", () => {
     [
       { seed: 7, measure: "comitLatency" },
       "UsageError",
-      'study: unknown metric "comitLatency" (known: commitLatency, clientLatency, throughput, cpuUtilisation, cpuUtilisationMax, egressUtilisation, egressUtilisationMax, diskUtilisation, diskUtilisationMax, messagesPerOperation, unansweredShare, failedShare, capacity, utilization, dataRate, bytesPerOperation, replicaLag; did you mean commitLatency?)',
+      'study: unknown metric "comitLatency" (known: commitLatency, clientLatency, throughput, cpuUtilisation, cpuUtilisationMax, egressUtilisation, egressUtilisationMax, diskUtilisation, diskUtilisationMax, messagesPerOperation, unansweredShare, failedShare, capacity, utilization, dataRate, bytesPerOperation, replicationDelay, replicaLag; did you mean commitLatency?)',
     ],
     [
       { seed: 7, measure: "commitLatency.q99" },

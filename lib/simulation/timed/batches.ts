@@ -6,10 +6,10 @@ import { type Border, borderAt, type Counters, countersBetween } from "./borders
 import type { Clients } from "./clients/clients.ts";
 import type { TimedEngine } from "./engine.ts";
 import { OK } from "./history.ts";
-import type { LagPeriod } from "./lag-meter.ts";
 import type { LoadProfile } from "./load-watch.ts";
 import { type TrafficCounts, trafficBetween } from "./network/traffic.ts";
 import { trafficUntil, watchLoad } from "./readings.ts";
+import type { LagPeriod } from "./replicas/lag-meter.ts";
 import type { RunResult, SimulateOptions } from "./run.ts";
 
 /** The fields in which a batch differs from its run. `seconds` is its own length. */

@@ -4,6 +4,7 @@
  * A client that is colocated with a node reaches it without using the network.
  */
 
+import { LimitError, orElse } from "../../core/errors.ts";
 import type { Operation, TimeInterval } from "../protocol.ts";
 import type { ArrivalProcess } from "./clients/arrivals.ts";
 import type { Clients } from "./clients/clients.ts";
@@ -38,6 +39,16 @@ export abstract class EngineClients extends EngineContext {
     this.options.maxSeconds = until;
     while (this.advance()) this.check();
     this.now = until;
+  }
+
+  /** Continues a finished run without measuring it. Returns false if it reaches a limit first. */
+  runOn(until: number): boolean {
+    this.clients?.runOn();
+    this.observations?.stop();
+    return orElse([LimitError], false, () => {
+      this.resume(until);
+      return true;
+    });
   }
 
   /** Replaces the arrival process of an open load from now on. Null stops the arrivals. */

@@ -37,11 +37,12 @@ import { CHECK_INTERVAL_WITH_FAULTS, FaultEngine } from "./faults/fault-engine.t
 import type { FaultMark, FaultSpan, LeaderSpan } from "./faults/fault-log.ts";
 import { RecoveryTimes } from "./faults/recovery-times.ts";
 import { HistoryRecorder, type HistoryRow, type HistorySink } from "./history.ts";
-import type { LagPeriod } from "./lag-meter.ts";
 import type { LoadProfile } from "./load-watch.ts";
 import type { SlowWait } from "./long-waits.ts";
 import type { TrafficCounts } from "./network/traffic.ts";
-import type { LagWatch } from "./replica-lag.ts";
+import type { Delays } from "./replicas/delay-meter.ts";
+import type { LagPeriod } from "./replicas/lag-meter.ts";
+import type { LagWatch } from "./replicas/replica-lag.ts";
 import { SteppedRun } from "./stepped-run.ts";
 import { Tracer } from "./tracer.ts";
 import { checkLoad, requireTimeout } from "./workload-checks.ts";
@@ -105,7 +106,7 @@ export interface SimulateOptions {
   readonly queuedCpu?: boolean;
   /** Whether to report the `traffic`. The run then takes a little longer, but has the same course. */
   readonly traffic?: boolean;
-  /** Measures the replica lag, which the result reports as `lag`. The run has the same course. */
+  /** Measures the replica lag, which the result reports as `lag`, and passes delays to `observation`. The run has the same course. */
   readonly lag?: LagWatch | undefined;
   /** A hook that fires once the run has handled many events. */
   readonly long?: LongRun;
@@ -212,6 +213,8 @@ export interface RunResult
   readonly traffic?: readonly TrafficCounts[];
   /** The replica lag in consecutive parts of the measured window. Absent without the option `lag`. */
   readonly lag?: readonly LagPeriod[];
+  /** Describes the replication delays that the option `lag` samples, by name. */
+  readonly replication?: Readonly<Record<string, Delays>>;
   readonly diskWrites: number;
   /** Whether any node's link limited a message at any time, including the warm-up. */
   readonly usedLinks: { readonly egress: boolean; readonly ingress: boolean };
@@ -324,7 +327,7 @@ export function simulateWith(
   const counted = protocol.isUserDefined ? new CountedStreams(streams) : null;
   const engine: RunEngine = new Engine(traced, system, clients, counted ?? streams, engineOptions);
   invariants?.listenTo(engine);
-  options.lag?.listenTo(engine);
+  options.lag?.listenTo(engine, options.observation);
   // Without clients, stop as soon as every condition that a `timeUntil` or recovery metric waits for has been
   // met.
   let waits = [moments, afterFaults].filter(({ times }) => Object.keys(times).length > 0).length;
@@ -359,7 +362,15 @@ export function simulateWith(
   const result = { ...resultOf(protocol, engine, clients, history, audits, tracer), ...draws };
   const own = { ...(report ?? result).own, ...moments.times, ...afterFaults.times };
   const observed = { trace: trace(), ...measuredLoad(result.throughput) };
-  return { ...result, ...observed, ...report, ...(slowWait && { slowWait }), own };
+  const replication = options.lag?.finish(!result.isCut);
+  return {
+    ...result,
+    ...observed,
+    ...report,
+    ...(slowWait && { slowWait }),
+    ...(replication && { replication }),
+    own,
+  };
 }
 
 function passedAudits(where: string, audits: readonly Audit[]): readonly Audit[] {

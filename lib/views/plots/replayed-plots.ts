@@ -16,6 +16,7 @@ import {
   hasQuantiles,
   isLatency,
   metricIn,
+  metricInfo,
   quantileLabel,
   quantileOfLabel,
 } from "../../measure/metrics/metrics.ts";
@@ -120,7 +121,7 @@ export const measuredAt = (source: PlotSource, row: PlotRow): PlotRow[] => selec
 function sampledMetric({ mainMetric, rows }: PlotSource): string {
   const main = computedMetric(mainMetric)?.inputs[0]?.measure ?? metricIn(mainMetric);
   const isRecorded = rows.some(({ study }) => study?.row.quantities?.[main]) && hasQuantiles(main);
-  return isRecorded || isLatency(main) ? main : "clientLatency";
+  return isRecorded || metricInfo(main, [])?.source === "samples" ? main : "clientLatency";
 }
 
 /** Charts the latency distribution of the successful requests at each point. */

@@ -4,6 +4,7 @@ import { sum } from "../../core/math/sum.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import { SI_UNIT } from "../../core/units.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
+import { watchesFor } from "../../measure/estimation/period.ts";
 import { isLatency, metricInfo, readMetric } from "../../measure/metrics/metrics.ts";
 import { type PointSelector, readSelector } from "../../measure/planning/point-selector.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
@@ -40,7 +41,9 @@ const MAX_ROWS = 5e6;
 /** Replays one run, and returns its measured values of a metric. A result of processes has one value. */
 export function samplesIn(replayer: Replayer, run: number, metric: string): number[] {
   const samples: number[] = [];
+  const { protocol, task } = replayer;
   const { quantities, own } = replayer.run(run, {
+    ...watchesFor(task.load?.includes(metric) ? [metric] : [], protocol, task),
     completion(commit, client, _isRead, outcome) {
       if (outcome === OK && isLatency(metric)) samples.push(metric === "commitLatency" ? commit : client);
     },

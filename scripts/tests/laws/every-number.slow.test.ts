@@ -5,7 +5,7 @@ import { protocolNamed, type scenario, study } from "protolab";
 import { hasClients } from "../../../lib/core/spec/no-clients.ts";
 import { hasMeans } from "../../../lib/measure/diagnosis/state.ts";
 import { LOAD_METRICS } from "../../../lib/measure/metrics/load-metrics.ts";
-import { hasOneLog } from "../../../lib/simulation/timed/replica-lag.ts";
+import { hasOneLog } from "../../../lib/simulation/timed/replicas/replica-lag.ts";
 import { assertAlike } from "./laws.fixture.ts";
 import { lawSystems } from "./systems.fixture.ts";
 

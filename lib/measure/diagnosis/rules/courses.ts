@@ -1,12 +1,16 @@
 /** The rules on metrics that runs follow over time, such as a replica's lag. One that grows has no mean. */
-import { average } from "../../../core/math/sum.ts";
+
+import { average, sum } from "../../../core/math/sum.ts";
 import { formatQuantity } from "../../../core/units.ts";
+import { percent } from "../../../core/words.ts";
+import { loadInfo } from "../../metrics/load-metrics.ts";
 import type { Course } from "../../metrics/metric.ts";
-import { metricInfo } from "../../metrics/metrics.ts";
+import { loadAmong, metricInfo } from "../../metrics/metrics.ts";
 import { neverEnds } from "../../planning/fault-cycles.ts";
 import type { Evidence } from "../evidence.ts";
 import { CLIENTS, LOADED } from "../regime.ts";
 import type { Finding, Rule } from "../rule.ts";
+import { hasMeans } from "../state.ts";
 import { GROWTH, grows, trendOf } from "../trend.ts";
 
 /** Least fraction by which the end of a run must exceed the earlier peak. A linear rise from the start gives 0.33. */
@@ -67,4 +71,39 @@ export const growingCourse: Rule = {
   regimes: CLIENTS,
   effect: "warn",
   check: growingCourses,
+};
+
+/** A metric that grows has no mean, so it needs no bound. */
+export const censoredSamples: Rule = {
+  code: "lower-bound",
+  regimes: CLIENTS,
+  effect: "warn",
+  check(e) {
+    const { summaries, wholes = summaries } = e;
+    const growing = growingCourses(e).flatMap(({ metrics }) => metrics);
+    const names = [...new Set(wholes.flatMap(({ censored = {} }) => Object.keys(censored)))].filter(
+      (name) => !growing.includes(name),
+    );
+    return names.map((name) => {
+      const censored = sum(wholes.map((run) => run.censored?.[name] ?? 0));
+      const fraction = censored / sum(wholes.map((run) => run.observed?.[name]?.moments.count ?? 0));
+      const message = `the ${metricInfo(name, []).title} is a lower bound, because ${percent(fraction)} of its samples had not ended when the runs did, and count with their age`;
+      return { metrics: [name], fraction, message };
+    });
+  },
+};
+
+export const missingSamples: Rule = {
+  code: "no-samples",
+  regimes: CLIENTS,
+  effect: "warn",
+  check: ({ measures, summaries, system }, state) =>
+    loadAmong(hasMeans(state) ? measures : [], system.protocol)
+      .filter(
+        (name) => loadInfo(name)?.source === "samples" && !summaries.some((run) => run.observed?.[name]),
+      )
+      .map((name) => ({
+        metrics: [name],
+        message: `the ${metricInfo(name, []).title} has no value, because no write reached a replica other than the node that committed it`,
+      })),
 };

@@ -9,7 +9,7 @@ import { silence } from "../silence.ts";
 import { clientWindow, packetLoss } from "../transport.ts";
 import * as batches from "./batches.ts";
 import { unconfirmedCapacity, unconfirmedLoad } from "./capacity.ts";
-import { growingCourse, risingCourse } from "./courses.ts";
+import { censoredSamples, growingCourse, missingSamples, risingCourse } from "./courses.ts";
 import { freePayloads } from "./free-payloads.ts";
 import { hiddenTail, unseenHolds } from "./holds.ts";
 import { identicalRuns } from "./identical-runs.ts";
@@ -50,6 +50,8 @@ export const RULES: readonly Rule[] = [
   overload.disturbedMetric,
   processes.growingQuantity,
   growingCourse,
+  censoredSamples,
+  missingSamples,
   starvation,
   // The runs still reflect their start.
   timing.coldStart,

@@ -274,6 +274,14 @@ function describe(node: RaftNode): string {
   return parts.join(", ");
 }
 
+const knownMembers = new WeakMap<readonly number[], readonly number[]>();
+
+/** Returns a leader and its peers. The list stays the same object while they do, so a lag need not compare it. */
+function membersWith(peers: readonly number[], id: number): readonly number[] {
+  if (!knownMembers.has(peers)) knownMembers.set(peers, peers.concat(id));
+  return knownMembers.get(peers) as readonly number[];
+}
+
 /**
  * The Raft consensus protocol (Ongaro & Ousterhout, 2014), which replicates a log through an elected leader.
  *
@@ -301,7 +309,10 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
   calls: true,
   executes: true,
   replicatedLog: {
-    progress: ({ id, machine, lead }) => ({ applied: machine.writes, members: lead?.peers.concat(id) }),
+    progress: ({ id, machine, lead }) => ({
+      applied: machine.writes,
+      members: lead ? membersWith(lead.peers, id) : undefined,
+    }),
   },
   sentAfterExecution: ["forwardReply", "replyBatch"],
   scans: true,

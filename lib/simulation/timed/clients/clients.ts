@@ -72,7 +72,7 @@ export class Clients extends Measuring {
   private readonly tagAt: (readonly [id: number, tag: number] | undefined)[] = [];
   private readonly tagCount: number;
   private readonly free: number[] = [];
-  private readonly history: HistoryRecorder | null;
+  private history: HistoryRecorder | null;
   private readonly completion: Completion | null;
   readonly roles: readonly RoleSpec[];
   readonly groups: readonly (RequestGroup | null)[];
@@ -129,6 +129,13 @@ export class Clients extends Measuring {
     if (place.runsHandlers) return;
     place.target = leader;
     if (place.followsLeader) place.colocated = leader;
+  }
+
+  /** Keeps the clients sending after the measured requests have ended, and records no more of them. */
+  runOn(): void {
+    this.measuredLeft = 1;
+    this.nextMilestone = -1;
+    this.history = null;
   }
 
   get inFlight(): number {

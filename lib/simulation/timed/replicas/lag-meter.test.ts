@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { LogProgress } from "../protocol-inspection.ts";
+import type { LogProgress } from "../../protocol-inspection.ts";
 import { joinedLag, LagMeter } from "./lag-meter.ts";
 
 type Step = readonly [time: number, node: number, progress: LogProgress | number | null];
@@ -9,8 +9,11 @@ type Step = readonly [time: number, node: number, progress: LogProgress | number
 function meterAfter(steps: readonly Step[], meter = new LagMeter([1])): LagMeter {
   for (const [time, node, at] of [[0, 0, 0], [0, 1, 0], ...steps] as const) {
     const progress = typeof at === "number" ? { applied: at } : at;
-    if (progress !== null) meter.commit(time, progress);
-    meter.execute(time, node, progress);
+    if (progress === null) meter.crash(time, node);
+    else {
+      meter.commit(time, node, progress);
+      meter.execute(time, node, progress);
+    }
   }
   return meter;
 }

@@ -1,9 +1,13 @@
 /**
  * Integrates the replica lag: the age of the oldest committed write that a running replica has not executed.
  *
- * The lag grows linearly between two changes, so its integral and its peak are exact.
+ * The lag grows linearly between two changes, so its integral and its peak are exact. The meter also tells a
+ * `DelayMeter` which writes each replica has.
  */
-import type { LogProgress } from "../protocol-inspection.ts";
+
+import { largest } from "../../../core/general-metrics.ts";
+import type { LogProgress } from "../../protocol-inspection.ts";
+import type { DelayMeter } from "./delay-meter.ts";
 
 /** The lag of all replicas, or of one, during a period. */
 export interface Lag {
@@ -43,6 +47,8 @@ interface Replica {
   applied: number;
   epoch: number;
   isRunning: boolean;
+  /** False if the node runs, but has given up its copy. */
+  hasCopy: boolean;
 }
 
 const areSame = (a: readonly number[], b: readonly number[] | undefined): boolean =>
@@ -57,53 +63,81 @@ export class LagMeter {
   private readonly survivors = new Map<number, number>();
   private epoch = 0;
   private members: readonly number[] | undefined;
-  private memberSet: ReadonlySet<number> | undefined;
+  /** By node. Without it, every node that has a position is a member. */
+  private membership: readonly boolean[] | undefined;
+  /** The furthest position that any replica has executed. */
+  private furthest = 0;
   /** The position of the replicas that are furthest behind, and their number. Only the last to leave it causes a scan. */
   private least = Number.POSITIVE_INFINITY;
   private laggards = 0;
   private time = 0;
   private all = emptyTrack();
   private readonly tracks: { readonly node: number; track: Track }[];
+  private readonly delays: DelayMeter | undefined;
 
   /** @param nodes the replicas to measure separately */
-  constructor(nodes: readonly number[] = []) {
+  constructor(nodes: readonly number[] = [], delays?: DelayMeter) {
+    this.delays = delays;
     this.tracks = nodes.map((node) => ({ node, track: emptyTrack() }));
   }
 
   /** Records what a node knows to be committed. */
-  commit(time: number, { applied, committed = applied, epoch = 0, members }: LogProgress): void {
+  commit(
+    time: number,
+    node: number,
+    { applied, committed = applied, epoch = 0, members }: LogProgress,
+  ): void {
     this.advance(time);
     if (epoch > this.epoch) this.beginEpoch(epoch, applied);
-    const { committedAt } = this;
+    const { committedAt, delays } = this;
     if (epoch < this.epoch || committed < committedAt.length) return;
-    while (committedAt.length < committed) committedAt.push(this.time);
-    if (members === undefined || areSame(members, this.members)) return;
-    this.members = [...members];
-    this.memberSet = new Set(members);
+    if (members !== undefined && !areSame(members, this.members)) this.setMembers(members);
+    const known = committedAt.length;
+    while (committedAt.length < committed) {
+      committedAt.push(this.time);
+      delays?.commit(this.time, node);
+    }
+    // Some replica may have executed these writes before their commit.
+    if (committed > known && this.furthest > known) this.reportAll();
+  }
+
+  /** Records that a node is down. It keeps its copy. */
+  crash(time: number, node: number): void {
+    this.advance(time);
+    const replica = this.replicas[node];
+    if (!replica?.isRunning) return;
+    replica.isRunning = false;
     this.scan();
   }
 
-  /** Records what a node has executed. The position is null if the node is down or holds no replica. */
+  /** Records what a node has executed. The position is null if the node holds no replica. */
   execute(time: number, node: number, position: Position | null): void {
     this.advance(time);
     const replica = this.replicas[node];
     if (position === null) {
-      if (!replica?.isRunning) return;
-      replica.isRunning = false;
-      this.scan();
+      this.crash(time, node);
+      if (replica !== undefined) replica.hasCopy = false;
       return;
     }
     const { applied, epoch = 0 } = position;
+    this.furthest = Math.max(this.furthest, applied);
     if (replica?.isRunning && replica.epoch === epoch) {
       if (applied <= replica.applied) return;
       const wasLast = this.counts(node) && this.heldBy(replica) === this.least;
       replica.applied = applied;
       if (wasLast && this.heldBy(replica) > this.least && --this.laggards === 0) this.scan();
-      return;
+    } else {
+      if (!replica?.hasCopy) this.delays?.skip(node);
+      const kept = replica?.epoch === epoch ? replica.applied : 0;
+      this.replicas[node] = { applied: Math.max(applied, kept), epoch, isRunning: true, hasCopy: true };
+      this.scan();
     }
-    const kept = replica?.epoch === epoch ? replica.applied : 0;
-    this.replicas[node] = { applied: Math.max(applied, kept), epoch, isRunning: true };
-    this.scan();
+    this.report(node);
+  }
+
+  /** Lists the running replicas that should have the log. */
+  get running(): number[] {
+    return this.replicas.flatMap((_, node) => (this.counts(node) ? node : []));
   }
 
   /** Ends a period, and begins the next. */
@@ -122,14 +156,41 @@ export class LagMeter {
   private beginEpoch(epoch: number, applied: number): void {
     const { committedAt, survivors } = this;
     committedAt.length = Math.min(committedAt.length, applied);
+    this.delays?.truncate(applied);
     for (const [ended, count] of survivors) survivors.set(ended, Math.min(count, applied));
     survivors.set(this.epoch, applied);
     this.epoch = epoch;
     this.scan();
   }
 
+  private setMembers(members: readonly number[]): void {
+    // A new member gets no samples of the writes so far.
+    this.reportAll();
+    const membership = Array.from({ length: largest(members) + 1 }, () => false);
+    for (const node of members) membership[node] = true;
+    this.members = [...members];
+    this.membership = membership;
+    this.scan();
+  }
+
+  private isMember(node: number): boolean {
+    return this.membership === undefined || this.membership[node] === true;
+  }
+
+  private reportAll(): void {
+    if (this.delays !== undefined) for (let node = 0; node < this.replicas.length; node++) this.report(node);
+  }
+
+  private report(node: number): void {
+    const { delays } = this;
+    const replica = this.replicas[node];
+    if (delays === undefined || !replica?.hasCopy) return;
+    if (this.isMember(node)) delays.reach(this.time, node, this.heldBy(replica));
+    else delays.skip(node);
+  }
+
   private counts(node: number): boolean {
-    return this.replicas[node]?.isRunning === true && (this.memberSet?.has(node) ?? true);
+    return this.replicas[node]?.isRunning === true && this.isMember(node);
   }
 
   private heldBy({ applied, epoch }: Replica): number {
