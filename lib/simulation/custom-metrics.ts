@@ -39,6 +39,8 @@ export interface Moment {
   is(node: object): boolean;
 }
 
+type Directed = Pick<MetricInfo, "better">;
+
 /** The definition of a protocol-specific metric. */
 export interface OwnMeasure extends MetricInfo {
   /** Computes the metric from each node's counters over `seconds`. Returns NaN if there is no data. */
@@ -71,7 +73,7 @@ export interface OwnMeasure extends MetricInfo {
 export const timeUntil = <Node extends object>(
   share: number,
   is: (node: Node) => boolean,
-  said: Pick<OwnMeasure, "title" | "meaning" | "better">,
+  said: Pick<OwnMeasure, "title" | "meaning"> & Directed,
 ): OwnMeasure => ({
   dimension: "time",
   ...said,
@@ -88,7 +90,7 @@ export const timeUntil = <Node extends object>(
  * @example observed({ title: "time to first token", meaning: "from the request to the first token" }).dimension; // => "time"
  */
 export const observed = (
-  said: Pick<OwnMeasure, "title" | "meaning" | "better"> & Partial<Pick<OwnMeasure, "dimension">>,
+  said: Pick<OwnMeasure, "title" | "meaning"> & Directed & Partial<Pick<OwnMeasure, "dimension">>,
 ): OwnMeasure => ({ dimension: "time", ...said, of: () => Number.NaN, isObserved: true });
 
 /** The events that a metric counted in one run, and the total that they are measured against. */

@@ -147,7 +147,8 @@ export function readColumn(scope: ColumnScope, given: string, { better }: Column
     settingsAt: (at) =>
       Object.fromEntries(
         settings.map(([key, input]) => {
-          const swept = typeof at.point[key] === "number" ? at.point[key] : undefined;
+          const value = at.point[key];
+          const swept = typeof value === "number" ? value : undefined;
           return [key, settingAt(at, key, Reflect.get(input, "dimension")) ?? swept];
         }),
       ),

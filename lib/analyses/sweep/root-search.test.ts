@@ -36,3 +36,10 @@ test("an unreachable target ends at the limit, with the closest value", async ()
   const [value, error, trials] = await solve((x) => 10 + x, 5);
   assert.deepEqual([value, error.toFixed(2), trials <= 6], [1e-4, "0.69", true]);
 });
+
+test("a search that meets only a flat error up to a limit tries the other side", async () => {
+  const errorAt = async (value: number): Promise<number> => 1 - Math.log(Math.max(1, value));
+  const allowed = (value: number): number => Math.min(1000, Math.max(0.001, value));
+  const { value } = await searchRoot({ start: 1, rises: true, tolerance: 0.01, allowed, errorAt });
+  assert.ok(Math.abs(Math.log(value) - 1) <= 0.01, String(value));
+});

@@ -39,6 +39,13 @@ function stepAfter(trials: readonly Trial[], rises: boolean): number {
   return Math.sign(previous) * (gain > 0 ? limited(secant) : MAX_STEP);
 }
 
+/** Returns a value on the side of the start that has no trial. A flat error may have led the search to the wrong limit. */
+function acrossStart([start, ...others]: readonly Trial[]): number {
+  const sides = new Set(others.map(({ value }) => Math.sign(value - start.value)));
+  const isBracketed = others.some(({ error }) => error > 0 !== start.error > 0);
+  return sides.size === 1 && !isBracketed ? start.value * Math.exp(-[...sides][0] * MAX_STEP) : start.value;
+}
+
 /** Returns the trial with the smallest error. It exceeds the tolerance if no allowed value was found to meet it. */
 export async function searchRoot({ start, rises, tolerance, allowed, errorAt }: RootSearch): Promise<Trial> {
   const trials: Trial[] = [];
@@ -47,7 +54,8 @@ export async function searchRoot({ start, rises, tolerance, allowed, errorAt }: 
     const error = await errorAt(value);
     trials.push({ value, error });
     if (Math.abs(error) <= tolerance) break;
-    value = allowed(value * Math.exp(stepAfter(trials, rises)));
+    const next = allowed(value * Math.exp(stepAfter(trials, rises)));
+    value = next === value ? allowed(acrossStart(trials)) : next;
   }
   return trials.reduce((best, one) => (Math.abs(one.error) < Math.abs(best.error) ? one : best));
 }

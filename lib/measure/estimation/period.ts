@@ -37,7 +37,7 @@ export function watchesFor(
   names: readonly string[],
   protocol: AnyProtocol,
   { system }: Point,
-): Required<Pick<SimulateOptions, "traffic" | "lag">> {
+): Pick<SimulateOptions, "traffic" | "lag"> {
   const lags = names.filter((name) => loadInfo(name)?.watches === "lag");
   const nodes = new Set(lags.flatMap((name) => readNode(name).node ?? []));
   const hasLag = lags.length > 0 && hasOneLog(protocol, system.settings);

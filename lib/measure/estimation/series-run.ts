@@ -28,7 +28,9 @@ export function measureSeries(
   const references = grid.wanted.map((measure) => ({ measure, statistic: "mean" }));
   const load = loadAmong(references, system.protocol);
   const needsHistory = task.histories && grid.wanted.some((name) => name in (protocol.measures ?? {}));
-  const { counted, ...checker } = needsHistory ? historyChecker(protocol, { ...task, warmUp: 0 }) : {};
+  const { counted, ...checker }: ReturnType<typeof historyChecker> = needsHistory
+    ? historyChecker(protocol, { ...task, warmUp: 0 })
+    : {};
   const atBorders: (Counts | undefined)[] = [];
   const tags = countedGroups(system, workload);
   const series = simulateSeries(

@@ -26,7 +26,7 @@ function requireLog(where: string, name: string, points: readonly MeasuredPoint[
 
 /** Returns the lag of all replicas, or of one, in each part of a period. */
 const partsOf = ({ lag = [] }: Period, node: number | undefined): Lag[] =>
-  lag.map(({ all, byNode }) => (node === undefined ? all : byNode[node]));
+  lag.map((part) => (node === undefined ? part : part.byNode[node]));
 
 /** A run is sampled after its first half and its third quarter. A run with batches has equal parts. */
 function courseOf(parts: readonly Lag[]): Course | undefined {

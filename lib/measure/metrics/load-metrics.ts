@@ -110,10 +110,10 @@ function scaled(amount: number, { traffic = [] }: Period, { unit, per }: Traffic
 function trafficPeers(period: Period, count: TrafficCount): Peers {
   const factor = scaled(1, period, count) || 0;
   const nodes = period.utilisation.cpu.length;
-  const [first = [], second = first.map(() => 0)] = amountsOf(period, count).map((part) =>
+  const [first = [], second] = amountsOf(period, count).map((part) =>
     part.slice(0, nodes).map((amount) => factor * amount),
   );
-  return peersAmong(first, second, String);
+  return peersAmong(first, second ?? first.map(() => 0), String);
 }
 
 function trafficMetric(name: string, scope: keyof typeof SCOPES, quantity: keyof typeof QUANTITIES): Metric {

@@ -10,6 +10,7 @@ import type { LoadProfile } from "./load-watch.ts";
 import { type TrafficCounts, trafficBetween } from "./network/traffic.ts";
 import { trafficUntil, watchLoad } from "./readings.ts";
 import type { LagPeriod } from "./replicas/lag-meter.ts";
+import { lagWatchIn } from "./replicas/replica-lag.ts";
 import type { RunResult, SimulateOptions } from "./run.ts";
 
 /** The fields in which a batch differs from its run. `seconds` is its own length. */
@@ -24,9 +25,11 @@ export function watchBatches(
   engine: TimedEngine & Partial<WithProcesses>,
   protocol: AnyProtocol,
   clients: Clients | null,
-  { traffic: hasTraffic, lag }: Pick<SimulateOptions, "traffic" | "lag">,
+  options: Pick<SimulateOptions, "traffic" | "lag">,
   onBorder: () => void,
 ): (throughput: number) => Pick<RunResult, "load" | "batches" | "traffic" | "lag" | "afterWarmUp"> {
+  const hasTraffic = options.traffic;
+  const lag = lagWatchIn(options);
   const batches = clients && new Batches(engine, clients);
   const totals: TrafficCounts[] = [];
   /** The lag before each sample. */

@@ -40,9 +40,9 @@ import { HistoryRecorder, type HistoryRow, type HistorySink } from "./history.ts
 import type { LoadProfile } from "./load-watch.ts";
 import type { SlowWait } from "./long-waits.ts";
 import type { TrafficCounts } from "./network/traffic.ts";
-import type { Delays } from "./replicas/delay-meter.ts";
+import type { SampledDelays } from "./replicas/delay-meter.ts";
 import type { LagPeriod } from "./replicas/lag-meter.ts";
-import type { LagWatch } from "./replicas/replica-lag.ts";
+import { lagWatchIn } from "./replicas/replica-lag.ts";
 import { SteppedRun } from "./stepped-run.ts";
 import { Tracer } from "./tracer.ts";
 import { checkLoad, requireTimeout } from "./workload-checks.ts";
@@ -106,8 +106,8 @@ export interface SimulateOptions {
   readonly queuedCpu?: boolean;
   /** Whether to report the `traffic`. The run then takes a little longer, but has the same course. */
   readonly traffic?: boolean;
-  /** Measures the replica lag, which the result reports as `lag`, and passes delays to `observation`. The run has the same course. */
-  readonly lag?: LagWatch | undefined;
+  /** A `LagWatch`, which only studies create. It adds `lag` to the result, and passes delays to `observation`. */
+  readonly lag?: object | undefined;
   /** A hook that fires once the run has handled many events. */
   readonly long?: LongRun;
   /** A hook that receives the progress of the run. */
@@ -214,7 +214,7 @@ export interface RunResult
   /** The replica lag in consecutive parts of the measured window. Absent without the option `lag`. */
   readonly lag?: readonly LagPeriod[];
   /** Describes the replication delays that the option `lag` samples, by name. */
-  readonly replication?: Readonly<Record<string, Delays>>;
+  readonly replication?: Readonly<Record<string, SampledDelays>>;
   readonly diskWrites: number;
   /** Whether any node's link limited a message at any time, including the warm-up. */
   readonly usedLinks: { readonly egress: boolean; readonly ingress: boolean };
@@ -319,7 +319,8 @@ export function simulateWith(
   const invariants = isLarge && deviants === null ? new ChangedInvariants(protocol) : null;
   const moments = new TimeUntilWatch(invariants?.watched() ?? baseProtocol, nodes);
   const afterFaults = new RecoveryTimes(protocol, checkedMoments(where, protocol, system, workload, options));
-  const watched = afterFaults.watched(options.lag?.watched(moments.watched()) ?? moments.watched());
+  const lag = lagWatchIn(options);
+  const watched = afterFaults.watched(lag?.watched(moments.watched()) ?? moments.watched());
   const recorder = options.record === undefined ? null : new Recorder(watched, options.record);
   const traced = recorder?.listening() ?? watched;
   const engineOptions = engineOptionsOf(protocol, options, tracer, retry, deviants);
@@ -327,7 +328,7 @@ export function simulateWith(
   const counted = protocol.isUserDefined ? new CountedStreams(streams) : null;
   const engine: RunEngine = new Engine(traced, system, clients, counted ?? streams, engineOptions);
   invariants?.listenTo(engine);
-  options.lag?.listenTo(engine, options.observation);
+  lag?.listenTo(engine, options.observation);
   // Without clients, stop as soon as every condition that a `timeUntil` or recovery metric waits for has been
   // met.
   let waits = [moments, afterFaults].filter(({ times }) => Object.keys(times).length > 0).length;
@@ -362,7 +363,7 @@ export function simulateWith(
   const result = { ...resultOf(protocol, engine, clients, history, audits, tracer), ...draws };
   const own = { ...(report ?? result).own, ...moments.times, ...afterFaults.times };
   const observed = { trace: trace(), ...measuredLoad(result.throughput) };
-  const replication = options.lag?.finish(!result.isCut);
+  const replication = lag?.finish(!result.isCut);
   return {
     ...result,
     ...observed,

@@ -16,6 +16,7 @@ import { busiestOver, MACHINE_RESOURCES, type Reading } from "./load-watch.ts";
 import type { TrafficCounts } from "./network/traffic.ts";
 import { trafficBetween } from "./network/traffic.ts";
 import { resourceSampler, trafficUntil } from "./readings.ts";
+import { lagWatchIn } from "./replicas/replica-lag.ts";
 import type { RunResult } from "./run.ts";
 import { type SimulateOptions, simulateWith } from "./run.ts";
 
@@ -135,7 +136,7 @@ class Slicer {
 
   cut(time: number): void {
     const { engine, clients, protocol, border: from } = this;
-    const lag = this.options.lag?.cut(time);
+    const lag = lagWatchIn(this.options)?.cut(time);
     const start = this.borders.at(-1) as Look;
     const end = this.look(time);
     const { middle = end } = this;

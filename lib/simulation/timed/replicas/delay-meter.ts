@@ -8,7 +8,7 @@ export interface DelayNames {
 }
 
 /** What a run knows about a delay, besides its samples. */
-export interface Delays {
+export interface SampledDelays {
   /** The longest delay of each measured write, in the order of their commits. */
   readonly longest: readonly number[];
   /** The number of samples that are only the age of a write that a running replica still lacked. */
@@ -89,7 +89,7 @@ export class DelayMeter {
   }
 
   /** Describes each watched delay, by its name. */
-  results(): Record<string, Delays> {
+  results(): Record<string, SampledDelays> {
     const watched = [this.all, ...this.byNode].flatMap((one) => one ?? []);
     // A write that only its committer has is a hole in the array.
     return Object.fromEntries(

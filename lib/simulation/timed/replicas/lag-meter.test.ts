@@ -20,7 +20,7 @@ function meterAfter(steps: readonly Step[], meter = new LagMeter([1])): LagMeter
 
 /** Returns the area and the peak of the lag until 10 s. */
 function lagOf(...steps: Step[]): number[] {
-  const { area, peak } = meterAfter(steps).cut(10).all;
+  const { area, peak } = meterAfter(steps).cut(10);
   return [area, peak];
 }
 
@@ -71,7 +71,7 @@ test("a single replica has its own lag, over the time for which it runs", () => 
     [3, 1, 1],
     [6, 1, null],
   ];
-  const { all, byNode } = meterAfter(steps).cut(10);
+  const { byNode, ...all } = meterAfter(steps).cut(10);
   assert.deepEqual(all, { seconds: 10, area: 40.5, peak: 9, last: 9 });
   assert.deepEqual(byNode, { 1: { seconds: 6, area: 2, peak: 2, last: 0 } });
 });

@@ -20,8 +20,8 @@ export interface Lag {
   readonly last: number;
 }
 
-export interface LagPeriod {
-  readonly all: Lag;
+/** The lag of all replicas. */
+export interface LagPeriod extends Lag {
   /** The replicas that are measured separately. */
   readonly byNode: Readonly<Record<number, Lag>>;
 }
@@ -144,7 +144,7 @@ export class LagMeter {
   cut(time: number): LagPeriod {
     this.advance(time);
     const period = {
-      all: this.all,
+      ...this.all,
       byNode: Object.fromEntries(this.tracks.map(({ node, track }) => [node, track])),
     };
     this.all = emptyTrack();

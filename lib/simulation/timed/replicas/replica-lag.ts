@@ -13,7 +13,7 @@ import type { LogProgress } from "../../protocol-inspection.ts";
 import type { Command } from "../command-queue.ts";
 import type { Held } from "../disk.ts";
 import type { TimedEngine } from "../engine.ts";
-import type { DelayNames, Delays } from "./delay-meter.ts";
+import type { DelayNames, SampledDelays } from "./delay-meter.ts";
 import { DelayMeter } from "./delay-meter.ts";
 import { LagMeter, type LagPeriod, type Position } from "./lag-meter.ts";
 
@@ -144,7 +144,7 @@ export class LagWatch {
    *
    * @param canGoOn false for a run that a limit has ended
    */
-  finish(canGoOn: boolean): Record<string, Delays> | undefined {
+  finish(canGoOn: boolean): Record<string, SampledDelays> | undefined {
     const { delays, engine, meter } = this;
     if (delays === undefined) return undefined;
     const end = Math.max(engine.end, ...this.ahead.flatMap(({ time, progress }) => (progress ? time : [])));
@@ -240,3 +240,6 @@ export class LagWatch {
     }
   }
 }
+
+export const lagWatchIn = ({ lag }: { readonly lag?: object | undefined }): LagWatch | undefined =>
+  lag instanceof LagWatch ? lag : undefined;
