@@ -76,7 +76,9 @@ export const protocolCodes: typeof protocolCode.protocolCodes = (_where, _names,
  */
 export const formulasReading: typeof protocolFormulas.formulasReading = () => [];
 export const shippedModels: typeof protocolFormulas.shippedModels = () => [];
-export const isShipped: typeof protocolFormulas.isShipped = () => false;
+/** Without the list of shipped models, a page takes any model that reads a system for one. */
+export const isShipped: typeof protocolFormulas.isShipped = (model) =>
+  Reflect.get(model, "fromSystem") !== undefined;
 export const shippedModel: typeof protocolFormulas.shippedModel = needsNode("looking up a model by name");
 export const loadModel: typeof modelFiles.loadModel = needsDisk("loading a model's file");
 

@@ -132,7 +132,7 @@ test("bad input is rejected before any simulation", async () => {
     [queue().sweep({ rate: [10, 20] }), { over }, /must have the same workload, but differ in arrivals/],
     [exact, { between: "sever" }, /did you mean server/],
     [exact, { measure: "capacity" }, /capacity does not depend on rate/],
-    [exact, { measure: "throughput" }, /measure must be capacity or a latency/],
+    [exact, { measure: "capacity.p99" }, /capacity has only one value per run/],
     [exact, { models: { slow: MM1 } }, /unknown key of models "slow"/],
     [exact, { over: { ...over, rate: [1, 2] } }, /over must name one parameter/],
     [exact.compareWith(formula("bare", "S"), { tolerance: 1 }), {}, /steady must have one model/],

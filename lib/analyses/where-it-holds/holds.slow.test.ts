@@ -156,7 +156,7 @@ test("bad input is rejected before any simulation", async () => {
     [queue(), { over, tolerance: -1 }, /tolerance must be finite and >= 0/],
     [queue(), { over, model: "commitLatency = k; k = ? ms" }, /only a sweep fits constants/],
     [queue(), { over, model: "zabCommitLatency" }, /must apply somewhere in the range/],
-    [queue(), { over, measure: "commitLatency.p99" }, /stationLatency must predict commitLatency.p99/],
+    [queue(), { over, measure: "dataRate" }, /must predict dataRate|no default model/],
     [queue().sweep({ servers: [1, 2] }), { over }, /servers must have one value or be listed in over/],
     [two, { over }, /model must name one of the compared models \(mm1Latency, bare\)/],
     [typed, { over }, /raft has no default model/],
