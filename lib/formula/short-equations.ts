@@ -62,8 +62,8 @@ export interface EquationModel extends AnyModel {
   toMathjs(name?: string): MathNode;
 }
 
-/** The name may have a label, as `sentDataRate(node=2)` does. */
-const ASSIGNMENT = /^([A-Za-z][\w.]*(?:\(\w+=[\w -]+\)[\w.]*)?)\s*=(?!=)\s*(.*)$/s;
+/** The name may have a label, as `sentDataRate(node=2)` and `clientLatency(Tokyo)` do. */
+const ASSIGNMENT = /^([A-Za-z][\w.]*(?:\([^()]+\)[\w.]*)?)\s*=(?!=)\s*(.*)$/s;
 const LABEL = /\((.*)\)/;
 /** Matches the name of a statistic, such as `commitLatency.p99`. */
 const DOTTED = /(?<![\w.])[A-Za-z]\w*(?:\.\w+)+/g;
@@ -76,7 +76,7 @@ export const withoutMetric = (text: string): DomainError =>
   new DomainError(`model: ${show(text)} must predict a metric, as in "commitLatency = rtt + fsync"`);
 
 const targetOf = (name: string): string =>
-  name.replace(/[.()= -]+(\w?)/g, (_, first: string) => first.toUpperCase());
+  name.replace(/\W+(\w?)/g, (_, first: string) => first.toUpperCase());
 
 const definedBy = (statement: string): string => targetOf(ASSIGNMENT.exec(statement)?.[1] ?? "");
 
@@ -135,7 +135,7 @@ class Statements {
   /** Returns the LaTeX and the meaning of a name. The user's notation wins, then the field's, then the fallback. */
   private described(name: string, meaning: string, fallback?: string): Pick<Quantity, "tex" | "meaning"> {
     const [stem, statistic] = name.replace(LABEL, "").split(".");
-    const label = LABEL.exec(name)?.[1].replaceAll("_", " ");
+    const label = LABEL.exec(name)?.[1].replace(/[^A-Za-z0-9=]+/g, " ");
     const marks = [statistic, label]
       .flatMap((one) => one ?? [])
       .join(", ")
@@ -205,6 +205,8 @@ class Statements {
     };
     if (metric) this.predicts[metric.reference] = target;
     const shown = metric ? undefined : this.vocabulary.unjudged?.(name);
+    if (!metric && shown === undefined && LABEL.test(name) && !this.vocabulary.needsNoMetric)
+      throw new DomainError(`${where} must define a plain name or a metric, got ${name}`);
     if (shown !== undefined) this.unjudged[shown] = target;
     this.rights[target] = converted;
   }

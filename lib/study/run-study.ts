@@ -5,6 +5,7 @@ import type { Calibration } from "../core/spec/calibration.ts";
 import { compareSpec } from "../measure/comparison/compare-spec.ts";
 import { type CompareOptions, forMetrics } from "../measure/comparison/comparison.ts";
 import { loadModel } from "../measure/comparison/model-file.ts";
+import { columnMetrics } from "../measure/metrics/computed-metrics.ts";
 import { mergeRunOptions, type RunOptions, readRunOptions } from "../measure/planning/options.ts";
 import type { PointPlan } from "../measure/planning/plan.ts";
 import { gridFactors, type PointShape } from "../measure/planning/points.ts";
@@ -143,7 +144,7 @@ function unprintablePart({
 /** Returns the study whose models are compared on the metrics that it measures. */
 function withMetrics<P extends PointShape>(open: OpenStudy<P>, options: RunOptions): OpenStudy<P> {
   const { study } = open;
-  const measures = readRunOptions(options).measures ?? mainQuantityOf(study);
+  const measures = readRunOptions(options).measures ?? [...columnMetrics(), ...mainQuantityOf(study)];
   const compared = study.compared.map((spec) => forMetrics(spec, measures));
   return compared.every((spec, i) => spec === study.compared[i]) ? open : open.copy({ compared });
 }

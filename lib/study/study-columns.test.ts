@@ -86,3 +86,24 @@ slow("a cost fitted to a column serves a study without that column", async () =>
   near(Number(fitted.systemAt({}).settings.serviceTime), 0.004, 0.05);
   assert.match(String((await fitted.run({ ...RUN, runs: 2, operations: 100 })).table()), /Fitted to a wait/);
 });
+
+slow("a column is the main metric for a function, for measurements, and for the precision", async () => {
+  const subject = WAITING.compareWith(() => waitOf(0.005)).withMeasurements([{ "wait (ms)": 5.2 }]);
+  const result = await subject.run({ ...RUN, precision: 0.04 });
+  const [{ comparisons, measures }] = result.rows;
+  assert.deepEqual(
+    comparisons.map(({ measure, verdict }) => [measure, verdict]),
+    [["wait", "agrees"]],
+  );
+  assert.ok(Number(measures.wait?.halfWidth) <= 0.04 * waitOf(0.005), String(measures.wait?.halfWidth));
+  assert.equal(result.measurements[0].metric, "wait");
+});
+
+slow("a column and a formula can name the latency of one site", async () => {
+  const sites = study(scenario("raft", { testbed: "regions", rate: 100, operations: 300, by: "site" }));
+  const result = await sites.compareWith("clientLatency(Tokyo) = 1 s").run({ ...RUN, runs: 5 });
+  const [{ comparisons, measures }] = result.withColumn("half = clientLatency(Tokyo) / 2").rows;
+  assert.deepEqual([comparisons[0].measure, comparisons[0].verdict], ["clientLatency(Tokyo)", "differs"]);
+  near(Number(measures.half?.mean), Number(measures["clientLatency(Tokyo)"]?.mean) / 2);
+  assert.throws(() => result.withColumn("each = dataRate / nodes"), /did not measure dataRate; add it to/);
+});

@@ -2,7 +2,7 @@
 
 import { capacitiesOf, type KneeRequest, type KneeRow } from "../analyses/sweep/capacity.ts";
 import { capacityTable } from "../analyses/sweep/capacity-table.ts";
-import { withComputedColumn } from "../analyses/sweep/computed-column.ts";
+import { columnsOf, withComputedColumn } from "../analyses/sweep/computed-column.ts";
 import { withLastModel } from "../analyses/sweep/model-notes.ts";
 import {
   type OverTimeOptions,
@@ -25,6 +25,7 @@ import { DERIVED } from "../formula/solvers.ts";
 import type { PointFunctions } from "../measure/comparison/compare-spec.ts";
 import type { ComparableModel, CompareOptions, CompareSpec } from "../measure/comparison/comparison.ts";
 import { ONLY_RUN_DERIVES } from "../measure/comparison/stated-model.ts";
+import { computedMetrics } from "../measure/metrics/computed-metrics.ts";
 import {
   type MeasureReference,
   type MetricName,
@@ -34,7 +35,7 @@ import {
 import { type PointSelector, readSelector } from "../measure/planning/point-selector.ts";
 import { type PointShape, pointKey } from "../measure/planning/points.ts";
 import { warmUpText } from "../measure/planning/run-lengths.ts";
-import { viewsAsRun } from "../results/as-run.ts";
+import { asRun, viewsAsRun } from "../results/as-run.ts";
 import { timesIn } from "../results/breakdowns.ts";
 import { withFitted } from "../results/calibration.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
@@ -102,6 +103,7 @@ import { studyTable, type TableOptions } from "../views/tables/study-table.ts";
 import { shownAs, type TextTable } from "../views/tables/text-table.ts";
 import type { Study } from "./study.ts";
 import { studyAsRun } from "./study-as-run.ts";
+import { withColumnsInViews } from "./study-columns.ts";
 
 /** The result of a study: one row per point in sweep order, with methods for tables, charts, and export. */
 export class StudyResult<P extends PointShape = PointShape>
@@ -393,7 +395,12 @@ export class StudyResult<P extends PointShape = PointShape>
    * @throws UsageError if no model has a verdict
    */
   async whyItDiffers(options: GapOptions<P> = {}): Promise<GapResult> {
-    return (await import("../analyses/where-it-holds/gap.ts")).explainGap(this, options as GapOptions);
+    const { explainGap } = await import("../analyses/where-it-holds/gap.ts");
+    if (this.facts.columns === undefined) return explainGap(this, options as GapOptions);
+    const columns = asRun([this], () => columnsOf(this, this.study.units));
+    return computedMetrics.during(columns, async () =>
+      withColumnsInViews(await explainGap(this, options as GapOptions)),
+    );
   }
 
   /** Replays one run of processes, and returns what each waited for and held, as rows. Their `plot()` draws a timeline. */

@@ -21,7 +21,7 @@ import { scaledParameterWarnings, withWarnings } from "../measure/diagnosis/scal
 import { longRuns, studyRuns } from "../measure/estimation/single-run.ts";
 import { openRunner } from "../measure/execution/backend.ts";
 import { partOf, splitIntoParts } from "../measure/execution/part.ts";
-import { computedMetric, declaredColumns } from "../measure/metrics/computed-metrics.ts";
+import { columnMetrics, computedMetric, declaredColumns } from "../measure/metrics/computed-metrics.ts";
 import {
   type MeasureReference,
   momentsAmong,
@@ -144,7 +144,7 @@ export class SweepRun<P extends PointShape> {
         study: this.study,
         name: this.study.title,
         settings: facts.settings,
-        measures: [...facts.measures, ...columnInputs()],
+        measures: [...facts.measures, ...columnMetrics()],
         shown: stated,
         compared: this.parts.compared,
         predictions: planned.predictions,
@@ -221,9 +221,10 @@ export class SweepRun<P extends PointShape> {
     plans: readonly PointPlan[],
     facts: Pick<RunFacts, "measures" | "settings" | "setup">,
   ): Measurement[] {
+    const measures = [...columnMetrics(), ...facts.measures];
     return (this.parts.measured ?? []).reduce<Measurement[]>(
       (earlier, [source, options]) =>
-        addMeasurements(measuredScope(this.study, plans, facts), earlier, source, options),
+        addMeasurements(measuredScope(this.study, plans, { ...facts, measures }), earlier, source, options),
       [],
     );
   }

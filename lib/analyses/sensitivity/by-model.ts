@@ -67,6 +67,17 @@ function findModel(
     );
   const { spec, outputs } = reader;
   const { model } = spec;
+  if (!(outputs[0] in model.outputs)) {
+    const found = predict(spec, {
+      point: centre,
+      system: from.systemAt(centre),
+      workload: from.workloadAt(centre),
+    });
+    if (found.unstable === null && found.outputs?.[outputs[0]] === undefined)
+      throw new UsageError(
+        `${where}: no model predicts ${referenceText(reference)} for this ${protocol}. Simulate it, or supply a model with compareWith`,
+      );
+  }
   return {
     model: model.id,
     valueAt: (point) => {

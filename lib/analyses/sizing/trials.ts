@@ -380,8 +380,10 @@ function failureOf(diagnosis: Diagnosis): string | null {
   if (state === "unsettled" && isAtCapacity)
     return `the ${bottleneck?.resource} is saturated, and the runs never reach a steady state`;
   return (
-    warnings.find(({ kind, code }) => kind === "overload" || (hidesStarvation && code === "starved"))
-      ?.message ?? null
+    warnings.find(
+      ({ kind, code }) =>
+        kind === "overload" || code === "lower-bound" || (hidesStarvation && code === "starved"),
+    )?.message ?? null
   );
 }
 

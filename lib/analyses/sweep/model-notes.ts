@@ -175,7 +175,13 @@ export function withLastModel(
     };
   });
   const added = [...equationNotes(spec), ...bitNotes(spec, judged), ...unusedNotes([spec], measures)];
-  const all = { rows: judged, compared, notes: [...notes, ...added] };
+  const isCovered = judged.every(({ comparisons }) =>
+    measures.every((metric) =>
+      comparisons.some((one) => one.measure === referenceText(metric) && one.verdict),
+    ),
+  );
+  const kept = notes.filter(({ code }) => !(isCovered && code === "no-model"));
+  const all = { rows: judged, compared, notes: [...kept, ...added] };
   if (!spec.model.unknowns?.length) return all;
   requirePointsToFit(spec, predictions);
   return withFit(all, index);

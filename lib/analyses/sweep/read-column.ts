@@ -51,8 +51,9 @@ export interface ColumnScope {
 }
 
 export const WHERE = "withColumn";
-/** Matches a name with any label and statistic, such as `commitLatency.p99.9` or `sentDataRate(node=2)`. */
-const NAME = /(?<![\w.])[A-Za-z]\w*(?:\.\w+)*(?:\(\w+=[\w -]+\)(?:\.\w+)*)?/g;
+/** Matches a name with any label and statistic, such as `commitLatency.p99.9`, `clientLatency(Tokyo)`, or `sentDataRate(node=2)`. */
+const NAME =
+  /(?<![\w.])(?:(?:commitLatency|clientLatency|fraction)\([^()]+\)|[A-Za-z]\w*(?:\.\w+)*(?:\(\w+=[\w -]+\))?)(?:\.\w+)*/g;
 /** The cost of an interval triples with each further metric. */
 const MAX_METRICS = 8;
 
@@ -91,7 +92,11 @@ function withPlainNames(
   const plain = text.replace(NAME, (name) => {
     if (isUsersName(name, scope, defined)) return name;
     const reference = referenceIn(name, scope);
-    if (!reference || !scope.hasMetric(reference.measure)) return name;
+    if (!reference) return name;
+    if (!scope.hasMetric(reference.measure)) {
+      if (!isLoad(reference.measure) || Object.hasOwn(scope.units, name)) return name;
+      throw new UsageError(`${WHERE}: the runs did not measure ${name}; add it to the option measure`);
+    }
     const key = name.replace(/\W+/g, "_");
     named.set(key, reference);
     return key;

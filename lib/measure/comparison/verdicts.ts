@@ -102,7 +102,10 @@ function steadyVerdict(state: LoadState): Verdict {
 }
 
 const isAbout = ({ metrics }: Warning, measure: string): boolean =>
-  metrics?.some((name) => `${measure}.`.startsWith(`${name}.`)) ?? true;
+  metrics === undefined ||
+  simulatedMetrics([{ measure, statistic: "mean" }]).some((one) =>
+    metrics.some((name) => `${one.measure}.`.startsWith(`${name}.`)),
+  );
 
 /**
  * Whether a warning about the length of the runs can explain why a model differs. Missed busy periods only lower the

@@ -22,10 +22,12 @@ import { type Evidence, evidenceOf } from "../diagnosis/evidence.ts";
 import { heavyQueues, unseenHolds } from "../diagnosis/rules/holds.ts";
 import { hasFewDraws, identicalDifferences, identicalRuns } from "../diagnosis/rules/identical-runs.ts";
 import { hasMeans, type Runs } from "../diagnosis/state.ts";
+import { columnInterval } from "../estimation/column-values.ts";
 import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "../estimation/control-variates.ts";
+import { columnIn } from "../estimation/estimates.ts";
 import { runsForRecovery } from "../estimation/rare-tails.ts";
 import type { Pilot, RunSummary, StudyTask } from "../estimation/task.ts";
-import { simulatedMetrics } from "../metrics/computed-metrics.ts";
+import { computedMetric, simulatedMetrics } from "../metrics/computed-metrics.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import { LOCKED_DISKS, settingsAt } from "../planning/batches.ts";
 import { CHEAP_REQUESTS, costFactorOf } from "../planning/cycles.ts";
@@ -44,6 +46,7 @@ import { checkPrecision, runsForTails, stoppingFactor, stoppingInterval } from "
 export interface RunContext {
   readonly settings: RunSettings;
   readonly measures: readonly MeasureReference[];
+  readonly columns?: readonly MeasureReference[];
   /** Further loads to measure. They decide neither the length nor the number of the runs. */
   readonly shown?: readonly MeasureReference[] | undefined;
   readonly executor: Executor;
@@ -151,9 +154,10 @@ export async function runPoint(planned: PointPlan, context: RunContext): Promise
 
 /** Runs points together, as `runPoint` runs one. A point gets no more runs once it is found to have no steady state. */
 export async function runGroup(planned: readonly PointPlan[], asked: RunContext): Promise<PointOutcome[]> {
-  // The precision applies to the metrics behind a computed column.
+  // The runs measure the metrics behind a computed column. The precision applies to them and to the column.
   const inputs = simulatedMetrics(asked.measures);
-  const context = inputs.length > 0 ? { ...asked, measures: inputs } : asked;
+  const columns = asked.measures.filter(({ measure }) => computedMetric(measure));
+  const context = inputs.length > 0 ? { ...asked, measures: inputs, columns } : asked;
   const { targetsOf } = context;
   const plans = await Promise.all(planned.map((plan) => withMeasuredRate(built(plan), context)));
   // A load that is too high to simulate is diagnosed without runs.
@@ -418,14 +422,22 @@ async function runAtLength(
 function intervalsOf(
   open: readonly Sample[],
   targets: readonly PrecisionTarget[] | undefined,
-  { measures, settings: { precision, level } }: RunContext,
+  { measures, columns = [], settings: { precision, level } }: RunContext,
   allowed: number,
 ): (Interval | undefined)[] {
   const [{ control, summaries, evidence }] = open;
+  const intervalFor = (one: MeasureReference): Interval | undefined => {
+    const column = columnIn(summaries, one.measure);
+    if (column === undefined)
+      return control?.stoppingInterval(summaries, one, level) ?? stoppingInterval(evidence, one, allowed);
+    const inputs = column.reads.flatMap((input) => intervalFor(input) ?? []);
+    if (inputs.length < column.reads.length) return undefined;
+    const interval = columnInterval(column.valueAt, inputs, level, summaries.length);
+    return Number.isNaN(interval?.low) ? undefined : interval;
+  };
+  // More runs cannot give a value to a column that has none at this point.
   if (targets === undefined)
-    return measures.map(
-      (one) => control?.stoppingInterval(summaries, one, level) ?? stoppingInterval(evidence, one, allowed),
-    );
+    return [...measures.map(intervalFor), ...columns.flatMap((one) => intervalFor(one) ?? [])];
   const caution = highest(open, (point) =>
     highest(measures, (one) => stoppingFactor(point.evidence, one, allowed)),
   );

@@ -57,3 +57,9 @@ export const simulatedMetrics = (references: readonly Input[]): readonly Input[]
   computedMetrics.value?.size
     ? references.flatMap((one) => computedMetric(one.measure)?.inputs ?? one)
     : references;
+
+/** Lists the study's columns as metrics. The last that was declared is the main one, so it comes first. */
+export const columnMetrics = (): Input[] =>
+  declaredColumns()
+    .map(({ name }) => ({ measure: name, statistic: "mean" }))
+    .reverse();

@@ -97,3 +97,59 @@ test("a write that is still missing counts with its age, and makes the value a l
     ["undecided", ["lower-bound"]],
   );
 });
+
+test("a crash at time 0 is like one a nanosecond later", async () => {
+  for (const lasts of ["", " lasts=1s"]) {
+    const [atOnce, later] = await Promise.all(
+      ["0s", "1ns"].map(async (at) => {
+        const system = scenario("raft", { rate: 100, operations: 500, timeout: "2 s" }, [
+          `crash node=2 at=${at}${lasts}`,
+        ]);
+        const measure = ["replicationDelay", "replicaLag", "dataRate"];
+        const { rows } = await study(system).run({ ...RUN, measure });
+        return measure.map((name) => Number(rows[0].measures[name]?.mean));
+      }),
+    );
+    for (const [i, value] of atOnce.entries()) near(value, later[i], 0.05);
+  }
+});
+
+const STANDBY = {
+  mode: "asynchronous",
+  rtt: "10 ms",
+  rate: 100,
+  duration: "20 s",
+  warmUp: 0,
+  timeout: "1 s",
+};
+
+test("an outage shows in its interval wherever it lies in a run", async () => {
+  const system = scenario("primary-backup", STANDBY, ["partition groups=0,1|2 at=12.5s lasts=1.5s"]);
+  const result = await study(system).run({ ...RUN, measure: "replicaLag" });
+  near(result.overTime("replicaLag", { interval: 4 })[3].estimate, 1.5 ** 2 / 2 / 4, 0.1);
+});
+
+test("a step in the delay is no growth, and a backlog that a schedule never drains is one", async () => {
+  const step = await study(scenario("primary-backup", STANDBY, ["delay extra=20ms at=12s"])).run(DELAY);
+  near(Number(step.rows[0].measures.replicationDelay?.mean), 0.005 + 0.4 * 0.02, 0.05);
+  const { rate: _, ...others } = STANDBY;
+  const slow = { cores: 4, serialExecution: true, machine: "node 1: cpuExecute=2ms" };
+  const rising = { ...others, ...slow, schedule: "0 s=300/s,10 s=300/s,10 s=600/s,20 s=600/s" };
+  const { rows } = await study(scenario("primary-backup", rising)).run(DELAY);
+  assert.equal(rows[0].measures.replicationDelay, null);
+});
+
+test("a lower bound confirms neither a column nor a target", async () => {
+  const far = study(
+    scenario("primary-backup", { ...ASYNC, rtt: "100 s", rate: 1, operations: 2, warmUp: 0 }),
+  );
+  const twice = "twice = 2 * replicationDelay";
+  const early = await far.withColumn(twice).compareWith("twice = 20 s", { tolerance: 1 }).run(RUN);
+  const late = (await far.run(DELAY)).withColumn(twice).compareWith("twice = 20 s", { tolerance: 1 });
+  for (const { rows } of [early, late]) assert.equal(rows[0].comparisons.at(-1)?.verdict, "undecided");
+  const sized = study(
+    scenario("primary-backup", { ...ASYNC, rtt: "1000 s", rate: 10, operations: 10, warmUp: 0 }),
+  );
+  const { answer } = await sized.size({ nodes: [2, 3] }, { ...RUN, meet: "replicationDelay <= 30 s" });
+  assert.equal(answer, null);
+});

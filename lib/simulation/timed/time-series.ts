@@ -136,7 +136,9 @@ class Slicer {
 
   cut(time: number): void {
     const { engine, clients, protocol, border: from } = this;
-    const lag = lagWatchIn(this.options)?.cut(time);
+    const watch = lagWatchIn(this.options);
+    watch?.cut(time);
+    const lag = watch?.periods.splice(0);
     const start = this.borders.at(-1) as Look;
     const end = this.look(time);
     const { middle = end } = this;
@@ -156,7 +158,7 @@ class Slicer {
         outcome: protocol.outcome?.(engine.states, engine) ?? {},
         load: { from: start.time, to: time, busiest, peers, ...(serial && { serial }) },
         ...(totals.length > 0 && { traffic: [0, 1].map((i) => trafficBetween(totals[i], totals[i + 1])) }),
-        ...(lag && { lag: [lag] }),
+        ...(lag && { lag }),
       },
     });
     this.borders.push(end);

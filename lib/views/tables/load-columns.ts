@@ -100,7 +100,8 @@ export function loadColumns(
 ): Column[] {
   const metrics = statedMetrics(rows).filter((metric) => !shown.map(referenceText).includes(metric));
   const stated = metrics.flatMap((metric) => statedColumns(result, rows, metric));
-  const usual = metrics.includes(UTILIZATION) ? [] : usualColumns(result, rows);
+  const hasUtilization = [...metrics, ...shown.map(referenceText)].includes(UTILIZATION);
+  const usual = hasUtilization ? [] : usualColumns(result, rows);
   return widthOf([...others, ...usual, ...stated]) <= MAX_WIDTH ? [...usual, ...stated] : stated;
 }
 

@@ -3,6 +3,8 @@
 import { average, sum } from "../../../core/math/sum.ts";
 import { formatQuantity } from "../../../core/units.ts";
 import { percent } from "../../../core/words.ts";
+import { protocolNamed } from "../../../protocols/index.ts";
+import { hasOneLog } from "../../../simulation/timed/replicas/replica-lag.ts";
 import { loadInfo } from "../../metrics/load-metrics.ts";
 import type { Course } from "../../metrics/metric.ts";
 import { loadAmong, metricInfo } from "../../metrics/metrics.ts";
@@ -38,14 +40,19 @@ export function keepsRising(
     courses.map(({ means }) => means),
     level,
   );
-  const isAbove = average(courses.map(({ last, peaks }) => last - peaks[0])) > 0;
+  // A fault may raise the value in one step, after which it stays level.
+  const earlier = ({ peaks }: Course): number =>
+    isDisturbed ? (1 + margin / 2) * Math.max(peaks[0], peaks[1]) : peaks[0];
+  const isAbove = average(courses.map((one) => one.last - earlier(one))) > 0;
   return isAbove && grows(trend, Math.min(GROWTH, measured / 4) * trend.first);
 }
 
-/** Describes each metric that grows. Under a schedule or a burst, a rise is a part of the question. */
+/** Describes each metric that grows. Under a schedule or a burst, a rise is a part of the question, unless a backlog never drains. */
 export function growingCourses(e: Evidence): (Finding & { readonly metrics: readonly string[] })[] {
   const { summaries, wholes = summaries, system, regime } = e;
-  const applies = LOADED.includes(regime) || (CLIENTS.includes(regime) && system.faults?.some(neverEnds));
+  const isOverloaded = regime === "changing" && e.overloaded !== undefined;
+  const hasLastingFault = CLIENTS.includes(regime) && system.faults?.some(neverEnds);
+  const applies = LOADED.includes(regime) || isOverloaded || hasLastingFault;
   return Object.keys(applies ? { ...wholes[0]?.courses } : {}).flatMap((name) => {
     const courses = wholes.flatMap((run) => run.courses?.[name] ?? []);
     if (!keepsRising(courses, e)) return [];
@@ -102,8 +109,13 @@ export const missingSamples: Rule = {
       .filter(
         (name) => loadInfo(name)?.source === "samples" && !summaries.some((run) => run.observed?.[name]),
       )
-      .map((name) => ({
-        metrics: [name],
-        message: `the ${metricInfo(name, []).title} has no value, because no write reached a replica other than the node that committed it`,
-      })),
+      .map((name) => {
+        const reason = hasOneLog(protocolNamed(system.protocol), system.settings)
+          ? "no write reached a replica other than the node that committed it"
+          : `${system.protocol} has no single replicated log`;
+        return {
+          metrics: [name],
+          message: `the ${metricInfo(name, []).title} has no value, because ${reason}`,
+        };
+      }),
 };

@@ -129,6 +129,9 @@ export class FaultyNodes extends TimedEngine {
     this.self = node;
     this.clock = this.now;
     this.own?.keep(node);
+    // A node that crashed at time 0 has booted while it was down, and still holds that core and those timers.
+    this.cores?.reset(node);
+    this.timers.reset(node);
     const before = this.states[node];
     this.states[node] = this.protocol.boot(this, this.durable.held[node]);
     this.protocol.countOn?.(this.states[node], before);

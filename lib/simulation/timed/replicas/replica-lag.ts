@@ -64,6 +64,8 @@ const isUnchanged = (before: LogProgress | null | undefined, after: LogProgress 
     : before === after;
 
 export class LagWatch {
+  /** The periods that a time plot has not taken yet. The samples of the load also end one, within its intervals. */
+  readonly periods: LagPeriod[] = [];
   private readonly meter: LagMeter;
   /** The changes that lie ahead of the current event, because their handlers waited for a CPU. Earliest first. */
   private readonly ahead: Change[] = [];
@@ -118,16 +120,7 @@ export class LagWatch {
     if (crash === undefined) return;
     engine.crash = (node) => {
       crash(node);
-      this.settle(engine.eventTime);
-      this.backlogs.delete(node);
-      this.reported[node] = undefined;
-      const last = this.ahead.filter((change) => change.node === node).at(-1);
-      this.add({
-        time: Math.max(engine.eventTime, last?.time ?? 0),
-        node,
-        progress: undefined,
-        executed: "crashed",
-      });
+      this.afterCrash(node);
     };
   }
 
@@ -135,7 +128,8 @@ export class LagWatch {
   cut(time: number): LagPeriod {
     this.settle(time);
     this.delays?.open();
-    return this.meter.cut(time);
+    this.periods.push(this.meter.cut(time));
+    return this.periods[this.periods.length - 1];
   }
 
   /**
@@ -165,6 +159,15 @@ export class LagWatch {
     return delays.results();
   }
 
+  private afterCrash(node: number): void {
+    const { eventTime } = this.engine;
+    this.settle(eventTime);
+    this.backlogs.delete(node);
+    this.reported[node] = undefined;
+    const last = this.ahead.filter((change) => change.node === node).at(-1);
+    this.add({ time: Math.max(eventTime, last?.time ?? 0), node, progress: undefined, executed: "crashed" });
+  }
+
   private afterHandler(progress: LogProgress | null): void {
     const { self: node, reached: time, eventTime } = this.engine;
     const before = this.reported[node];
@@ -174,6 +177,8 @@ export class LagWatch {
       const waits = progress !== null && this.defer(node, time, before, progress);
       this.add({ time, node, progress: progress ?? undefined, executed: waits ? undefined : progress });
       this.settle(eventTime);
+      // A crash at time 0 precedes the first boot.
+      if (this.engine.states.length <= node && !this.engine.isNodeUp(node)) this.afterCrash(node);
     }
     this.lastCommand = null;
   }
