@@ -107,3 +107,8 @@ slow("a column and a formula can name the latency of one site", async () => {
   near(Number(measures.half?.mean), Number(measures["clientLatency(Tokyo)"]?.mean) / 2);
   assert.throws(() => result.withColumn("each = dataRate / nodes"), /did not measure dataRate; add it to/);
 });
+
+test("a column can read only the metrics that its study's systems have", async () => {
+  const foreign = QUEUE.withColumn("twice = 2 * leaderChanges");
+  await assert.rejects(async () => foreign.run(RUN), /unknown setting "leaderChanges"/);
+});

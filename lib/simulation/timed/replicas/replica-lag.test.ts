@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { protocolNamed, scenario, simulateRun, study } from "../../../index.ts";
+import { LagWatch } from "./replica-lag.ts";
+
+const FREE = {
+  cpuReceive: 0,
+  cpuSend: 0,
+  bandwidth: "none",
+  rtt: "2 ms",
+  nodes: 2,
+  arrivals: "deterministic",
+};
+
+/** Returns the distinct delays at node 1 in ms, and the run's periods of lag. */
+function watched(system: string, settings: Record<string, string | number | boolean>) {
+  const subject = study(scenario(system, { ...FREE, ...settings }));
+  const delays = new Set<number>();
+  const { lag = [] } = simulateRun(protocolNamed(system), subject.systemAt({}), subject.workloadAt({}), {
+    seed: 1,
+    warmUp: 8,
+    operations: 41,
+    lag: new LagWatch([], { byNode: { 1: "delay" } }),
+    observation: (_, value) => delays.add(Number((1000 * value).toFixed(3))),
+  });
+  return { delays: [...delays].sort((a, b) => a - b), lag };
+}
+
+test("a backup has a write after the way, its execution, and its fsync", () => {
+  const backup = { mode: "asynchronous", rate: 10 };
+  const { delays, lag } = watched("primary-backup", backup);
+  assert.deepEqual([delays, lag.map(({ seconds }) => Math.round(seconds))], [[1], [2, 1, 1]]);
+  assert.deepEqual(watched("primary-backup", { ...backup, machine: "node 1: cpuExecute=3ms" }).delays, [4]);
+  assert.deepEqual(watched("primary-backup", { ...backup, machine: "node 1: fsync=5ms" }).delays, [6]);
+});
+
+test("the writes of a batch are executed one after another", () => {
+  const batches = {
+    rate: 100,
+    batchMax: 4,
+    batchDelay: "45 ms",
+  };
+  const { delays } = watched("raft", { ...batches, machine: "node 1: cpuExecute=3ms" });
+  assert.deepEqual(
+    delays.map((delay) => delay - delays[0]),
+    [0, 3, 6, 9],
+  );
+});
