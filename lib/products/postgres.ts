@@ -2,6 +2,7 @@
 
 import { DomainError } from "../core/errors.ts";
 import { originOf } from "../core/spec/origin.ts";
+import { realPlacement, realSiteNames } from "../core/spec/real-sites.ts";
 import { namedBackups, nodeOfBackup } from "../protocols/replication/primary-backup/backup-names.ts";
 import { POSTGRES_COSTS, POSTGRES_DELAY_WITHOUT_DISK } from "./costs.ts";
 import { nativeDuration } from "./durations.ts";
@@ -63,16 +64,12 @@ function standbys(value: string, setting: SettingLookup): Assignments {
 /** Says which nodes were assumed for names that state none, if the choice can change the latency. */
 function guessedStandbys(value: string, { system, setting }: ProductQuestion): string | undefined {
   const { isAny, count, names } = standbyList(value);
-  const { sites, placement } = system.network;
+  const placement = realPlacement(system.network);
   const [primary, available] = [Number(system.settings.initialLeader), placement.length - 1];
   const areAlike =
     new Set(placement.filter((_, node) => node !== primary)).size < 2 && !system.machines?.length;
   if (areAlike || system.settings.mode !== "semi-synchronous" || setting("backups") !== "") return undefined;
-  const named = namedBackups(
-    names,
-    placement.map((site) => sites[site]),
-    primary,
-  );
+  const named = namedBackups(names, realSiteNames(system.network), primary);
   if ((isAny ? named.length : count) >= available) return undefined;
   const guesses = named.flatMap(({ name, number, isGuess }) =>
     isGuess ? `${name} is node ${nodeOfBackup(number, primary)}` : [],

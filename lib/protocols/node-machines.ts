@@ -7,6 +7,7 @@ import { checkNames, DomainError, show, unknownName } from "../core/errors.ts";
 import { checkNumber, type ParameterTable, type ValuesOf } from "../core/settings/parameters.ts";
 import { CPU_SETTINGS, domainOf } from "../core/settings/shared-settings.ts";
 import type { FaultSpec } from "../core/spec/fault-types.ts";
+import { nodesAtSite } from "../core/spec/real-sites.ts";
 import type { CpuSpec, DiskSpec, NetworkSpec, NodeMachine } from "../core/spec/system.ts";
 import { type BandwidthInput, parseQuantity } from "../core/units.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
@@ -71,9 +72,10 @@ function bandwidthOf(where: string, { bandwidth }: OwnMachine): { bandwidth?: nu
 export function expandRoleFaults(
   { name, role }: AnyProtocol,
   faults: readonly FaultSpec[],
-  { sites, placement }: NetworkSpec,
+  network: NetworkSpec,
   settings: ValuesOf<ParameterTable>,
 ): FaultSpec[] {
+  const { sites, placement } = network;
   return faults.flatMap((spec): FaultSpec[] => {
     if (!("node" in spec) || (spec.role ?? spec.site) === undefined) return [spec];
     const { role: wanted, site, ...plain } = spec;
@@ -90,7 +92,7 @@ export function expandRoleFaults(
     }
     if (site !== undefined) {
       if (!sites.includes(site)) throw unknownName(where, "site", site, sites);
-      nodes = nodes.filter((node) => sites[placement[node]] === site);
+      nodes = nodesAtSite(network, site).filter((node) => nodes.includes(node));
       if (nodes.length === 0)
         throw new DomainError(`${where}: site must have a ${wanted ?? "node"}, got ${site}, which has none`);
     }

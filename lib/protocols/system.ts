@@ -13,6 +13,7 @@ import type { FaultSpec } from "../core/spec/fault-types.ts";
 import { withAttachedNotes } from "../core/spec/file-notes.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
 import { FREE_CPU } from "../core/spec/machines.ts";
+import { occupiedSites, realSiteNames } from "../core/spec/real-sites.ts";
 import { checkMachineKeys } from "../core/spec/spec-fields.ts";
 import type { CpuSpec, DiskSpec, NetworkSpec, NodeMachine, SystemSpec } from "../core/spec/system.ts";
 import {
@@ -123,8 +124,8 @@ export function factsOf(system: DiskLayout): SystemFacts {
   return {
     nodes: network.placement.length,
     longestRtt: longestRtt(network, "nodes"),
-    regions: new Set(network.placement).size,
-    sites: network.placement.map((site) => network.sites[site]),
+    regions: occupiedSites(network),
+    sites: realSiteNames(network),
     write: disks.reduce((most, disk) => Math.max(most, disk === null ? 0 : meanOf(disk.fsync)), 0),
   };
 }

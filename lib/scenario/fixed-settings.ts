@@ -3,6 +3,7 @@
 import { RUN_SETTINGS, sharedRow } from "../core/settings/shared-settings.ts";
 import { calibrationOf } from "../core/spec/calibration.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
+import { realSites } from "../core/spec/real-sites.ts";
 import { type Dimension, formatTyped, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { hasFlag } from "../protocols/declarations.ts";
 import type { FixedSetting } from "../results/setup.ts";
@@ -37,7 +38,7 @@ const isDeclared = ({ key, name, text }: UsedSetting, { protocol }: SimulateInpu
 
 /** Whether the network has sites that are at least a millisecond apart. */
 const isSpread = ({ system: { network } }: SimulateInput): boolean =>
-  network.sites.length > 1 && longestRtt(network, "sites") >= 1e-3;
+  realSites(network).length > 1 && longestRtt(network, "sites") >= 1e-3;
 
 /** Returns the setting `leaderIn`, if the leader starts at the same one of several sites at all points. */
 function leaderSite(inputs: readonly SimulateInput[]): string[][] {

@@ -7,6 +7,7 @@ import { SHARED_KEYS } from "../core/settings/shared-settings.ts";
 import { fileNotes, withAttachedNotes, withFileNotes, withNotes } from "../core/spec/file-notes.ts";
 import { hasClients } from "../core/spec/no-clients.ts";
 import { withOrigin } from "../core/spec/origin.ts";
+import { realPlacement } from "../core/spec/real-sites.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import type { Product } from "../products/product.ts";
 import { buildSystem } from "../protocols/system.ts";
@@ -131,7 +132,8 @@ export const settingsOf = (where: string, given: readonly string[] | Settings): 
 
 /** Says where each role runs, if the nodes have several roles and are at several sites. */
 function roleSites({ role }: AnyProtocol, { network, settings }: SystemSpec): string[] {
-  const { sites, placement } = network;
+  const { sites } = network;
+  const placement = realPlacement(network);
   if (role === undefined || new Set(placement).size < 2) return [];
   const counts = new Map<string, Map<string, number>>();
   for (const [node, site] of placement.entries()) {

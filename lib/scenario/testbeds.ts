@@ -4,6 +4,7 @@ import { deterministic, meanOf } from "../core/distributions.ts";
 import { DomainError, UsageError } from "../core/errors.ts";
 import type { Settings } from "../core/settings/setting-texts.ts";
 import { networks } from "../core/spec/networks.ts";
+import { numberedNames } from "../core/spec/real-sites.ts";
 import { siteLinksOf } from "../core/spec/site-links.ts";
 import type { NetworkSpec, SystemSpec } from "../core/spec/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
@@ -102,10 +103,9 @@ function placeOf(
 function withOwnSites(network: NetworkSpec): NetworkSpec {
   const { sites, placement, oneWay, siteLinks } = network;
   const origins = [...placement, ...[...sites.keys()].filter((site) => !placement.includes(site))];
-  const names = origins.map((site, i) => {
-    const earlier = origins.slice(0, i).filter((other) => other === site).length;
-    return earlier === 0 ? sites[site] : `${sites[site]} ${earlier + 1}`;
-  });
+  const names = numberedNames(origins.map((site) => sites[site]));
+  const partOf = origins.map((site) => origins.indexOf(site));
+  const split = origins.length > sites.length && { partOf };
   const means = oneWay.map((row) => row.map(meanOf));
   const delays = origins.map((from, i) => {
     const nearest = Math.min(...origins.flatMap((to, j) => (i === j ? [] : means[from][to])));
@@ -113,7 +113,7 @@ function withOwnSites(network: NetworkSpec): NetworkSpec {
     return origins.map((to, j) => (i === j ? local : oneWay[from][to]));
   });
   const links = siteLinks && { siteLinks: { ...siteLinks, origins } };
-  return { ...network, sites: names, placement: [...placement.keys()], oneWay: delays, ...links };
+  return { ...network, sites: names, placement: [...placement.keys()], oneWay: delays, ...split, ...links };
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Compares simulated leader elections with the predictions of the analytical models. */
 import { type Distribution, deterministic, distributionFrom, empirical } from "../../core/distributions.ts";
 import { UsageError } from "../../core/errors.ts";
+import { delayWithinSite, occupiedSites } from "../../core/spec/real-sites.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import type { ElectionInputs } from "../../models/consensus/elections/election-time-distribution.ts";
 import { models } from "../../models/index.ts";
@@ -40,10 +41,10 @@ const YEAR = 365.25 * 86_400;
  */
 export function electionInputs(system: SystemSpec): ElectionInputs & { readonly available: number } {
   const { network, settings, disk } = system;
-  const sites = new Set(network.placement);
-  if (sites.size > 1)
+  const sites = occupiedSites(network);
+  if (sites > 1)
     throw new UsageError(
-      `electionInputs: all nodes must be in one site, got ${sites.size} sites; the model assumes the same latency distribution on every link`,
+      `electionInputs: all nodes must be in one site, got ${sites} sites; the model assumes the same latency distribution on every link`,
     );
   const time = (name: string): number => {
     const value = settings[name];
@@ -53,7 +54,6 @@ export function electionInputs(system: SystemSpec): ElectionInputs & { readonly 
       );
     return value;
   };
-  const site = network.placement[0];
   const tick = Number(settings.tick ?? 0);
   const write = disk === null ? 0 : distributionFrom(disk.fsync).mean;
   return {
@@ -63,7 +63,7 @@ export function electionInputs(system: SystemSpec): ElectionInputs & { readonly 
     timeoutMin: time("electionTimeoutMin") - tick,
     timeoutMax: time("electionTimeoutMax") - tick,
     heartbeatInterval: time("heartbeatInterval"),
-    latency: distributionFrom(network.oneWay[site][site]),
+    latency: distributionFrom(delayWithinSite(network)),
     askWrite: write,
     voteWrite: write,
   };

@@ -10,6 +10,7 @@ import type { Chart } from "../../charts/chart.ts";
 import { checkKeys, DomainError, UsageError, unknownName } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import { fault } from "../../core/spec/faults.ts";
+import { nodesAtSite } from "../../core/spec/real-sites.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
@@ -293,12 +294,12 @@ const withRetry = (load: WorkloadSpec, entry: "leader" | "any"): WorkloadSpec =>
     : { ...load, retry: load.timeout / 2 };
 
 /** Returns the nodes at a location, which is either a site name or a single node such as `node 3`. */
-function nodesAt(place: string, { network: { sites, placement } }: SystemSpec): number[] {
+function nodesAt(place: string, { network }: SystemSpec): number[] {
+  const { sites, placement } = network;
   const numbered = /^node (\d+)$/.exec(place);
   if (numbered !== null) return Number(numbered[1]) < placement.length ? [Number(numbered[1])] : [];
-  const site = sites.indexOf(place);
-  if (site < 0) throw unknownName(WHERE, "place", place, ["node 0", ...sites]);
-  return [...placement.keys()].filter((node) => placement[node] === site);
+  if (!sites.includes(place)) throw unknownName(WHERE, "place", place, ["node 0", ...sites]);
+  return nodesAtSite(network, place);
 }
 
 /** Returns the node IDs on each side, and checks that every node is on exactly one side. */

@@ -1,5 +1,6 @@
 /** Enumerates the distinct ways in which a given number of nodes or sites can fail. */
 
+import { realSiteNames } from "../../core/spec/real-sites.ts";
 import type { NodeId, SystemSpec } from "../../core/spec/system.ts";
 import { listed } from "../../core/words.ts";
 import { protocolNamed } from "../../protocols/index.ts";
@@ -70,7 +71,8 @@ function classesOf(system: SystemSpec, members: readonly NodeId[]): NodeClass[] 
   const { protocol, settings, network, machines = [], faults = [] } = system;
   const { nodeClass, role, entry } = protocolNamed(protocol);
   const leader = entry === "leader" ? Math.max(0, Number(settings.initialLeader ?? 0)) : -1;
-  const isSpread = new Set(members.map((node) => network.placement[node])).size > 1;
+  const sites = realSiteNames(network);
+  const isSpread = new Set(members.map((node) => sites[node])).size > 1;
   const isKnown = nodeClass !== undefined || entry === "leader";
   const isUnique = (node: NodeId): boolean =>
     faults.some((fault) => "node" in fault && fault.node === node) ||
@@ -80,7 +82,7 @@ function classesOf(system: SystemSpec, members: readonly NodeId[]): NodeClass[] 
   for (const node of members) {
     const noun = nodeClass?.(node, settings) ?? role?.(node, settings) ?? (leader < 0 ? "node" : "follower");
     const machine = machines.find(({ nodes }) => nodes.includes(node));
-    const site = isSpread ? ` in ${network.sites[network.placement[node]]}` : "";
+    const site = isSpread ? ` in ${sites[node]}` : "";
     const like =
       machine === undefined || members.every((one) => machine.nodes.includes(one))
         ? ""

@@ -6,6 +6,7 @@
  * be the leader or a follower. A candidate must meet its targets in all of these scenarios.
  */
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
+import { nodesAtSite, realSites } from "../../core/spec/real-sites.ts";
 import type { NodeId, SystemSpec } from "../../core/spec/system.ts";
 import { parseQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
@@ -99,8 +100,8 @@ function readMachines(text: string, system: SystemSpec): (candidate: SystemSpec)
     .flatMap((one) => [one, one.replace(/s$/, "")])
     .find((one) => [...roles, "node", ...SITE_WORDS].includes(one));
   if (noun === undefined) {
-    const places =
-      sites.length > 1 || zones.length > 1 ? ["1 zone", ...(sites.length > 1 ? sites : zones)] : [];
+    const real = realSites(system.network);
+    const places = real.length > 1 || zones.length > 1 ? ["1 zone", ...(real.length > 1 ? real : zones)] : [];
     throw unknownName(WHERE, "machine", text, [...roles.map((role) => `1 ${role}`), ...places, "node 0"]);
   }
   const count = Number(number);
@@ -127,7 +128,7 @@ export const isZoneFailure = (text: string): boolean =>
   SITE_WORDS.includes(/^\s*\d+ (\w+?)s?\b/.exec(String(text).toLowerCase())?.[1] ?? "");
 
 function zoneCrashes(system: SystemSpec, count: number): Crash[] {
-  const { sites } = system.network;
+  const sites = realSites(system.network);
   if (sites.length > 1 || protocolNamed(system.protocol).deployment === undefined)
     return siteCrashes(
       sites.map((site) => [site, nodesAt(system, site)]),
@@ -149,5 +150,7 @@ function zoneCrashes(system: SystemSpec, count: number): Crash[] {
 
 function nodesAt(system: SystemSpec, site: string): NodeId[] {
   const zones = zonesOf(system);
-  return failingNodes(system).filter((node) => zones[node] === site);
+  // A name such as `Tokyo 2` is no zone, but one server.
+  const named = zones.includes(site) || !system.network.partOf ? [] : nodesAtSite(system.network, site);
+  return failingNodes(system).filter((node) => zones[node] === site || named.includes(node));
 }

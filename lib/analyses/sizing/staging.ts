@@ -6,6 +6,7 @@ import { fault } from "../../core/spec/faults.ts";
 import { inEveryRole } from "../../core/spec/load-roles.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
+import { realPlacement } from "../../core/spec/real-sites.ts";
 import type { NodeId, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { defaultLengths } from "../../measure/planning/run-lengths.ts";
@@ -156,7 +157,7 @@ function peerOf(
   down: readonly NodeId[],
 ): NodeId | null {
   const { role } = protocolNamed(protocol);
-  const { placement } = network;
+  const placement = realPlacement(network);
   const peers = [...placement.keys()].filter(
     (other) => !down.includes(other) && role?.(other, settings) === role?.(node, settings),
   );

@@ -1,11 +1,12 @@
 /** Finds the availability zone of each node, and describes a deployment's placement. */
+
+import { realSiteNames } from "../../core/spec/real-sites.ts";
 import type { NodeId, SystemSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 
 /** Returns each node's zone, which is its site unless the protocol has zones of its own. */
 export const zonesOf = ({ protocol, settings, network }: SystemSpec): readonly (string | null)[] =>
-  protocolNamed(protocol).deployment?.zones(settings, network) ??
-  network.placement.map((site) => network.sites[site]);
+  protocolNamed(protocol).deployment?.zones(settings, network) ?? realSiteNames(network);
 
 /** Counts the nodes of each role in each zone, except those that are `down`. */
 export function replicasByZone(

@@ -33,7 +33,14 @@ export interface Experiment {
 /** Identifies the setup in which a metric is measured. A capacity does not depend on the load. */
 export function experimentOf(system: SystemSpec, workload: WorkloadSpec, metric: string): Experiment {
   const load = metric === "capacity" && { arrivals: null, load: undefined };
-  const digest = digestOf(canonicalJson([system, { ...workload, ...load, by: undefined }]));
+  // The names of the sites imply `partOf`, which the digests of 0.5.0 lack.
+  const network = { ...system.network, partOf: undefined };
+  const digest = digestOf(
+    canonicalJson([
+      { ...system, network },
+      { ...workload, ...load, by: undefined },
+    ]),
+  );
   const settingNames = Object.keys(system.settings);
   return { protocol: system.protocol, nodes: system.network.placement.length, digest, settingNames };
 }

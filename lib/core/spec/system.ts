@@ -46,6 +46,8 @@ export interface NetworkSpec {
   readonly sites: readonly string[];
   /** Site of each node, as an index into `sites`. Its length is the number of nodes. */
   readonly placement: readonly number[];
+  /** For each site, the index of the real site that it is a part of. Absent unless a testbed has split one. */
+  readonly partOf?: readonly number[];
   /** One-way delay from site i to site j, in seconds. The diagonal applies to two nodes at the same site. */
   readonly oneWay: readonly (readonly DistributionSpec[])[];
   /**

@@ -1,6 +1,7 @@
 /** Reads the costs of a graph's actions from a system, including its permanent faults. */
 import { meanOf } from "../../core/distributions.ts";
 import type { FaultSpec } from "../../core/spec/fault-types.ts";
+import { nodesAtSite } from "../../core/spec/real-sites.ts";
 import type { CpuSpec, DiskSpec, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Action, Trial } from "./replay.ts";
 
@@ -20,9 +21,8 @@ export function lastingTargets({ network, settings }: SystemSpec, fault: FaultSp
   if (when.times !== "scheduled" || (when.lasts ?? when.until) !== null || node === "random") return [];
   if (node !== "each")
     return [node === "leader" ? Math.max(0, Number(settings["initialLeader"] ?? 0)) : node];
-  return [...(nodes ?? network.placement.keys())].filter(
-    (one) => site === undefined || network.sites[network.placement[one]] === site,
-  );
+  const there = site === undefined ? undefined : nodesAtSite(network, site);
+  return [...(nodes ?? network.placement.keys())].filter((one) => there?.includes(one) ?? true);
 }
 
 export function machinesOf(system: SystemSpec): Machine[] {

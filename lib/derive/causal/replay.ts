@@ -1,6 +1,7 @@
 /** Runs a protocol's handlers for one request with timeouts frozen, and can withhold any message or disk write. */
 import { DomainError } from "../../core/errors.ts";
 import { RandomStream } from "../../core/random/random.ts";
+import { realSite } from "../../core/spec/real-sites.ts";
 import { executionTime } from "../../core/spec/setting-values.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { createOracle } from "../../simulation/oracle.ts";
@@ -272,7 +273,8 @@ export class Replay implements Context<Settings, MessageShape> {
 
   regionOf(node: number): number {
     this.readsGeography = true;
-    return this.trial.system.network.placement[node];
+    const { network } = this.trial.system;
+    return realSite(network, network.placement[node]);
   }
 
   roundTripTo(node: number): number {

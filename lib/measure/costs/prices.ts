@@ -1,7 +1,8 @@
 /** Looks up cloud prices in the dated tables in `data/prices`, or in a user's own file. */
 import { DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
 import type { PriceSpec } from "../../core/spec/prices.ts";
-import type { SystemSpec } from "../../core/spec/system.ts";
+import { realSite } from "../../core/spec/real-sites.ts";
+import type { NetworkSpec, SystemSpec } from "../../core/spec/system.ts";
 import { pricedMachine, priceList } from "../../input/price-list.ts";
 import { sheetIn } from "../../input/tables/json-sheet.ts";
 import { openText } from "../../input/text-source.ts";
@@ -130,8 +131,9 @@ function regionRates(
 
 function trafficPrices(
   traffic: NonNullable<PriceOptions["traffic"]>,
-  sites: readonly string[],
+  network: NetworkSpec,
 ): Pick<PriceSpec, "perByte" | "trafficRates"> {
+  const sites = network.sites.map((_, site) => network.sites[realSite(network, site)]);
   const rateOf =
     typeof traffic === "number"
       ? (): TrafficRate => ({ dollars: traffic, unit: "GB" })
@@ -178,7 +180,7 @@ export function withPrices(system: SystemSpec, { machine, traffic, requests = 0 
   const prices: PriceSpec = {
     machineHour,
     ...(Object.keys(own).length === 0 ? {} : { roleHour }),
-    ...(traffic === undefined ? {} : trafficPrices(traffic, system.network.sites)),
+    ...(traffic === undefined ? {} : trafficPrices(traffic, system.network)),
     ...(requests === 0 ? {} : { request: requests / 1e6 }),
   };
   return { ...system, prices };

@@ -1,6 +1,7 @@
 /** Computes costs from measured usage. Studies, sizing, and day simulations all use `billOf`. */
 
 import { HOURS_A_MONTH, type PriceSpec } from "../../core/spec/prices.ts";
+import { realSites } from "../../core/spec/real-sites.ts";
 import type { NodeId, SystemSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
@@ -129,7 +130,7 @@ export function billingSentence(system: SystemSpec, serversInUse = Number.NaN): 
     const roles = new Set(others.flatMap((node) => protocolNamed(protocol).role?.(node, settings) ?? []));
     free.push(counted(others.length, "other node") + (roles.size === 0 ? "" : ` (${[...roles].join(", ")})`));
   }
-  if (network.sites.length === 1) {
+  if (realSites(network).length === 1) {
     if (prices.perByte !== undefined) free.push("traffic, which stays within one site");
   } else if (prices.perByte === undefined) free.push("traffic between sites");
   else billed.push(trafficText(prices));

@@ -8,6 +8,7 @@
  */
 
 import { DomainError, show } from "../../core/errors.ts";
+import { realPlacement } from "../../core/spec/real-sites.ts";
 import { majority } from "../../core/spec/system.ts";
 import type { StructuredInput } from "../../formula/model.ts";
 import {
@@ -201,7 +202,7 @@ export const pigPaxosCommitLatency = defineFlowModel({
       leader,
       quorum: Number(system.settings.quorum),
       groups: Math.max(1, Number(system.settings.groups)),
-      regions: Number(system.settings.groups) === 0 ? system.network.placement : null,
+      regions: Number(system.settings.groups) === 0 ? realPlacement(system.network) : null,
       relaySlack: Number(system.settings.relaySlack),
       answers: system.settings.answerWhen === "chosen" ? ("chosen" as const) : ("applied" as const),
     };

@@ -1,6 +1,7 @@
 /** Fork rate and growth rate of a proof-of-work chain with block propagation delay. */
 
 import { meanOf } from "../../core/distributions.ts";
+import { delayWithinSite } from "../../core/spec/real-sites.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { defineModel } from "../../formula/model.ts";
 import { dataOf, numbersOf, requireSystem, requireThat } from "../readers/settings.ts";
@@ -11,10 +12,10 @@ import { duration } from "../readers/traffic.ts";
  * pushes a compact block to its peers. Every later hop takes an announcement, a request, and the full block.
  */
 function floodingDelay(system: SystemSpec): number {
-  const { placement, oneWay, egress } = system.network;
+  const { placement, egress } = system.network;
   const { links, blockBytes, checkTime } = numbersOf(system, "links", "blockBytes", "checkTime");
   const others = placement.length - 1;
-  const hop = meanOf(oneWay[placement[0]][placement[0]]);
+  const hop = meanOf(delayWithinSite(system.network));
   const transfer = (8 * blockBytes) / (egress ?? Infinity);
   const linked = 1 - (1 - Math.min(1, links / others)) ** 2;
   let [mean, senders, left] = [hop + checkTime, linked * others, (1 - linked) * others];

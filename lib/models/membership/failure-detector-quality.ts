@@ -4,6 +4,7 @@ import type { Distribution } from "../../core/distributions.ts";
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
 import { normalQuantile } from "../../core/math/normal.ts";
+import { delayWithinSite, occupiedSites } from "../../core/spec/real-sites.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { defineModel, type NumberInput } from "../../formula/model.ts";
 import { delayInput } from "../consensus/elections/split-vote-variable.ts";
@@ -29,11 +30,8 @@ function fromSystem(system: SystemSpec) {
   const where = "failureDetectorQuality";
   requireSystem(where, system, ["failure-detector"]);
   const { settings, network } = system;
-  if (new Set(network.placement).size > 1)
-    throw new DomainError(
-      `${where}: all nodes must be at one site, got ${new Set(network.placement).size} sites`,
-    );
-  const site = network.placement[0];
+  if (occupiedSites(network) > 1)
+    throw new DomainError(`${where}: all nodes must be at one site, got ${occupiedSites(network)} sites`);
   return {
     detector: settings.detector as (typeof DETECTORS)[number],
     nodes: network.placement.length,
@@ -43,7 +41,7 @@ function fromSystem(system: SystemSpec) {
     threshold: Number(settings.threshold),
     minDeviation: Number(settings.minDeviation),
     loss: 1 - deliveryOf(system),
-    delay: distributionFrom(network.oneWay[site][site]),
+    delay: distributionFrom(delayWithinSite(network)),
   };
 }
 

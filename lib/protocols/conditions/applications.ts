@@ -2,6 +2,8 @@
  * Conditions under which the settings of the replicated log, the block store, and the job scheduler take
  * effect.
  */
+
+import { occupiedSites } from "../../core/spec/real-sites.ts";
 import type { Requirement } from "../../simulation/conditions.ts";
 import type { blockStore } from "../applications/block-store/block-store.ts";
 import type { jobScheduler } from "../applications/job-scheduler/job-scheduler.ts";
@@ -32,7 +34,7 @@ const pureConsumers: Requirement<Log> = {
 };
 const severalSites: Requirement<Log> = {
   unless: "the nodes are at several sites",
-  holds: ({ system }) => new Set(system.network.placement).size > 1,
+  holds: ({ system }) => occupiedSites(system.network) > 1,
 };
 
 const logConditions: ConditionsOf<typeof log> = {

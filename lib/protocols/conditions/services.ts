@@ -4,6 +4,7 @@
  */
 import type { Service } from "../../core/services/graph.ts";
 import { readServices } from "../../core/services/read-graph.ts";
+import { occupiedSites } from "../../core/spec/real-sites.ts";
 import type { Requirement } from "../../simulation/conditions.ts";
 import type { llmServing } from "../services/llm-serving/llm-serving.ts";
 import { truncatedFraction } from "../services/llm-serving/request-lengths.ts";
@@ -24,8 +25,7 @@ const servicesConditions: ConditionsOf<typeof serviceNetwork> = {
     someService("a service has several servers", (service) => service.store === null && service.servers > 1),
     {
       unless: "the nodes are in several regions",
-      holds: ({ settings, system }) =>
-        settings.balancing !== "nearest" || new Set(system.network.placement).size > 1,
+      holds: ({ settings, system }) => settings.balancing !== "nearest" || occupiedSites(system.network) > 1,
     },
   ],
   checkInterval: [

@@ -221,7 +221,7 @@ export abstract class EngineContext extends EngineTimers implements HandlerConte
   }
 
   regionOf(node: NodeId): number {
-    return this.network.siteOf[node];
+    return this.network.regionOf[node];
   }
 
   roundTripTo(node: NodeId): number {

@@ -1,5 +1,6 @@
 /** Finds the nodes that a list of backup names stands for, as in PostgreSQL's `synchronous_standby_names`. */
 import { DomainError } from "../../../core/errors.ts";
+import { numberedNames } from "../../../core/spec/real-sites.ts";
 import type { SystemFacts } from "../../../simulation/system-facts.ts";
 
 /** Matches a name that states a backup's number, such as `2`, `s2`, or `pg-standby-2`. */
@@ -49,8 +50,11 @@ export function namedBackups(
     if (number !== undefined && free.delete(number)) found.set(name, { name, number, isGuess });
   };
   const unique = [...new Set(names)].filter((name) => name !== "*");
+  const servers = numberedNames(sites);
   const inSite = (name: string): number | undefined =>
-    [...free].find((number) => plain(sites[nodeOfBackup(number, primary)]) === plain(name));
+    [...free].find((number) =>
+      [sites, servers].some((all) => plain(all[nodeOfBackup(number, primary)]) === plain(name)),
+    );
   for (const name of unique)
     take(name, /^\d+$/.test(name) ? Number(name) : (inSite(name) ?? statedNumber(name)), false);
   const others = unique.filter((name) => !found.has(name) && statedNumber(name) === 0);

@@ -14,6 +14,7 @@ import { distributionFrom } from "../../../core/distributions.ts";
 import { ExponentialBlock } from "../../../core/random/exponential-block.ts";
 import type { RandomStream } from "../../../core/random/random.ts";
 import { longestRtt } from "../../../core/spec/longest-rtt.ts";
+import { realSite } from "../../../core/spec/real-sites.ts";
 import type { NetworkSpec, NodeMachine } from "../../../core/spec/system.ts";
 import { sharesLinks } from "../../../core/spec/tcp.ts";
 import { BandwidthChanges } from "./bandwidth-changes.ts";
@@ -91,6 +92,8 @@ export class Network {
   private readonly links: (Distribution | undefined)[];
   private readonly rowOf: Int32Array;
   readonly siteOf: Int32Array;
+  /** The real site of each node and client location. */
+  readonly regionOf: Int32Array;
   /** True if there is only one site. Skipping the site lookup avoids cache misses in large clusters. */
   private readonly oneSite: boolean;
   /**
@@ -146,6 +149,7 @@ export class Network {
     this.oneWay = spec.oneWay;
     this.links = new Array(spec.oneWay.length ** 2);
     this.siteOf = Int32Array.from([...spec.placement, ...places]);
+    this.regionOf = this.siteOf.map((site) => realSite(spec, site));
     this.oneSite = spec.oneWay.length === 1;
     this.rowOf = this.siteOf.map((site) => site * spec.oneWay.length);
     this.egressPerByte = spec.egress === null ? 0 : BITS_PER_BYTE / spec.egress;
@@ -245,7 +249,7 @@ export class Network {
 
   /** @param isPriced whether to count the bytes between each pair of sites too */
   countTraffic(isPriced: boolean): void {
-    this.traffic = new Traffic(this.nodes, this.siteOf, isPriced ? this.links.length : 0);
+    this.traffic = new Traffic(this.nodes, this.regionOf, isPriced ? this.links.length : 0);
   }
 
   /**

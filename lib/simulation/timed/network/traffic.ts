@@ -41,7 +41,7 @@ export class Traffic {
   private readonly siteOf: Int32Array;
 
   /**
-   * @param siteOf the site of each node, and then of each location of clients
+   * @param siteOf the real site of each node, and then of each location of clients
    * @param pairs the number of pairs of sites to count separately, or 0
    */
   constructor(nodes: number, siteOf: Int32Array, pairs: number) {
