@@ -21,7 +21,7 @@ export interface BusiestEstimate {
 /** Fraction of the half-width by which a correction must move a value to be applied. */
 const NEGLIGIBLE = 0.1;
 /** Number of standard errors from which the halves of the runs show that each run has its own busiest resource. */
-const UNEQUAL = 1.3;
+const UNEQUAL = 0.8;
 
 /** A resource in each run. It has 0 where it was no rival. */
 interface History {
