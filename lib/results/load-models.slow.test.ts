@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { mean } from "simple-statistics";
+import { sized } from "../cases.fixture.ts";
 import { formula, scenario, study, type TextTable } from "../index.ts";
 import { withLoadModels } from "./load-models.ts";
 
@@ -95,4 +97,31 @@ test("a value that only shares the name of a load is no prediction of it", async
   assert.equal(result.rows[0].predictions[0].loads, undefined);
   const pool = study(scenario("station")).compareWith("replicaLag = 1 ms; responseTime = 2 * replicaLag");
   assert.doesNotMatch(String((await pool.run(RUN)).table()), /misses/);
+});
+
+test("a formula of the load alone has its verdict in the table, also if it is added after the run", async () => {
+  const table = (await raft.run(RUN)).compareWith("utilization = rate * cpuSend").table();
+  assert.match(String(table), / 0\.0015 .* differs/);
+});
+
+test("the interval of the utilization covers that of hundreds of equal servers", async () => {
+  for (const [servers, load] of [
+    [100, 0.8],
+    [300, 0.5],
+  ]) {
+    const settings = {
+      servers,
+      policy: "random",
+      serviceTime: "10 ms",
+      rate: 100 * load * servers,
+      hardware: "ideal",
+    };
+    const covered: number[] = [];
+    for (let seed = 1; seed <= sized(3, 40); seed++) {
+      const { rows } = await study(scenario("balancer", settings)).run({ ...RUN, seed, operations: 5000 });
+      const { low = 1, high = 0 } = rows[0].measures.utilization ?? {};
+      covered.push(Number(low <= load && load <= high));
+    }
+    assert.ok(mean(covered) >= 0.85, `${servers} servers: ${covered}`);
+  }
 });

@@ -70,6 +70,13 @@ function differsByRun(all: readonly History[]): boolean {
   return scoreOf(products) > UNEQUAL;
 }
 
+/** Returns a lower bound from resources that only earlier runs have chosen, so that no luck counts twice. */
+function floorOf(all: readonly History[], level: number): number {
+  const later = [...all[0].totals.keys()].slice(1);
+  const values = later.map((run) => highestBy(all, (one) => sum(one.totals.slice(0, run))).totals[run]);
+  return values.length < 2 ? 0 : replicationInterval(values, level).low;
+}
+
 /**
  * Corrects the estimate of the highest load. If one resource is clearly the busiest, it stays as it is.
  *
@@ -87,15 +94,21 @@ export function busiestEstimate(
   const least = NEGLIGIBLE * plain.halfWidth + 1e-9 * plain.mean;
   // The other runs choose better than half a run does, unless each run has its own busiest resource.
   const acrossRuns = runs.map((_, run) => highestBy(all, (one) => one.sum - one.totals[run]).totals[run]);
+  const maxima = runs.map((_, run) => highestBy(all, (one) => one.totals[run]).totals[run]);
+  const ceiling = replicationInterval(maxima, level).high;
+  const winner = replicationInterval(highestBy(all, (one) => one.sum).totals, level);
+  const reach = differsByRun(all) ? ceiling : Math.min(ceiling, winner.high);
+  if (runs.some(({ isBrief }) => isBrief)) {
+    const found = replicationInterval(acrossRuns, level);
+    const low = Math.min(found.low, floorOf(all, level));
+    const high = Math.max(found.high, reach);
+    return { values: acrossRuns, interval: { ...found, low, high, halfWidth: (high - low) / 2 } };
+  }
   const gains = acrossRuns.map((value, run) => value - withinRuns[run]);
   const isBetter = average(gains) > least && scoreOf(gains) > 1;
   const values = isBetter ? acrossRuns : withinRuns;
   const chosen = isBetter ? replicationInterval(values, level) : plain;
 
-  const winner = replicationInterval(highestBy(all, (one) => one.sum).totals, level);
-  const maxima = runs.map((_, run) => highestBy(all, (one) => one.totals[run]).totals[run]);
-  const ceiling = replicationInterval(maxima, level).high;
-  const reach = differsByRun(all) ? ceiling : Math.min(ceiling, winner.high);
   const high = reach > chosen.high + least ? reach : chosen.high;
   if (!isBetter && high === plain.high) return { values, interval: plain };
 

@@ -112,3 +112,15 @@ test("a column can read only the metrics that its study's systems have", async (
   const foreign = QUEUE.withColumn("twice = 2 * leaderChanges");
   await assert.rejects(async () => foreign.run(RUN), /unknown setting "leaderChanges"/);
 });
+
+slow("whyItDiffers finds the omission behind a column", async () => {
+  const busy = study(scenario("raft", { rate: 20_000, operations: 2000 })).withColumn(
+    "extra = commitLatency - rtt",
+  );
+  const result = await busy.compareWith("extra = 50 us").run({ ...RUN, runs: 5 });
+  assert.ok(
+    (await result.whyItDiffers({ workers: 1, progress: false })).rows.some(({ features }) =>
+      features.includes("queueing"),
+    ),
+  );
+});

@@ -6,6 +6,8 @@ export interface Peers {
   readonly keys: readonly string[];
   readonly first: readonly number[];
   readonly second: readonly number[];
+  /** True if the halves are too short to be independent. A resource may then lead in both by chance. */
+  readonly isBrief?: true;
 }
 
 /** Fraction of the highest load below which a resource is no rival. */

@@ -2,6 +2,7 @@
 import { type Feature, isActive } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { unrepresented } from "../../protocols/declarations.ts";
+import { simulatedMetrics } from "../metrics/computed-metrics.ts";
 import { loadInfo } from "../metrics/load-metrics.ts";
 import { GENERAL_NAMES } from "../metrics/metrics.ts";
 import { settingOfInput } from "./bound-inputs.ts";
@@ -49,8 +50,8 @@ const COVERED_BY: Readonly<Record<string, readonly Feature[]>> = {
 export const hasInferredCoverage = ({ model, map }: CompareSpec): boolean =>
   (model.covers ?? model.ignores ?? model.fromSystem) === undefined &&
   !("represents" in model) &&
-  map.some(
-    ({ reference: { measure } }) => [...GENERAL_NAMES, "capacity"].includes(measure) || loadInfo(measure),
+  simulatedMetrics(map.map(({ reference }) => reference)).some(
+    ({ measure }) => [...GENERAL_NAMES, "capacity"].includes(measure) || loadInfo(measure),
   );
 
 /** Returns the verb for a model's omissions. A formula that declares none may cover them by its own constants. */

@@ -153,3 +153,10 @@ test("a lower bound confirms neither a column nor a target", async () => {
   const { answer } = await sized.size({ nodes: [2, 3] }, { ...RUN, meet: "replicationDelay <= 30 s" });
   assert.equal(answer, null);
 });
+
+test("a replica's last delays do not take on the backlog of another", async () => {
+  const system = scenario("primary-backup", { ...ASYNC, rate: 1200, machine: "node 2: cpuReceive=1ms" });
+  const result = await study(system).run({ ...RUN, measure: "replicationDelay(node=1)" });
+  const values = result.samples("replicationDelay(node=1)").map(({ value }) => value);
+  assert.ok(Math.max(...values) < 0.001, String(Math.max(...values)));
+});

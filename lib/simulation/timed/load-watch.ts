@@ -7,7 +7,7 @@
 
 import type { Peers } from "../../core/math/peers.ts";
 import { peersAmong } from "../../core/math/peers.ts";
-import { sum } from "../../core/math/sum.ts";
+import { average, sum } from "../../core/math/sum.ts";
 import type { NodeId } from "../../core/spec/system.ts";
 import type { ResourceState, SerialScope } from "../capacity.ts";
 
@@ -134,6 +134,11 @@ const top = (values: readonly number[]): number =>
 
 /** Number of standard deviations by which two halves must disagree for work to count as moved. */
 const MOVED = 6;
+const FEW_RIVALS = 20;
+/** A queue forgets its state after about this many times ρ/(1 − ρ)² requests. */
+const MEMORY = 4;
+/** Half a run is brief unless each rival gets this many times the requests that its queue remembers. */
+const LONG_ENOUGH = 10;
 
 /**
  * Returns the load of the busiest resource in each half of a period. Each half chooses the resource that is measured in
@@ -154,9 +159,22 @@ export function crossFitted(
   const rivals = totals.filter((total) => total >= totals[whole] / 2).length;
   // The square root of a count has the standard deviation 1/2, however small the count is.
   const noise = 1 / 2 / Math.sqrt(requests / 2 / rivals);
-  const kept = requests > 0 ? Math.max(0, 1 - MOVED * noise) ** 2 : 0.5;
+  // The busiest of many rivals lies further from the others by chance.
+  const deviations = MOVED + Math.max(0, Math.log2(rivals / FEW_RIVALS));
+  const kept = requests > 0 ? Math.max(0, 1 - deviations * noise) ** 2 : 0.5;
   const hasMoved = first[late] < kept * first[early] || second[early] < kept * second[late];
   return hasMoved ? [first[whole], second[whole]] : [first[late], second[early]];
+}
+
+/** Whether many rivals share so few requests that a backlog in one half of a run can fill the other. */
+function areBrief({ first, second }: Peers, requests: number): boolean {
+  const loads = first.map((early, i) => early + second[i]);
+  const rivals = loads.filter((load) => load >= loads[0] / 2);
+  const usual = average(rivals);
+  const remembered = 1 + (MEMORY * usual) / (1 - usual) ** 2;
+  return (
+    rivals.length > FEW_RIVALS && requests > 0 && requests / 2 / rivals.length < LONG_ENOUGH * remembered
+  );
 }
 
 /** Describes the busiest resource over the period of three samples. `most` is the one that worked most. */
@@ -177,13 +195,14 @@ export function busiestOver(
   const after = all.map((one, i) => between(lengths[1], atMiddle(one, i), atLast(one, i)));
   const overBoth = (early: number, late: number): number =>
     (early * lengths[0] + late * lengths[1]) / (lengths[0] + lengths[1]) || 0;
+  const peers = peersAmong(
+    before.map((early) => overBoth(early, 0)),
+    after.map((late) => overBoth(0, late)),
+    (i) => keyOf(all[i]),
+  );
   return {
     busiest: overBoth(...crossFitted(before, after, requests)),
-    peers: peersAmong(
-      before.map((early) => overBoth(early, 0)),
-      after.map((late) => overBoth(0, late)),
-      (i) => keyOf(all[i]),
-    ),
+    peers: areBrief(peers, requests) ? { ...peers, isBrief: true } : peers,
     most: all[top(before.map((early, i) => overBoth(early, after[i])))],
   };
 }

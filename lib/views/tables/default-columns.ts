@@ -1,6 +1,7 @@
 /** Chooses the metrics that a study's table shows by default. */
 
 import {
+  isLoad,
   LATENCY_NAMES,
   type MeasureReference,
   protocolsOf,
@@ -74,8 +75,16 @@ export function defaultColumns(result: ResultData): string[] {
       (name) => readRecoveryMetric(name)?.never === false,
     ),
     ...((hasRoom || isClosed || isOverloaded) && isServed ? ["throughput"] : []),
+    ...judgedLoads(result),
   ];
 }
+
+/** Lists the measured loads on which a user's model is judged, which may have been added after the run. */
+const judgedLoads = ({ rows, study }: ResultData): string[] =>
+  study.compared
+    .flatMap(({ map, protocols }) => (protocols === undefined ? map.map(({ reference }) => reference) : []))
+    .filter(({ measure }) => isLoad(measure) && rows.some(({ measures }) => measure in measures))
+    .map(referenceText);
 
 /** Most metrics in the default table of processes. */
 const MAX_QUANTITIES = 7;

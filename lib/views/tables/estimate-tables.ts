@@ -6,6 +6,7 @@ import type { CompareSpec, Comparison } from "../../measure/comparison/compariso
 import { modelLabel } from "../../measure/comparison/model-names.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
 import { pickEstimate } from "../../measure/estimation/estimates.ts";
+import { simulatedMetrics } from "../../measure/metrics/computed-metrics.ts";
 import {
   isCountedShare,
   LATENCY_NAMES,
@@ -194,10 +195,11 @@ function titleOf({ measure, statistic }: MeasureReference, rows: readonly StudyR
  */
 export function missingEstimateText(
   { state, measures, warnings }: StudyRow,
-  { measure }: MeasureReference,
+  reference: MeasureReference,
 ): string {
-  if (warnings.some(({ code, metrics }) => code === "growing-quantity" && metrics?.includes(measure)))
-    return "grows";
+  const { measure } = reference;
+  const growing = warnings.flatMap(({ code, metrics = [] }) => (code === "growing-quantity" ? metrics : []));
+  if (simulatedMetrics([reference]).some((one) => growing.includes(one.measure))) return "grows";
   const never = readRecoveryMetric(measure) === undefined ? null : measures[neverName(measure)];
   if (never == null || never.mean === 0) return hasMeans(state) ? EMPTY : state;
   const [mean, low, high] = [never.mean, never.low, never.high].map((share) => digits(100 * share, 2));

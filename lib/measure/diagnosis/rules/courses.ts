@@ -1,12 +1,14 @@
 /** The rules on metrics that runs follow over time, such as a replica's lag. One that grows has no mean. */
 
 import { average, sum } from "../../../core/math/sum.ts";
+import type { SystemSpec } from "../../../core/spec/system.ts";
 import { formatQuantity } from "../../../core/units.ts";
 import { percent } from "../../../core/words.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { hasOneLog } from "../../../simulation/timed/replicas/replica-lag.ts";
 import { loadInfo } from "../../metrics/load-metrics.ts";
 import type { Course } from "../../metrics/metric.ts";
+import { readNode } from "../../metrics/metric.ts";
 import { loadAmong, metricInfo } from "../../metrics/metrics.ts";
 import { neverEnds } from "../../planning/fault-cycles.ts";
 import type { Evidence } from "../evidence.ts";
@@ -100,6 +102,13 @@ export const censoredSamples: Rule = {
   },
 };
 
+function whyUnsampled(name: string, { protocol, settings, network }: SystemSpec): string {
+  const { node = 0 } = readNode(name);
+  if (!hasOneLog(protocolNamed(protocol), settings)) return `${protocol} has no single replicated log`;
+  if (node >= network.placement.length) return `there is no node ${node}`;
+  return "no write reached a replica other than the node that committed it";
+}
+
 export const missingSamples: Rule = {
   code: "no-samples",
   regimes: CLIENTS,
@@ -110,9 +119,7 @@ export const missingSamples: Rule = {
         (name) => loadInfo(name)?.source === "samples" && !summaries.some((run) => run.observed?.[name]),
       )
       .map((name) => {
-        const reason = hasOneLog(protocolNamed(system.protocol), system.settings)
-          ? "no write reached a replica other than the node that committed it"
-          : `${system.protocol} has no single replicated log`;
+        const reason = whyUnsampled(name, system);
         return {
           metrics: [name],
           message: `the ${metricInfo(name, []).title} has no value, because ${reason}`,

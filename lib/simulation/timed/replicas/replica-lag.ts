@@ -141,8 +141,10 @@ export class LagWatch {
   finish(canGoOn: boolean): Record<string, SampledDelays> | undefined {
     const { delays, engine, meter } = this;
     if (delays === undefined) return undefined;
-    const end = Math.max(engine.end, ...this.ahead.flatMap(({ time, progress }) => (progress ? time : [])));
+    // The last request's handler may be ahead of the events at other nodes, which must run before the meter gets there.
+    const reached = Math.max(engine.eventTime, engine.reached);
     const mostEvents = engine.events + Math.max(engine.events, MIN_EXTRA_EVENTS);
+    const end = canGoOn && engine.runOn(reached) ? reached : engine.eventTime;
     const latest = end + Math.max(end, MIN_EXTRA_SECONDS);
     let time = end;
     this.settle(time);
