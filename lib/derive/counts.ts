@@ -1,4 +1,5 @@
 /** Finds the simplest expression in the cluster size that reproduces a list of measured counts. */
+import { mean, rootMeanSquare, sampleCorrelation, sampleStandardDeviation } from "simple-statistics";
 import { SubsetFits, subsets } from "./least-squares.ts";
 import type { Shape } from "./subject.ts";
 import { evaluated, type Term, termsFor } from "./terms.ts";
@@ -33,18 +34,45 @@ const LARGE_CLUSTER = 8;
 
 const significant = (value: number, digits: number): number => Number(value.toPrecision(digits));
 
+/**
+ * Returns the whole number that all values scatter around, or null. A skewed sample understates its own error when its
+ * mean is low, so the errors of all shapes are pooled.
+ */
+function noisyConstant(measured: readonly Measured[], shapes: readonly Shape[]): Count | null {
+  if (measured.length < LARGE_CLUSTER || measured.some(({ error }) => error <= ROUNDING)) return null;
+  const values = measured.map(({ value }) => value);
+  const error = rootMeanSquare(measured.map((one) => one.error));
+  const factor = Math.round(mean(values));
+  const isCentered = Math.abs(mean(values) - factor) <= (3 * error) / Math.sqrt(values.length);
+  const scatters = sampleStandardDeviation(values) <= 2 * error;
+  const trend = sampleCorrelation(
+    values,
+    shapes.map(({ nodes }) => nodes),
+  );
+  return factor > 0 && isCentered && scatters && Math.abs(trend) < 0.5
+    ? { parts: [{ factor, term: "1" }], isExact: true }
+    : null;
+}
+
 /** Identifies counts that were measured at a fixed list of shapes. */
 export class CountFinder {
   readonly shapes: readonly Shape[];
+  readonly swept: readonly number[] | undefined;
+  private readonly isOwn: readonly boolean[];
   private readonly terms: readonly Term[];
   private readonly columns: readonly (readonly number[])[];
   private readonly isStep: readonly boolean[];
   private readonly known = new Map<string, Count>();
   private readonly termValues = new Map<Shape, Map<string, number>>();
 
-  /** @param variables the settings that the shapes vary independently of the cluster size */
-  constructor(shapes: readonly Shape[], variables: readonly string[] = []) {
+  /**
+   * @param variables the settings that the shapes vary independently of the cluster size
+   * @param swept the cluster sizes of a sweep. They count as the user's, and an approximation then has at most two terms, both positive.
+   */
+  constructor(shapes: readonly Shape[], variables: readonly string[] = [], swept?: readonly number[]) {
     this.shapes = shapes;
+    this.swept = swept;
+    this.isOwn = shapes.map(({ nodes }, i) => i === 0 || swept?.includes(nodes) === true);
     const all = termsFor(shapes[0], variables).map((term) => ({
       term,
       column: shapes.map((one) => evaluated(term.text, one)),
@@ -75,6 +103,7 @@ export class CountFinder {
     const count =
       this.known.get(key) ??
       this.exactOrShared(measured, unit) ??
+      noisyConstant(measured, this.shapes) ??
       this.inLargeClusters(measured, unit) ??
       this.exact(measured, 1, undefined, true) ??
       this.approximate(measured);
@@ -116,7 +145,7 @@ export class CountFinder {
 
   /** Returns a count that is exact for the user's shape and for large clusters, but not for all small ones. */
   private inLargeClusters(measured: readonly Measured[], unit: number): Count | null {
-    const isUsed = this.shapes.map(({ nodes }, i) => i === 0 || nodes >= LARGE_CLUSTER);
+    const isUsed = this.shapes.map(({ nodes }, i) => this.isOwn[i] || nodes >= LARGE_CLUSTER);
     // If only the user's shape differs from the others, some term would match that step by accident.
     const [own, ...large] = measured.filter((_, i) => isUsed[i]).map(({ value }) => value.toFixed(2));
     if (new Set(large).size === 1 && own !== large[0]) return null;
@@ -188,18 +217,18 @@ export class CountFinder {
     const values = measured.map(({ value }) => value);
     const typical = Math.max(...values.map(Math.abs)) / 4;
     const weights = measured.map(
-      ({ value, error }, i) => (i === 0 ? OWN_WEIGHT : 1) / (Math.abs(value) + typical + 10 * error),
+      ({ value, error }, i) => (this.isOwn[i] ? OWN_WEIGHT : 1) / (Math.abs(value) + typical + 10 * error),
     );
     const fits = new SubsetFits(this.columns, values, weights);
     const smooth = this.terms.flatMap(({ isSmooth }, i) => (isSmooth ? [i] : []));
     const largest = this.shapes.reduce((a, b) => (b.nodes > a.nodes ? b : a));
     const beyond = { ...largest, nodes: 4 * largest.nodes };
     let best = { count: { ...ZERO, isExact: false }, score: Number.POSITIVE_INFINITY };
-    for (let size = 1; size <= (values.length > 8 ? 3 : values.length > 3 ? 2 : 1); size++)
+    for (let size = 1; size <= (values.length > 8 && !this.swept ? 3 : values.length > 3 ? 2 : 1); size++)
       for (const positions of subsets(smooth.length, size)) {
         const chosen = positions.map((position) => smooth[position]);
         const fit = fits.fit(chosen);
-        if (fit === null) continue;
+        if (fit === null || (this.swept && fit.factors.some((factor) => factor < 0))) continue;
         const complexity = chosen.reduce((sum, i) => sum + this.terms[i].complexity, 0);
         const score = (fit.error + 1e-4) * GAIN_PER_TERM ** size * complexity;
         if (score >= best.score) continue;

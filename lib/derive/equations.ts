@@ -48,19 +48,44 @@ export function mixed(structure: Structure, text: (kind: RequestKind) => string)
   ]);
 }
 
+const formIn = ({ roles }: Load, role: string, resource: Resource): Form =>
+  roles.find((one) => one.role === role)?.busy[resource] ?? {};
+
+/** Writes the time per request at one resource of a role. */
+export function demandOf(
+  structure: Structure,
+  loadOf: (kind: RequestKind) => Load,
+  role: string,
+  resource: Resource,
+): Limit {
+  const { subject } = structure.screened;
+  const writer = new FormWriter(subject, structure.finder);
+  const countsSyncs = resource === "disk" && subject.system.disk?.groupCommit === false;
+  if (resource === "cpu" || resource === "worker" || countsSyncs) {
+    const time = mixed(structure, (kind) => writer.time(formIn(loadOf(kind), role, resource)));
+    const units = resource === "cpu" ? subject.system.cpu.cores : 1;
+    return {
+      role,
+      resource,
+      demand: units === 1 ? time : `(${time}) / ${units}`,
+      rate: `${units} / (${time})`,
+    };
+  }
+  const speed = resource === "disk" ? "diskBandwidth" : "bandwidth";
+  const bytes = mixed(structure, (kind) => writer.bytes(formIn(loadOf(kind), role, resource), speed));
+  const bits = `${grouped(bytes)} * bitsPerByte`;
+  return { role, resource, demand: `${bits} / ${speed}`, rate: `${speed} / (${bits})` };
+}
+
 /** Lists the resources that can be the bottleneck. A resource that is never busier than another is omitted. */
 export function limitsOf(structure: Structure, loadOf: (kind: RequestKind) => Load): Limit[] {
-  const { finder, screened, write, read } = structure;
-  const writer = new FormWriter(screened.subject, finder);
-  const { cores } = screened.subject.system.cpu;
+  const { finder, write, read } = structure;
   const kinds = mixesReads(structure) ? [write, read as RequestKind] : [write];
-  const formOf = (kind: RequestKind, role: string, resource: Resource): Form =>
-    loadOf(kind).roles.find((one) => one.role === role)?.busy[resource] ?? {};
   const all = loadOf(write).roles.flatMap(({ role }) =>
     RESOURCES.map((resource) => ({
       role,
       resource,
-      forms: kinds.map((kind) => formOf(kind, role, resource)),
+      forms: kinds.map((kind) => formIn(loadOf(kind), role, resource)),
     })),
   );
   const isCovered = (a: (typeof all)[number], b: (typeof all)[number]): boolean =>
@@ -73,22 +98,7 @@ export function limitsOf(structure: Structure, loadOf: (kind: RequestKind) => Lo
       one.forms.some((form) => Object.keys(form).length > 0) &&
       !all.some((other, j) => j !== i && isCovered(one, other) && (j < i || !isCovered(other, one))),
   );
-  return kept.map(({ role, resource }) => {
-    const countsSyncs = resource === "disk" && screened.subject.system.disk?.groupCommit === false;
-    if (resource === "cpu" || resource === "worker" || countsSyncs) {
-      const time = mixed(structure, (kind) => writer.time(formOf(kind, role, resource)));
-      const units = resource === "cpu" ? cores : 1;
-      return {
-        role,
-        resource,
-        demand: units === 1 ? time : `(${time}) / ${units}`,
-        rate: `${units} / (${time})`,
-      };
-    }
-    const speed = resource === "disk" ? "diskBandwidth" : "bandwidth";
-    const bits = `${grouped(mixed(structure, (kind) => writer.bytes(formOf(kind, role, resource), speed)))} * bitsPerByte`;
-    return { role, resource, demand: `${bits} / ${speed}`, rate: `${speed} / (${bits})` };
-  });
+  return kept.map(({ role, resource }) => demandOf(structure, loadOf, role, resource));
 }
 
 /**

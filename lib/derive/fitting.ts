@@ -11,7 +11,7 @@ import type { Structure } from "./structure.ts";
 import type { Point } from "./subject.ts";
 import { evaluated } from "./terms.ts";
 import { CYCLE_REQUESTS, capacityOf, type Expected, meanLatency } from "./under-load.ts";
-import { fittedWait, type Price, type WaitSample, waitEquations, waitTerms } from "./waits.ts";
+import { fittedWait, type WaitSample, waitEquations, waitTerms } from "./waits.ts";
 
 /** A measured capacity below this fraction of the resources' capacity shows a limit in the protocol. */
 const SHORTFALL = 0.85;
@@ -84,10 +84,9 @@ const OWN_WEIGHT = 2;
 /** Above this utilization, runs would have to be very long. */
 export const HIGHEST_UTILIZATION = 0.9;
 
-/** How to fit the wait: the points to simulate, given the exact equations, and the price of a term. */
+/** The points at which to fit the wait, given the exact equations. */
 export interface WaitPlan {
   probes(known: Equations): readonly WaitProbe[];
-  priceOf?(known: Equations): Price;
 }
 
 export type WaitProbe = readonly [point: Point, utilization: number, weight: number];
@@ -133,7 +132,7 @@ async function waitOf(structure: Structure, known: Equations, plan: WaitPlan): P
       rate,
       expected,
       run,
-      weight === 1 ? ROUGH_PRECISION : undefined,
+      weight === 1 ? { precision: ROUGH_PRECISION } : {},
     );
     await subject.pause();
     if (latency === null || !(latency.mean > 0)) continue;
@@ -147,7 +146,7 @@ async function waitOf(structure: Structure, known: Equations, plan: WaitPlan): P
       weight: weight * trust,
     });
   }
-  return fittedWait(terms, samples, plan.priceOf?.(known));
+  return fittedWait(terms, samples);
 }
 
 /** Returns all equations of the model, given those up to the utilization. */

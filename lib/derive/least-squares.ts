@@ -10,6 +10,8 @@ export interface Fit {
 /** The augmented matrix of the normal equations, row by row. All fits reuse it. */
 let rows = new Float64Array(0);
 
+const NONE: readonly number[] = [];
+
 /** Fits subsets of fixed columns to one list of values. Inner products are computed once. */
 export class SubsetFits {
   private readonly gram: readonly (readonly number[])[];
@@ -29,14 +31,18 @@ export class SubsetFits {
     this.total = dot(values, values);
   }
 
-  /** Solves the normal equations for the chosen columns. Returns null if they are linearly dependent. */
-  fit(chosen: readonly number[]): Fit | null {
+  /**
+   * Solves the normal equations for the chosen columns. Returns null if they are linearly dependent.
+   *
+   * @param plain further columns, whose factors are 1
+   */
+  fit(chosen: readonly number[], plain: readonly number[] = NONE): Fit | null {
     const size = chosen.length;
     const width = size + 1;
     if (rows.length < size * width) rows = new Float64Array(size * width);
     for (let row = 0; row < size; row++) {
       for (let at = 0; at < size; at++) rows[row * width + at] = this.gram[chosen[row]][chosen[at]];
-      rows[row * width + size] = this.moments[chosen[row]];
+      rows[row * width + size] = this.momentOf(chosen[row], plain);
     }
     for (let pivot = 0; pivot < size; pivot++) {
       const lead = rows[pivot * width + pivot];
@@ -51,9 +57,17 @@ export class SubsetFits {
     let explained = 0;
     for (let row = 0; row < size; row++) {
       factors.push(rows[row * width + size] / rows[row * width + row]);
-      explained += factors[row] * this.moments[chosen[row]];
+      explained += factors[row] * this.momentOf(chosen[row], plain);
     }
+    for (const column of plain) explained += this.moments[column] + this.momentOf(column, plain);
     return { factors, error: Math.max(0, this.total - explained) };
+  }
+
+  /** Returns the inner product of a column with the values less the plain columns. */
+  private momentOf(column: number, plain: readonly number[]): number {
+    let moment = this.moments[column];
+    for (const other of plain) moment -= this.gram[column][other];
+    return moment;
   }
 }
 

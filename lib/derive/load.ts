@@ -1,15 +1,16 @@
 /** Derives the work that one request causes at each kind of node. */
 import { mean } from "simple-statistics";
 import { mapValues } from "../core/collections/records.ts";
+import { sum } from "../core/math/sum.ts";
 import { placeOf } from "../simulation/timed/clients/clients.ts";
 import type { NodeUsage } from "../simulation/timed/stepped-run.ts";
 import { atomValue, type Cost } from "./costs.ts";
 import type { Count, CountFinder, Measured } from "./counts.ts";
 import { type Form, formOf, type MeasuredForm, summarized } from "./forms.ts";
-import { evenGaps, probe, type Reading, succeeded } from "./probe.ts";
+import { evenGaps, inTurns, probe, type Reading, succeeded } from "./probe.ts";
 import type { Screened } from "./screening.ts";
 import { probePayload, quietGap, shrunk, slopesAt, variableCosts } from "./slopes.ts";
-import { type Point, type Subject, systemAt, workloadAt } from "./subject.ts";
+import { type Point, type Shape, type Subject, systemAt, turnsAt, workloadAt } from "./subject.ts";
 
 /** The resources whose busy time limits throughput. With group commit, fsyncs do not. */
 export const RESOURCES = ["cpu", "worker", "egress", "ingress", "disk"] as const;
@@ -24,6 +25,9 @@ export interface RoleLoad {
   readonly busy: Readonly<Record<Resource, Form>>;
   readonly syncs: Count;
 }
+
+export const byResource = (formFor: (resource: Resource) => Form): RoleLoad["busy"] =>
+  Object.fromEntries(RESOURCES.map((name) => [name, formFor(name)])) as RoleLoad["busy"];
 
 export interface Load {
   /** Messages between nodes per request. Requests from clients and replies to them are not counted. */
@@ -47,11 +51,12 @@ type Meter = readonly [point: Point, observe: (point: Point) => number[][]];
 function oneAtATime({ subject, behavior, hasRareWork }: Screened, given: Point, run: number): Meter {
   const point = shrunk(subject, given);
   const gap = quietGap(subject, point);
-  const [batches, size] = hasRareWork
+  const [batches, least] = hasRareWork
     ? [3, 1000]
     : behavior === "same"
       ? [3, 2]
       : [BATCHES, run === 0 ? 160 : 40];
+  const size = inTurns(least, turnsAt(subject, point));
   const readAt = Array.from({ length: batches + 1 }, (_, i) => (WARM_UP + i * size + 1) * gap - gap / 64);
   const plan = { gaps: evenGaps(WARM_UP + batches * size, gap), readAt, latency: gap, run };
   return [
@@ -89,8 +94,8 @@ function inBursts(screened: Screened, given: Point, run: number): Meter {
   const gap =
     behavior === "timed" ? Math.min(4, screened.spacing) * screened.latency : quietGap(subject, point);
   const isSpread =
-    subject.workload.clients.length > 1 || (screened.dependsOnKeys && subject.workload.keys > 1);
-  const size = isSpread ? 480 : 160;
+    workloadAt(subject, point).clients.length > 1 || (screened.dependsOnKeys && subject.workload.keys > 1);
+  const size = inTurns(isSpread ? 480 : 160, turnsAt(subject, point));
   const burst = (count: number): number[] => [...evenGaps(WARM_UP + 1, gap), ...evenGaps(count - 1, 0)];
   const pilot = probe(subject, point, { gaps: burst(2 * size), latency: gap, run });
   const end = (WARM_UP + 2) * gap + 2 * Math.max(...succeeded(subject, pilot.latencies));
@@ -150,7 +155,60 @@ export function busiestAmong(nodes: readonly number[], work: (node: number) => M
   return nodes.filter((_, i) => all[i].value >= top * (1 - 1e-6) - 5 * noise);
 }
 
-function measure(screened: Screened, given: Point, [point, observe]: Meter): MeasuredLoad {
+/** Lists the nodes of each role at a point. */
+export type RoleNodes = (point: Point) => ReadonlyMap<string, readonly number[]>;
+
+const byRole =
+  ({ subject }: Screened): RoleNodes =>
+  (point) => {
+    const names = rolesAt(subject, point);
+    return new Map(
+      [...new Set(names)].map((role) => [role, names.flatMap((name, node) => (name === role ? node : []))]),
+    );
+  };
+
+/**
+ * Splits each role in which some nodes serve more reads than others, as a chain's tail does. The busiest node for writes
+ * may then be another one, and their loads must not be added.
+ */
+export function byRoleAndReads(screened: Screened, shapes: readonly Shape[]): RoleNodes {
+  const known = new Map<Shape, ReadonlyMap<string, readonly (readonly number[])[]>>();
+  const partsAt = (shape: Shape): ReadonlyMap<string, readonly (readonly number[])[]> => {
+    const [point, observe] = oneAtATime(screened, { ...screened.typical, shape, reads: 1 }, 1);
+    const found = observe(point);
+    const work = (node: number): Measured =>
+      summarized(
+        found.map((batch) => sum(RESOURCES.map((_, i) => batch[node * FIELDS.length + i]))),
+        screened.behavior !== "same",
+      );
+    const parts = [...byRole(screened)(point)].map(([role, nodes]) => {
+      const readers = busiestAmong(nodes, work);
+      return [role, [nodes.filter((node) => !readers.includes(node)), readers]] as const;
+    });
+    return new Map(parts);
+  };
+  for (const shape of shapes) known.set(shape, partsAt(shape));
+  const isSplit = (role: string): boolean =>
+    2 * shapes.filter((shape) => known.get(shape)?.get(role)?.[0].length).length > shapes.length;
+  return ({ shape }) =>
+    new Map(
+      [...(known.get(shape) ?? [])].flatMap(([role, [others, readers]]): [string, readonly number[]][] =>
+        isSplit(role)
+          ? [
+              [role, others.length > 0 ? others : readers],
+              [`${role} that serves reads`, readers],
+            ]
+          : [[role, [...others, ...readers].sort((a, b) => a - b)]],
+      ),
+    );
+}
+
+function measure(
+  screened: Screened,
+  given: Point,
+  [point, observe]: Meter,
+  grouping = byRole(screened),
+): MeasuredLoad {
   const { subject, behavior } = screened;
   // Delays keep no resource busy, and with group commit neither do fsyncs.
   const idle = subject.system.disk?.groupCommit === false ? ["delay"] : ["delay", "fsync"];
@@ -173,10 +231,8 @@ function measure(screened: Screened, given: Point, [point, observe]: Meter): Mea
           0,
         ),
   );
-  const names = rolesAt(subject, point);
   let demand = 0;
-  const roles = [...new Set(names)].map((role): [string, MeasuredRole] => {
-    const nodes = names.flatMap((name, node) => (name === role ? [node] : []));
+  const roles = [...grouping(point)].map(([role, nodes]): [string, MeasuredRole] => {
     const columns = FIELDS.map((_, field) =>
       busiestAmong(nodes, (node) => over(seconds, [node * FIELDS.length + field])).map(
         (node) => node * FIELDS.length + field,
@@ -216,12 +272,15 @@ export async function loadOf(
   finder: CountFinder,
   reads: number,
   isSaturated: boolean,
+  grouping?: RoleNodes,
 ): Promise<Load> {
   const { subject, typical } = screened;
   const measured: MeasuredLoad[] = [];
   for (const [run, shape] of finder.shapes.entries()) {
     const point = { ...typical, shape, reads };
-    measured.push(measure(screened, point, (isSaturated ? inBursts : oneAtATime)(screened, point, run)));
+    measured.push(
+      measure(screened, point, (isSaturated ? inBursts : oneAtATime)(screened, point, run), grouping),
+    );
     await subject.pause();
   }
   const everywhere = [...measured[0].roles.keys()].filter((role) =>
@@ -231,18 +290,16 @@ export async function loadOf(
     messages: finder.find(measured.map(({ messages }) => messages)),
     roles: everywhere.map((role) => {
       const own = measured.map(({ roles }) => roles.get(role) as MeasuredRole);
-      const busy = RESOURCES.map((name) => [
-        name,
-        formOf(
-          subject,
-          finder,
-          own.map((one) => one.busy[name]),
-        ),
-      ]);
       return {
         role,
         isUniform: own.every(({ isUniform }) => isUniform),
-        busy: Object.fromEntries(busy) as RoleLoad["busy"],
+        busy: byResource((name) =>
+          formOf(
+            subject,
+            finder,
+            own.map((one) => one.busy[name]),
+          ),
+        ),
         syncs: finder.find(own.map(({ syncs }) => syncs)),
       };
     }),

@@ -4,12 +4,13 @@ import { randomStreams } from "../core/random/random.ts";
 import { atomsOf, atomValue, type Cost } from "./costs.ts";
 import { CountFinder, type Measured } from "./counts.ts";
 import { type Form, formAt, formOf, type MeasuredForm, summarized } from "./forms.ts";
-import { evenGaps, probe, succeeded } from "./probe.ts";
+import { evenGaps, inTurns, perTurn, probe, succeeded } from "./probe.ts";
 import { pointNear } from "./samples.ts";
 import type { Screened } from "./screening.ts";
 import type { Shapes } from "./shapes.ts";
 import { quietGap, separated, shrunk, slopesAt, variableCosts, weightOf } from "./slopes.ts";
 import type { Point, Subject } from "./subject.ts";
+import { turnsAt } from "./subject.ts";
 
 /** Returns the latencies of some requests at a point. `gap` keeps them from meeting. */
 type Observer = (point: Point, gap: number, run: number) => number[];
@@ -34,9 +35,9 @@ const alone =
   (point, gap, run) => {
     const sample = hasRareWork ? Math.max(40, Math.round(1600 / (messages + 1))) : 40;
     const count = behavior === "same" ? 3 : run === 0 ? 4 * sample : sample;
-    return probe(subject, point, { gaps: evenGaps(WARM_UP + count, gap), latency: gap, run }).latencies.slice(
-      WARM_UP,
-    );
+    const turns = turnsAt(subject, point);
+    const gaps = evenGaps(WARM_UP + inTurns(count, turns, 3), gap);
+    return perTurn(probe(subject, point, { gaps, latency: gap, run }).latencies.slice(WARM_UP), turns);
   };
 
 function measure(screened: Screened, observe: Observer, point: Point, run: number): MeasuredForm {
@@ -187,7 +188,7 @@ export async function criticalPaths(shapes: Shapes, reads: number, budget: numbe
   const targets = targetsFor(shapes, observe, reads);
   const isRegular = finder.shapes.map(({ nodes }) => nodes >= REGULAR_SIZE);
   const regular = finder.shapes.filter((_, i) => isRegular[i]);
-  const amongRegular = regular.length > 7 ? new CountFinder(regular, subject.variables) : null;
+  const amongRegular = regular.length > 7 ? new CountFinder(regular, subject.variables, finder.swept) : null;
   const candidates = new Map<string, Candidate>();
   const [triedCosts, triedTargets] = [new Set<string>(), new Set<number>()];
   let chosen: Candidate[] = [];
@@ -240,9 +241,10 @@ export async function clientPath({ screened, finder }: Shapes, reads: number): P
   const isTimed = behavior === "timed";
   const observe: Observer = (point, quiet, run) => {
     const gap = isTimed ? screened.spacing * screened.latency : quiet;
-    const gaps = evenGaps(WARM_UP + { same: 3, timed: 8, mixed: 40 }[behavior], gap);
+    const turns = turnsAt(subject, point);
+    const gaps = evenGaps(WARM_UP + inTurns({ same: 3, timed: 8, mixed: 40 }[behavior], turns, 3), gap);
     const { latencies, clientLatencies } = probe(subject, point, { gaps, latency: gap, run });
-    return clientLatencies.map((latency, i) => latency - latencies[i]).slice(WARM_UP);
+    return perTurn(clientLatencies.map((latency, i) => latency - latencies[i]).slice(WARM_UP), turns);
   };
   // With tiny costs, timed rounds would follow each other without a pause.
   const regime = isTimed ? { ...screened.typical, reads } : delayFirst(screened, reads);

@@ -1,11 +1,14 @@
 /** Short simulations in which the derivation chooses every arrival time. */
+
+import { mapValues } from "../core/collections/records.ts";
 import { DomainError } from "../core/errors.ts";
+import { average } from "../core/math/sum.ts";
 import type { WorkloadSpec } from "../core/spec/system.ts";
 import type { SpaceTime } from "../core/trace.ts";
 import { OK } from "../simulation/timed/history.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
-import type { NodeUsage } from "../simulation/timed/stepped-run.ts";
-import { type Point, protocolAt, type Subject, systemAt, workloadAt } from "./subject.ts";
+import type { NodeUsage, SteppedRun } from "../simulation/timed/stepped-run.ts";
+import { type Point, protocolAt, type Subject, systemAt, turnsAt, workloadAt } from "./subject.ts";
 
 export interface ProbePlan {
   /** Seconds before each request. */
@@ -19,6 +22,8 @@ export interface ProbePlan {
   /** Number of times that this wait doubles. */
   readonly waits?: number;
   readonly clients?: WorkloadSpec["clients"];
+  /** The location of each request. By default, locations with equal shares take turns. */
+  readonly places?: readonly number[];
   readonly keys?: number;
   readonly record?: boolean;
 }
@@ -43,6 +48,24 @@ const MAX_EVENTS = 2e7;
 /** Number of times that the wait for the last replies doubles. */
 const MAX_DOUBLINGS = 12;
 
+/** In a sweep's runs, this many keys soon all have a value. */
+const FEW_KEYS = 16;
+
+/** Returns the number of keys to write first, so that a probe of reads alone finds the values that the user's reads do. */
+function keysToWrite({ at }: Subject, { reads, keys, semantics }: WorkloadSpec): number {
+  return reads === 1 && at.reads > 0 && at.reads < 1 && keys <= FEW_KEYS && semantics === undefined
+    ? keys
+    : 0;
+}
+
+/** Returns the work since an earlier reading. */
+const since = (start: Reading, { nodes, messages }: Reading): Reading => ({
+  nodes: nodes.map(
+    (node, i) => mapValues(node, (value, key) => value - start.nodes[i][key as keyof NodeUsage]) as NodeUsage,
+  ),
+  messages: messages - start.messages,
+});
+
 /**
  * Sends requests at the planned times, and returns their latencies.
  *
@@ -53,12 +76,23 @@ export function probe(subject: Subject, point: Point, plan: ProbePlan): Probed {
   const ended: [sentAt: number, commit: number, client: number][] = [];
   const readings: Reading[] = [];
   const workload = { ...workloadAt(subject, point), ...(clients && { clients }), ...(keys && { keys }) };
-  let [sent, span] = [0, 0];
-  for (let i = 0; i < gaps.length; i++) span += gaps[i];
+  const turns = clients?.length ?? turnsAt(subject, point);
+  const writes = plan.record ? 0 : keysToWrite(subject, workload);
+  const send = (run: SteppedRun, own: ArrayLike<number>, meanwhile: (start: number) => void): void => {
+    const start = run.now;
+    let sent = 0;
+    let span = 0;
+    for (let i = 0; i < own.length; i++) span += own[i];
+    run.setArrivals({ gap: () => (sent < own.length ? own[sent++] : Number.POSITIVE_INFINITY) });
+    meanwhile(start);
+    run.advance(Math.max(run.now, start + span));
+    for (let i = 0; i < (plan.waits ?? MAX_DOUBLINGS) && ended.length < own.length; i++)
+      run.advance(run.now + plan.latency * 2 ** i);
+  };
   const { events, trace } = simulateRun(protocolAt(subject, point), systemAt(subject, point), workload, {
     seed: (subject.seed + (plan.run ?? 0)) % Number.MAX_SAFE_INTEGER,
     // The run would stop at its last measured reply, before the messages that follow it.
-    operations: gaps.length + 1,
+    operations: writes + gaps.length + 1,
     history: "off",
     maxEvents: MAX_EVENTS,
     ...(plan.record ? { record: { from: 0, to: Number.POSITIVE_INFINITY } } : {}),
@@ -66,15 +100,23 @@ export function probe(subject: Subject, point: Point, plan: ProbePlan): Probed {
       ended.push([sentAt, commit, outcome === OK ? client : Number.NaN]);
     },
     drive(run) {
-      const start = run.now;
-      run.setArrivals({ gap: () => (sent < gaps.length ? gaps[sent++] : Number.POSITIVE_INFINITY) });
-      for (const time of readAt) {
-        run.advance(start + time);
-        readings.push({ nodes: run.usage(), messages: run.sent });
+      const read = (): Reading => ({ nodes: run.usage(), messages: run.sent });
+      if (writes > 0) {
+        const start = run.now;
+        run.writeKeys(writes);
+        send(run, evenGaps(writes, plan.latency), () => {});
+        // The slowest replicas get as long again.
+        run.advance(2 * run.now - start);
+        ended.length = 0;
       }
-      run.advance(Math.max(run.now, start + span));
-      for (let i = 0; i < (plan.waits ?? MAX_DOUBLINGS) && ended.length < gaps.length; i++)
-        run.advance(run.now + plan.latency * 2 ** i);
+      const before = writes > 0 ? read() : undefined;
+      if (turns > 1) run.setPlaces(() => plan.places?.[run.issued - writes] ?? (run.issued - writes) % turns);
+      send(run, gaps, (start) => {
+        for (const time of readAt) {
+          run.advance(start + time);
+          readings.push(before ? since(before, read()) : read());
+        }
+      });
     },
   });
   subject.spent.events += events;
@@ -99,3 +141,13 @@ export function succeeded({ protocol }: Subject, values: readonly number[]): num
     `derive ${protocol.name}: requests to an idle system must succeed, but none of ${values.length} did at one of the probed sizes and costs`,
   );
 }
+
+/** Returns the mean of each turn of all locations, which no longer depends on the location. */
+export const perTurn = (values: readonly number[], turns: number): number[] =>
+  Array.from({ length: Math.floor(values.length / turns) }, (_, turn) =>
+    average(values.slice(turn * turns, (turn + 1) * turns)),
+  );
+
+/** Rounds a number of requests up to whole turns. */
+export const inTurns = (count: number, turns: number, least = 1): number =>
+  turns * Math.max(least, Math.ceil(count / turns));

@@ -3,12 +3,15 @@ import { mean, median } from "simple-statistics";
 import { mapValues } from "../core/collections/records.ts";
 import { DomainError, LimitError } from "../core/errors.ts";
 import type { NumberParameter } from "../core/settings/parameters.ts";
+import { occupiedSites } from "../core/spec/real-sites.ts";
+import { canonicalJson } from "../core/spec/system.ts";
 import { protocolIndex } from "../protocols/index.ts";
 import { type Cost, machineCostsOf } from "./costs.ts";
 import { HANDLER_PER_BYTE } from "./handler-time.ts";
 import { handlerCostOf, rareEffect } from "./hidden-work.ts";
 import { evenGaps, probe, succeeded } from "./probe.ts";
 import type { Point, Subject } from "./subject.ts";
+import { systemAt, workloadAt } from "./subject.ts";
 import { inputName } from "./symbols.ts";
 
 /**
@@ -181,9 +184,28 @@ function timesAt(machines: Subject, start: Point, sample: Sampler, base: Sample)
 
 const costOf = (setting: string): Cost => ({ name: inputName(setting), perByte: false, setting });
 
+/** Whether requests take other ways if the nodes are in the user's regions, although all delays stay equal. */
+function readsRegions(subject: Subject, point: Point): boolean {
+  if (occupiedSites(subject.system.network) < 2) return false;
+  const larger = { ...point, shape: { nodes: Math.max(point.shape.nodes, LARGER_CLUSTER) } };
+  return [point, larger].some((at) =>
+    ifAllowed(() => {
+      const sample = sampler(subject, at);
+      const both = [false, true].map((flag) => ({ ...subject, readsRegions: flag }));
+      if (new Set(both.map((one) => canonicalJson(systemAt(one, at).settings))).size > 1) return true;
+      const [together, apart] = both.map((one) => sample(one, at));
+      const shift = typicalChange(together.latencies, apart.latencies);
+      return (
+        together.messages !== apart.messages || shift > 1e-6 * mean(succeeded(subject, together.latencies))
+      );
+    }),
+  );
+}
+
 /** Changes each setting once, and keeps those that matter. */
-export function screen(given: Subject): Screened {
-  const start = typicalPoint(given);
+export function screen(stated: Subject): Screened {
+  const start = typicalPoint(stated);
+  const given = { ...stated, readsRegions: readsRegions(stated, start) };
   const sampled = (point: Point): [Point, Sampler, Sample] => {
     const own = sampler(given, point);
     return [point, own, own(given, point)];
@@ -273,7 +295,7 @@ function behaviorAt(subject: Subject, point: Point): Behavior {
   const usual = median(known);
   const others = known.slice(2).filter((value) => Math.abs(value - usual) > 1e-6 * usual);
   // With several keys or client locations, requests can take equally long and still load different nodes.
-  const { clients, keys } = subject.workload;
+  const { clients, keys } = workloadAt(subject, point);
   const isSpread = clients.length > 1 || (keys > 1 && keysMatter(subject, point, usual));
   return others.length > REQUESTS / 8 || isSpread ? "mixed" : "same";
 }

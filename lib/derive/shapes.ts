@@ -14,6 +14,7 @@ const FEWER_SIZES = [3, 4, 5, 7, 10, 13];
 /** Sizes at which only latencies are sampled, because counting every cost would take too long. */
 const SAMPLED_SIZES = [20, 24];
 const UNSEEN_SIZES = [11, 14, 15, 19, 21, 25, 28, 31];
+const MAX_SWEPT_SIZE = 32;
 const ATTEMPTS = 24;
 
 const shapeWith = (settings: Subject["given"], names: readonly string[], nodes: number): Shape => ({
@@ -57,8 +58,28 @@ export interface Shapes {
   readonly unseen: readonly Shape[];
 }
 
-/** @param variables the settings to vary independently of the cluster size */
-export function shapesFor(screened: Screened, variables: readonly string[]): Shapes {
+/** Replaces the nearest usual sizes with the smallest and the largest of a sweep, unless their probes would be long. */
+function withSwept(usual: readonly number[], swept: readonly number[]): number[] {
+  const sizes = [...usual];
+  for (const size of [Math.min(...swept), Math.max(...swept)]) {
+    if (sizes.includes(size) || size > MAX_SWEPT_SIZE || size < 2) continue;
+    const [nearest] = sizes
+      .filter((one) => !swept.includes(one))
+      .sort((a, b) => Math.abs(a - size) - Math.abs(b - size));
+    if (nearest !== undefined) sizes[sizes.indexOf(nearest)] = size;
+  }
+  return sizes.sort((a, b) => a - b);
+}
+
+/**
+ * @param variables the settings to vary independently of the cluster size
+ * @param swept the cluster sizes of a sweep, at which the counts must be right
+ */
+export function shapesFor(
+  screened: Screened,
+  variables: readonly string[],
+  swept?: readonly number[],
+): Shapes {
   const subject = { ...screened.subject, variables };
   const { nodes } = subject.at.shape;
   // A protocol may accept settings with which it never replies, such as a quorum that exceeds the cluster.
@@ -79,7 +100,8 @@ export function shapesFor(screened: Screened, variables: readonly string[]): Sha
   };
   const own = (derived: readonly string[]): Shape =>
     shapeWith(subject.system.settings, [...derived, ...variables], nodes);
-  const sizes = screened.behavior === "timed" ? FEWER_SIZES : PROBED_SIZES;
+  const usual = screened.behavior === "timed" ? FEWER_SIZES : PROBED_SIZES;
+  const sizes = swept ? withSwept(usual, swept) : usual;
   const integers = numberSettings(subject).flatMap(([name, , { integer }]) =>
     integer && inputName(name) === name && !variables.includes(name) ? [name] : [],
   );
@@ -100,7 +122,7 @@ export function shapesFor(screened: Screened, variables: readonly string[]): Sha
       subject: { ...subject, at: { ...subject.at, shape } },
       typical: { ...screened.typical, shape },
     },
-    finder: new CountFinder(probed, variables),
+    finder: new CountFinder(probed, variables, swept),
     sampled: [...probed, ...shapesAt(SAMPLED_SIZES, derived)],
     unseen: shapesAt(unseenSizes, derived),
   };

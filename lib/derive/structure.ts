@@ -1,12 +1,15 @@
 /** Collects the exact parts of a derivation: the idle latency and the load of each kind of request. */
+
 import { FIXED_DELAY } from "./costs.ts";
 import { type Form, isExact } from "./forms.ts";
-import { batches, type Load, loadOf, RESOURCES } from "./load.ts";
+import type { RoleNodes } from "./load.ts";
+import { batches, byRoleAndReads, type Load, loadOf, RESOURCES } from "./load.ts";
 import { clientPath, criticalPaths, slowPath } from "./paths.ts";
 import { probe } from "./probe.ts";
 import { ifAllowed, type Screened } from "./screening.ts";
 import { type Shapes, shapesFor } from "./shapes.ts";
 import type { Point } from "./subject.ts";
+import { workloadAt } from "./subject.ts";
 import { timedPath } from "./timed-path.ts";
 
 /** The derivation of one kind of request. */
@@ -33,18 +36,18 @@ export interface Structure extends Shapes {
 /** Number of events to spend on finding the paths of one kind of request. */
 const PATH_BUDGET = 2.5e6;
 
-async function kindOf(shapes: Shapes, reads: number): Promise<RequestKind> {
+async function kindOf(shapes: Shapes, reads: number, grouping: RoleNodes | undefined): Promise<RequestKind> {
   const { screened, finder } = shapes;
   const isUnused = reads === 1 && screened.subject.at.reads === 0;
   const paths = await criticalPaths(shapes, reads, isUnused ? PATH_BUDGET / 6 : PATH_BUDGET);
   const toClient = isUnused ? null : await clientPath(shapes, reads);
-  const alone = await loadOf(screened, finder, reads, false);
+  const alone = await loadOf(screened, finder, reads, false, grouping);
   const isBatched = !isUnused && !screened.hasRareWork && ifAllowed(() => batches(screened, reads)) === true;
   return {
     paths,
     toClient,
     alone,
-    saturated: isBatched ? await loadOf(screened, finder, reads, true) : alone,
+    saturated: isBatched ? await loadOf(screened, finder, reads, true, grouping) : alone,
   };
 }
 
@@ -86,27 +89,33 @@ function servesReads({ subject, typical, latency }: Screened): boolean {
 /**
  * Derives the exact parts. Integer settings become variables if the result stays as exact as without them.
  *
- * @param isWhole true for a model of any workload, which has reads and conflicts. False for this workload alone,
- *   as its clients see it.
+ * @param sizes the cluster sizes of a sweep, whose formulas are for this workload alone, as its clients see it. Without
+ *   them, the model is for any workload, and has reads and conflicts.
  */
-export async function structureOf(given: Screened, isWhole = true): Promise<Structure> {
-  if (given.behavior === "timed") return timedStructure(shapesFor(given, []), !isWhole);
+export async function structureOf(given: Screened, sizes?: readonly number[]): Promise<Structure> {
+  const isWhole = sizes === undefined;
+  if (given.behavior === "timed") return timedStructure(shapesFor(given, [], sizes), !isWhole);
   const isPlain = given.subject.workload.semantics === undefined;
-  const derive = async (variables: readonly string[]): Promise<Shapes & { readonly write: RequestKind }> => {
-    const shapes = shapesFor(given, variables);
-    return { ...shapes, write: await kindOf(shapes, isPlain ? 0 : given.subject.at.reads) };
+  const hasReads = (isWhole || given.subject.at.reads > 0) && servesReads(given);
+  const derive = async (variables: readonly string[]) => {
+    const shapes = shapesFor(given, variables, sizes);
+    const isMixed = hasReads && given.subject.at.reads > 0;
+    const grouping = isMixed ? byRoleAndReads(shapes.screened, shapes.finder.shapes) : undefined;
+    return { shapes, grouping, write: await kindOf(shapes, isPlain ? 0 : given.subject.at.reads, grouping) };
   };
   let chosen = await derive(given.variables);
   if (given.variables.length > 0 && given.behavior === "same" && !isExactKind(chosen.write)) {
     const fixed = await derive([]);
     if (isExactKind(fixed.write)) chosen = fixed;
   }
-  const { screened } = chosen;
-  const { reads, clients } = screened.subject.workload;
+  const { shapes, grouping, write } = chosen;
+  const { subject } = shapes.screened;
+  const hasRivals = isWhole || workloadAt(subject, subject.at).clients.length > 1;
   return {
-    ...chosen,
-    read: (isWhole || reads > 0) && servesReads(screened) ? await kindOf(chosen, 1) : null,
-    slow: (isWhole || clients.length > 1) && isPlain ? await slowPath(chosen) : null,
+    ...shapes,
+    write,
+    read: hasReads ? await kindOf(shapes, 1, grouping) : null,
+    slow: hasRivals && isPlain ? await slowPath(shapes) : null,
   };
 }
 

@@ -55,7 +55,7 @@ test("clients at every node follow the cluster size, and remote ones move to the
     return workloadAt(subject, { ...subject.at, shape: { nodes: 3 } }).clients;
   };
   assert.deepEqual(clients(0, 1, 2, 3, 4), clientsAt(0, 1, 2).clients);
-  assert.deepEqual(clients(1, "leader", "east"), clientsAt(1, "leader", "lan").clients);
+  assert.deepEqual(clients(1, "leader", RING.network.sites[0]), clientsAt(1, "leader", "lan").clients);
   assert.throws(() => subjectFor(RING, { roles: [] }), /must not have roles/);
 });
 

@@ -1,19 +1,24 @@
-/** The system under derivation, and its copies with other cluster sizes and costs. */
+/**
+ * The system under derivation, and its copies with other cluster sizes and costs.
+ *
+ * A copy starts from the user's system, so it has every setting that this file does not name.
+ */
 
 import { meanOf } from "../core/distributions.ts";
 import { DomainError, messageOf } from "../core/errors.ts";
 import { type ParameterTable, readParameters, type ValuesOf } from "../core/settings/parameters.ts";
 import { hasClients } from "../core/spec/no-clients.ts";
-import type { ClientSpec, SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
+import { scaledSpec, withScaledDelays } from "../core/spec/scaled-delays.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
+import { sharesLinks, unsplitBytes } from "../core/spec/tcp.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { changedSettings } from "../protocols/idle-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { factsOf } from "../protocols/system.ts";
 import { type AnyProtocol, requireHandlers } from "../simulation/protocol.ts";
-import { placeOf } from "../simulation/timed/clients/clients.ts";
 import { type Cost, type CostValues, machineCosts, machineCostsOf } from "./costs.ts";
-import { hasClientsEverywhere } from "./derived-inputs.ts";
 import { type HandlerCost, withHandlerTimes } from "./handler-time.ts";
+import { clientsAt, sitesAt } from "./layout.ts";
 import { inputName } from "./symbols.ts";
 
 /** The cluster size, as `nodes`, and the integer settings that a formula may contain, by their input names. */
@@ -26,6 +31,11 @@ export interface Point {
   readonly payload: number;
   /** Fraction of operations that are reads. */
   readonly reads: number;
+  /**
+   * A system and a workload of this shape. If present, probes run them as they are, with their costs scaled to the
+   * point's. Otherwise, all costs are constant and all delays are equal, so that they can be counted.
+   */
+  readonly real?: Pick<Subject, "system" | "workload">;
 }
 
 export interface Subject {
@@ -41,6 +51,10 @@ export interface Subject {
   readonly handler: HandlerCost | null;
   /** The settings of a shape that probes choose freely. The protocol derives the others from the cluster size. */
   readonly variables: readonly string[];
+  /** Whether probes keep the nodes' regions. */
+  readonly readsRegions: boolean;
+  /** Whether probes send messages one after another, as links that are shared fairly do with those of a few packets. */
+  readonly sendsWhole: boolean;
   /** The user's operating point. */
   readonly at: Point;
   /** Fixed size of a message, in bytes. Other fixed sizes are expressed as multiples of it. */
@@ -52,7 +66,6 @@ export interface Subject {
   readonly pause: () => Promise<void>;
 }
 
-const SITE = "lan";
 const DEFAULT_HEADER = 64;
 
 /**
@@ -90,6 +103,10 @@ export function subjectOf(
     costs: machineCostsOf(system, true),
     handler: null,
     variables: [],
+    readsRegions: false,
+    sendsWhole:
+      sharesLinks(system.network) &&
+      meanOf(workload.payload) + DEFAULT_HEADER <= unsplitBytes(system.network),
     at: {
       shape: { nodes: system.network.placement.length },
       costs: machineCosts(system),
@@ -124,16 +141,89 @@ function checkedSettings(
   }
 }
 
+/** The fields that cannot be counted, because their times do not shrink with the costs or are random. */
+const UNCOUNTED = {
+  network: [
+    "partOf",
+    "pairDelays",
+    "siteLinks",
+    "framing",
+    "packetLoss",
+    "tcpSlowStart",
+    "jitterPeriod",
+    "notes",
+  ],
+  cpu: ["delay", "requestDelay", "readDelay", "stalls"],
+} as const;
+
+/** Lists the parts of a setup that counting drops, and that no symbol stands for. */
+export function leftOutOf({ system: { network, cpu }, workload }: Subject): string[] {
+  const parts = {
+    "the bandwidth between sites": network.siteLinks,
+    packetLoss: network.packetLoss,
+    tcpSlowStart: network.tcpSlowStart,
+    "the CPU's stalls": cpu.stalls,
+    retries: workload.retry,
+  };
+  return Object.entries(parts).flatMap(([name, value]) => (value ? name : []));
+}
+
+const without = <Fields extends object, Key extends keyof Fields>(
+  fields: Fields,
+  keys: readonly Key[],
+): Omit<Fields, Key> =>
+  Object.fromEntries(Object.entries(fields).filter(([key]) => !keys.includes(key as Key))) as never;
+
+/** Returns the values of the protocol's own times at a point, by setting. */
+const timesAt = ({ costs }: Subject, point: Point): Record<string, number> =>
+  Object.fromEntries(
+    costs.flatMap(({ name, setting }) => (setting === undefined ? [] : [[setting, point.costs[name]]])),
+  );
+
+/** Scales the costs of a real system to those of a point. */
+function scaledSystem(subject: Subject, point: Point, system: SystemSpec): SystemSpec {
+  const own = machineCosts(system);
+  const factorOf = (name: string): number => point.costs[name] / own[name] || 1;
+  const { network, cpu, disk } = withScaledDelays(system, factorOf("delay"));
+  const slower = (bandwidth: number | null, name: string): number | null =>
+    bandwidth && bandwidth / factorOf(name);
+  return {
+    ...without(system, ["faults"]),
+    settings: { ...system.settings, ...timesAt(subject, point) },
+    network: {
+      ...network,
+      egress: slower(network.egress, "bandwidth"),
+      ingress: slower(network.ingress, "bandwidth"),
+    },
+    cpu: {
+      ...cpu,
+      receive: scaledSpec(cpu.receive, factorOf("cpuReceive")),
+      send: scaledSpec(cpu.send, factorOf("cpuSend")),
+      perByte: point.costs["cpuPerByte"],
+      ...(cpu.request && { request: scaledSpec(cpu.request, factorOf("cpuRequest")) }),
+      ...(cpu.reply && { reply: scaledSpec(cpu.reply, factorOf("cpuReply")) }),
+      ...(cpu.execute && { execute: scaledSpec(cpu.execute, factorOf("cpuExecute")) }),
+    },
+    disk: disk && {
+      ...disk,
+      fsync: scaledSpec(disk.fsync, factorOf("fsync")),
+      bandwidth: slower(disk.bandwidth, "diskBandwidth"),
+    },
+  };
+}
+
 /**
- * Builds the system at a point, with identical links and constant costs.
+ * Builds the system at a point.
  *
  * @throws DomainError if the protocol does not allow the point's shape
  */
-export function systemAt(subject: Subject, { shape, costs }: Point): SystemSpec {
+export function systemAt(subject: Subject, point: Point): SystemSpec {
+  if (point.real !== undefined) return scaledSystem(subject, point, point.real.system);
   const { protocol, system, given } = subject;
+  const { shape, costs } = point;
   const { nodes } = shape;
   const variables = Object.fromEntries(subject.variables.map((name) => [name, shape[inputName(name)]]));
-  const { egress, ingress, order } = system.network;
+  const { egress, ingress } = system.network;
   const isUnlimited = egress === null && ingress === null;
   const speed = costs["bandwidth"] > 0 ? 8 / costs["bandwidth"] : null;
   const share = (own: number | null): number | null =>
@@ -142,16 +232,17 @@ export function systemAt(subject: Subject, { shape, costs }: Point): SystemSpec 
   const transfer = has("diskBandwidth") && costs["diskBandwidth"] > 0 ? 8 / costs["diskBandwidth"] : null;
   const machines = {
     network: {
+      ...without(system.network, UNCOUNTED.network),
       ...sitesAt(subject, nodes, costs["delay"]),
+      ...(subject.sendsWhole && { linkSharing: "fifo" as const }),
       egress: share(egress),
       ingress: share(ingress),
-      order,
     },
     cpu: {
+      ...without(system.cpu, [...UNCOUNTED.cpu, "request", "reply", "execute"]),
       receive: constant(costs["cpuReceive"]),
       send: constant(costs["cpuSend"]),
       perByte: costs["cpuPerByte"],
-      cores: system.cpu.cores,
       ...(has("cpuRequest") ? { request: constant(costs["cpuRequest"]) } : {}),
       ...(has("cpuReply") ? { reply: constant(costs["cpuReply"]) } : {}),
       ...(has("cpuExecute") ? { execute: constant(costs["cpuExecute"]) } : {}),
@@ -170,10 +261,7 @@ export function systemAt(subject: Subject, { shape, costs }: Point): SystemSpec 
   };
   const stated = { ...given, ...variables } as ValuesOf<ParameterTable>;
   const filled = checkedSettings(protocol, stated, facts, nodes);
-  const times = subject.costs.flatMap(({ name, setting }) =>
-    setting === undefined ? [] : [[setting, costs[name]]],
-  );
-  return { protocol: protocol.name, settings: { ...filled, ...Object.fromEntries(times) }, ...machines };
+  return { protocol: protocol.name, settings: { ...filled, ...timesAt(subject, point) }, ...machines };
 }
 
 /** Returns the protocol with the time that its handlers spend scaled to the point's cost. */
@@ -185,48 +273,19 @@ export function protocolAt({ protocol, handler }: Subject, { costs }: Point): An
   );
 }
 
-/** Whether every node has its own remote clients, as in a leaderless protocol on a testbed. */
-function entersEverywhere({ protocol, system, workload: { clients } }: Subject): boolean {
-  if (clients.length < 2 || system.network.sites.length < 2) return false;
-  const remote = clients
-    .map(({ at }) => placeOf(system, at, protocol.entry))
-    .filter(({ colocated }) => colocated < 0);
-  return new Set(remote.map(({ target }) => target)).size === Math.max(2, system.network.placement.length);
-}
-
-/** Puts all nodes at one site, unless each needs a site whose clients find it to be the nearest by a hair. */
-function sitesAt(
-  subject: Subject,
-  nodes: number,
-  delay: number,
-): Pick<SystemSpec["network"], "sites" | "placement" | "oneWay"> {
-  const all = Array.from({ length: nodes }, (_, node) => node);
-  if (!entersEverywhere(subject))
-    return { sites: [SITE], placement: all.fill(0), oneWay: [[constant(delay)]] };
-  const oneWay = all.map((from) => all.map((to) => constant(from === to ? delay * (1 - 2 ** -30) : delay)));
-  return { sites: all.map(siteOf), placement: all, oneWay };
-}
-
-const siteOf = (node: number): string => (node === 0 ? SITE : `${SITE} ${node}`);
-
-function clientsAt(subject: Subject, nodes: number): readonly ClientSpec[] {
-  const { system, workload } = subject;
-  if (entersEverywhere(subject))
-    return Array.from({ length: nodes }, (_, node) => ({ at: siteOf(node), share: 1 / nodes }));
-  if (hasClientsEverywhere(system, workload))
-    return Array.from({ length: nodes }, (_, node) => ({ at: `node ${node}`, share: 1 / nodes }));
-  return workload.clients.map(({ at, share }) => ({ at: /^(leader|node \d+)$/.test(at) ? at : SITE, share }));
-}
-
 /** Builds the workload at a point. Its clients wait forever, and the caller supplies the arrivals. */
-export function workloadAt(subject: Subject, { shape, payload, reads }: Point): WorkloadSpec {
-  const { retry: _, ...workload } = subject.workload;
-  return {
-    ...workload,
+export function workloadAt(subject: Subject, { shape, payload, reads, real }: Point): WorkloadSpec {
+  const open: WorkloadSpec = {
+    ...without((real ?? subject).workload, ["retry"]),
     arrivals: { process: "poisson", rate: 1 },
-    payload: constant(payload),
     reads,
-    clients: clientsAt(subject, shape.nodes),
     timeout: null,
   };
+  return real ? open : { ...open, payload: constant(payload), clients: clientsAt(subject, shape.nodes) };
+}
+
+/** Returns the number of locations that take turns in a probe. It is 1 if their shares differ, and are drawn. */
+export function turnsAt(subject: Subject, point: Point): number {
+  const { clients } = workloadAt(subject, point);
+  return clients.every(({ share }) => Math.abs(share - clients[0].share) < 1e-9) ? clients.length : 1;
 }

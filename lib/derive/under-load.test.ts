@@ -49,7 +49,14 @@ test("batches omit the warm-up, the tail, and failed requests", () => {
 
 function latencyOf(system: typeof LOCAL, utilization: number, precision?: number) {
   const subject = subjectFor(system);
-  return meanLatency(screenedFor(subject), subject.at, utilization / 30e-6, EXPECTED, 0, precision);
+  return meanLatency(
+    screenedFor(subject),
+    subject.at,
+    utilization / 30e-6,
+    EXPECTED,
+    0,
+    precision ? { precision } : {},
+  );
 }
 
 test("an M/D/1 queue is measured exactly, with a second run only if queueing matters", () => {

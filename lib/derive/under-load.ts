@@ -1,13 +1,14 @@
 /** Measures the mean latency and the capacity of a point by simulation. */
-import { linearRegression, mean, sampleVariance } from "simple-statistics";
+import { linearRegression, mean, sampleVariance, shuffle } from "simple-statistics";
 import { randomStreams } from "../core/random/random.ts";
+import type { ArrivalSpec } from "../core/spec/system.ts";
 import { OK } from "../simulation/timed/history.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { DEFAULT_LEVEL, type Interval, studentInterval } from "../statistics/interval.ts";
-import { probe } from "./probe.ts";
+import { inTurns, probe } from "./probe.ts";
 import { ifAllowed, type Screened } from "./screening.ts";
 import type { Structure } from "./structure.ts";
-import { type Point, protocolAt, type Subject, systemAt, workloadAt } from "./subject.ts";
+import { type Point, protocolAt, type Subject, systemAt, turnsAt, workloadAt } from "./subject.ts";
 
 /** The formula's values at a point, which determine how long to simulate. */
 export interface Expected {
@@ -20,6 +21,8 @@ export interface Expected {
 }
 
 const BATCHES = 8;
+/** With fewer turns of the locations in a batch, each node would get its requests too evenly. */
+const MIN_TURNS = 6;
 const MAX_RUNS = 6;
 /** Runs are added until the interval's half-width is at most this fraction of the mean. */
 const PRECISION = 0.015;
@@ -112,6 +115,7 @@ export function batchesOf(
  * through an M/D/1 queue, whose mean wait is known, and that removes most of the sampling noise.
  *
  * @param precision the half-width to aim for, as a fraction of the mean
+ * @param isAtClient whether to estimate the client latency instead
  * @returns null if most requests failed or got no reply
  */
 export function meanLatency(
@@ -120,19 +124,31 @@ export function meanLatency(
   rate: number,
   expected: Expected,
   run: number,
-  precision = PRECISION,
+  { precision = PRECISION, isAtClient = false } = {},
 ): Interval | null {
   const isTimed = behavior === "timed";
   const service = 1 / expected.fullRate;
-  const known = (rate * service * service) / (2 * (1 - rate * service));
-  const size = Math.ceil(requestsFor(expected, rate) / BATCHES);
+  const isEven = point.real?.workload.arrivals.process === "deterministic";
+  const known = isEven ? 0 : (rate * service * service) / (2 * (1 - rate * service));
+  const turns = turnsAt(subject, point);
+  const size = inTurns(requestsFor(expected, rate) / BATCHES, turns, turns > 1 ? MIN_TURNS : 1);
   const [xs, ys]: number[][] = [[], []];
   let [events, interval]: [number, Interval | null] = [0, null];
   for (let again = 0; again < MAX_RUNS && (events < EVENT_BUDGET || interval === null); again++) {
     const random = randomStreams(subject.seed).child(run).child(again).stream("arrivals");
     // The first two batches warm the system up. The last one keeps the load on until the others have ended.
-    const gaps = Array.from({ length: (BATCHES + 3) * size }, () => random.exponential() / rate);
-    const plan = { latency: expected.idleLatency + service, run: run * MAX_RUNS + again };
+    const gaps = Array.from(
+      { length: (BATCHES + 3) * size },
+      () => (isEven ? 1 : random.exponential()) / rate,
+    );
+    // Each batch has every location equally often, in a random order.
+    const places = Array.from({ length: turns > 1 ? BATCHES + 3 : 0 }, () =>
+      shuffle(
+        Array.from({ length: size }, (_, i) => i % turns),
+        () => random.uniform(),
+      ),
+    ).flat();
+    const plan = { latency: expected.idleLatency + service, run: run * MAX_RUNS + again, places };
     const probed = ifAllowed(() => {
       const shorter = behavior === "same" && !hasRareWork ? withoutIdleTime(gaps, expected) : gaps;
       const quick = probe(subject, point, { ...plan, gaps: shorter });
@@ -144,7 +160,7 @@ export function meanLatency(
     const waits = idealWaits(gaps, service);
     if (probed.latencies.filter(Number.isFinite).length < gaps.length / 2) return null;
     for (const batch of batchesOf(gaps, probed.latencies, isTimed ? size / rate : null)) {
-      ys.push(mean(batch.map((i) => probed.latencies[i])));
+      ys.push(mean(batch.map((i) => (isAtClient ? probed.clientLatencies : probed.latencies)[i])));
       xs.push(mean(batch.map((i) => waits[i])));
     }
     events += probed.events;
@@ -163,22 +179,20 @@ export function meanLatency(
 /** The fewest requests in a run that measures a capacity. */
 export const CYCLE_REQUESTS = 600;
 
-/** Returns the mean client latency of `users` closed-loop users, counting only the requests that succeed. */
-function cycleTime(subject: Subject, point: Point, users: number): number {
-  const arrivals = {
-    process: "closed",
-    clients: users,
-    think: { distribution: "deterministic", value: 0 },
-  } as const;
+type Users = Extract<ArrivalSpec, { readonly process: "closed" }>;
+
+/** Returns the mean client latency of closed-loop users, counting only the requests that succeed. */
+function latencyOf(subject: Subject, point: Point, arrivals: Users, run = 0, rounds = 3): number {
+  const users = arrivals.clients;
   let [seconds, served] = [0, 0];
   simulateRun(
     protocolAt(subject, point),
     systemAt(subject, point),
     { ...workloadAt(subject, point), arrivals },
     {
-      seed: subject.seed,
-      warmUp: 2 * users,
-      operations: users * Math.max(3, Math.ceil(CYCLE_REQUESTS / users)),
+      seed: subject.seed + run,
+      warmUp: (rounds - 1) * users,
+      operations: users * Math.max(rounds, Math.ceil(CYCLE_REQUESTS / users)),
       history: "off",
       maxEvents: 2e7,
       completion(_commit, client, _isRead, outcome) {
@@ -188,6 +202,22 @@ function cycleTime(subject: Subject, point: Point, users: number): number {
     },
   );
   return seconds / served;
+}
+
+const cycleTime = (subject: Subject, point: Point, clients: number): number =>
+  latencyOf(subject, point, {
+    process: "closed",
+    clients,
+    think: { distribution: "deterministic", value: 0 },
+  });
+
+/** Requests per user in a run of `closedLoopAt`, and about as many before it. Users need that long to spread out. */
+const ROUNDS = 12;
+
+/** Measures the mean client latency of some users. It is null if the run failed. */
+export function closedLoopAt(subject: Subject, point: Point, arrivals: Users, run: number): number | null {
+  const latency = ifAllowed(() => latencyOf(subject, point, arrivals, run, ROUNDS));
+  return latency !== null && latency > 0 && Number.isFinite(latency) ? latency : null;
 }
 
 /**

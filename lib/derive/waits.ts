@@ -10,7 +10,7 @@ import { SubsetFits } from "./least-squares.ts";
 import type { Structure } from "./structure.ts";
 
 /** The mean wait of M/D/1 or, with several cores, Sakasegawa's approximation for M/D/c. */
-function queueWait(demand: string, cores: number): string {
+export function queueWait(demand: string, cores: number): string {
   const busy = `rate * ${demand}`;
   const exponent = Number((Math.sqrt(2 * (cores + 1)) - 1).toPrecision(3));
   return `${cores === 1 ? `rate * ${demand} ^ 2` : `(${busy}) ^ ${exponent} * ${demand}`} / (2 * (1 - ${busy}))`;
@@ -159,18 +159,11 @@ const MAX_TERMS = 8;
 const GAIN = 1.04;
 const MIN_GAIN = 0.0004;
 
-/** Returns the reduction of the relative error that justifies a term with a factor. */
-export type Price = (term: string, factor: number) => number;
-
 const scaled = (factor: number, term: string): string =>
   term.startsWith("-") ? `-${product(String(factor), term.slice(1))}` : product(String(factor), term);
 
 /** Returns a short sum of terms with positive factors that fits the samples about as well as any. */
-export function fittedWait(
-  terms: readonly string[],
-  samples: readonly WaitSample[],
-  priceOf: Price = () => MIN_GAIN,
-): string {
+export function fittedWait(terms: readonly string[], samples: readonly WaitSample[]): string {
   const weights = samples.map(({ latency, weight }) => weight / latency);
   const extra = samples.map(({ latency, idleLatency }) => latency - idleLatency);
   const fits = new SubsetFits(
@@ -182,8 +175,7 @@ export function fittedWait(
   const scoreOf = (chosen: readonly number[]): number => {
     const fit = fits.fit(chosen);
     if (fit === null || fit.factors.some((factor) => !(factor > 0))) return Number.POSITIVE_INFINITY;
-    const price = chosen.reduce((all, term, i) => all + priceOf(terms[term], fit.factors[i]), 0);
-    return Math.sqrt(fit.error / total) * GAIN ** chosen.length + price;
+    return Math.sqrt(fit.error / total) * GAIN ** chosen.length + MIN_GAIN * chosen.length;
   };
   const withBestTerm = (others: readonly number[]): number[] => {
     const scores = terms.map((_, term) => scoreOf([...others, term]));

@@ -43,6 +43,10 @@ export const FIELD = {
   cpuReply: [...sub("t", "reply"), "time", "CPU time to send a reply"],
   cpuExecute: [...sub("t", "exec"), "time", "CPU time to execute a command"],
   cpuPerByte: [...sub("t", "byte"), "timePerByte", "CPU time per byte"],
+  pathDelay: [...sub("R", "path"), "time", "network's delay on the critical path of an idle request"],
+  clientDelay: [...sub("R", "client"), "time", "network's delay from a client to the servers and back"],
+  packetFactor: ["k", "k", "one", "bytes on the wire per byte of a message, with the packets' headers"],
+  meanBatch: ["B", "B", "one", "mean number of requests in a batch"],
   cores: ["c", "c", "one", "CPU cores per node"],
   users: ["N", "N", "one", "number of users"],
   think: ["Z", "Z", "time", "mean think time"],
@@ -57,6 +61,8 @@ export const FIELD = {
 const SHORT_NAMES: Readonly<Record<string, readonly [text: string, tex: string]>> = {
   quorum: ["q", "q"],
   fastQuorum: sub("q", "fast"),
+  batchMax: sub("B", "max"),
+  batchDelay: sub("t", "batch"),
   signTime: sub("t", "sign"),
   verifyTime: sub("t", "verify"),
 };

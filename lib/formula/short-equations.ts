@@ -13,7 +13,7 @@ import { defineModel } from "./model.ts";
 import { LITERAL } from "./model-point.ts";
 import type { AnyModel, ModelFunction, NumberInput, Quantity, SymbolRow } from "./model-types.ts";
 import { STATISTICS } from "./setting-statistics.ts";
-import { commentsOf, inAscii, statementsOf } from "./statement-list.ts";
+import { approximatedIn, commentsOf, inAscii, statementsOf } from "./statement-list.ts";
 
 // biome-ignore lint/suspicious/noTsIgnore: the error occurs only in a project that has not installed mathjs
 /** @ts-ignore The declaration keeps this comment, so that mathjs stays optional. */
@@ -69,7 +69,7 @@ const LABEL = /\((.*)\)/;
 const DOTTED = /(?<![\w.])[A-Za-z]\w*(?:\.\w+)+/g;
 
 /** Whether a text is an equation, and not the name or the path of a model. */
-export const isEquation = (text: string): boolean => text.includes("=");
+export const isEquation = (text: string): boolean => /[=≈]/.test(text);
 
 /** Returns the error for equations that a study cannot compare with anything. */
 export const withoutMetric = (text: string): DomainError =>
@@ -367,6 +367,7 @@ function ofPlainNumbers(tree: MathNode, functions: Readonly<Record<string, Model
 function writtenForms(
   read: Statements,
   model: AnyModel,
+  approximate: readonly string[],
 ): Pick<EquationModel, "latex" | "symbols" | "toMathjs"> {
   const { typeset, conditions, rights, inputs, literals, outputs, functions } = read;
   const rows: readonly SymbolRow[] = model.symbols().filter(({ name }) => !literals.includes(name));
@@ -375,7 +376,8 @@ function writtenForms(
     if (Object.hasOwn(rights, target)) return target;
     throw unknownName(model.id, "symbol", name, Object.keys(rights));
   };
-  const line = (name: string, mark = ""): string => `${read.symbolOf(name)?.tex} ${mark}= ${typeset[name]}`;
+  const line = (name: string, mark = ""): string =>
+    `${read.symbolOf(name)?.tex} ${mark}${approximate.includes(name) ? "\\approx" : "="} ${typeset[name]}`;
   const lines = (mark: string): string[] =>
     Object.keys(typeset).map((name, i) =>
       [line(name, mark), ...(i === 0 ? (conditions[""] ?? []) : []), ...(conditions[name] ?? [])].join(
@@ -434,7 +436,10 @@ export function equationModel(
     commentsOf(given),
   );
   const { inputs, between, outputs, functions, predicts, rights, stable, unknowns, unjudged } = read;
-  const text = statements.join("; ");
+  const approximate = approximatedIn(given).map(targetOf);
+  const text = statements
+    .map((one) => (approximate.includes(definedBy(one)) ? one.replace("=", "≈") : one))
+    .join("; ");
   const last = Object.keys(between).at(-1);
   if (Object.keys(outputs).length === 0) {
     if (!vocabulary.needsNoMetric || last === undefined) throw withoutMetric(text);
@@ -460,5 +465,9 @@ export function equationModel(
     stable,
   };
   const model = defineModel({ id, title, cites: [], assumes: [], ...parts }) as unknown as AnyModel;
-  return Object.assign(model, { text, unknowns, unjudged, label: name }, writtenForms(read, model));
+  return Object.assign(
+    model,
+    { text, unknowns, unjudged, label: name },
+    writtenForms(read, model, approximate),
+  );
 }

@@ -12,12 +12,13 @@ const SIGNS: Readonly<Record<string, string>> = {
   "≥": ">=",
   "²": "^2",
   "³": "^3",
+  "≈": "=",
 };
 
 /** Spells out typographic signs, and the Greek letters of names: `ρ` is `rho`, and `Δt` is `Delta_t`. The unit `μs` stays. */
 export const inAscii = (text: string): string =>
   text
-    .replace(/[×·−≤≥²³]/g, (sign) => SIGNS[sign])
+    .replace(/[×·−≤≥²³≈]/g, (sign) => SIGNS[sign])
     .replace(
       /(?<=[\d.]\s*)[µμ]s\b|(\p{Script=Greek}|µ)(?=([A-Za-z\d])?)/gu,
       (whole, letter?: string, next?: string) =>
@@ -40,7 +41,11 @@ export const statementsOf = (text: string): string[] =>
 /** Returns the comments that follow a definition on its line, by the name that it defines. */
 export const commentsOf = (text: string): Readonly<Record<string, string>> =>
   Object.fromEntries(
-    [...text.matchAll(/^\s*([\p{L}\w.]+)\s*=(?!=).*?(?:#|\/\/)[ \t]*(\S.*?)\s*$/gmu)].map(
+    [...text.matchAll(/^\s*([\p{L}\w.]+)\s*[=≈](?!=).*?(?:#|\/\/)[ \t]*(\S.*?)\s*$/gmu)].map(
       ([, name, comment]) => [inAscii(name), comment],
     ),
   );
+
+/** Returns the names that a text defines with ≈, which marks an equation as approximate. */
+export const approximatedIn = (text: string): string[] =>
+  [...text.matchAll(/(?:^|;)\s*([\p{L}\w.]+)\s*≈/gmu)].map(([, name]) => inAscii(name));

@@ -7,6 +7,8 @@ export interface ClosedSymbol {
   readonly meaning: string;
   /** The value or the range of a setting, such as `3 to 7`. Empty for a symbol that an equation defines. */
   readonly range: string;
+  /** For a symbol that the setup determines, its values and the swept settings that have them, such as `13 ms at nodes=3`. */
+  readonly values?: readonly string[];
 }
 
 /** The formulas that were derived for the points of a sweep that have the same structure. */
@@ -20,6 +22,10 @@ export interface ClosedForm {
   /** The equations as an `aligned` environment that fits one column of a paper. */
   readonly latex: string;
   readonly symbols: readonly ClosedSymbol[];
+  /** The equations with a count that has no exact form. They are written with ≈. Results of 0.5.0 lack this and `fitted`. */
+  readonly approximate?: readonly string[];
+  /** The constants that were fitted to probes, with their values. */
+  readonly fitted?: Readonly<Record<string, number>>;
   /** The metrics that the equations define. */
   readonly metrics: readonly string[];
   /** Sentences that say which formulas are missing, and why. */

@@ -6,6 +6,7 @@ import { withUnitTexts } from "../core/cell-units.ts";
 import { checkNames, show, UsageError } from "../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { EquationModel } from "../formula/short-equations.ts";
+import { isEquation } from "../formula/short-equations.ts";
 import { statementsOf } from "../formula/statement-list.ts";
 import { firstAccepted, likelyScopes, REREAD, readingsIn } from "../measure/comparison/formula-scope.ts";
 import { namedEquations, vocabularyWith } from "../measure/comparison/stated-model.ts";
@@ -68,7 +69,7 @@ function meaningAmong(systems: readonly string[], name: string): string | undefi
  */
 export function formula(name: string, equations?: string, options: FormulaOptions = {}): Formula {
   const text = equations ?? name;
-  if (typeof name !== "string" || typeof text !== "string" || !text.includes("="))
+  if (typeof name !== "string" || typeof text !== "string" || !isEquation(text))
     throw new UsageError(
       `formula needs a name and equations, such as formula("One round trip", "commitLatency = rtt"), got ${show(text)}`,
     );

@@ -133,31 +133,7 @@ test("a pool of servers is a load, although no CPU or link is busy", async () =>
   assertNear(predictions(rows, "utilization"), [0.2, 0.6], 0.03);
 });
 
-test("across regions, the load has a closed form, and the default model keeps the latency", async () => {
-  const { rows, closedForms } = await study(scenario("raft", { testbed: "regions", rate: 100 }))
-    .sweep({ nodes: [3, 5] })
-    .compareWith("derived")
-    .run(RUN);
-  assert.ok(closedForms.every(({ metrics }) => metrics.join() === "utilization,capacity"));
-  assert.match(
-    String(closedForms),
-    /No short formula gives the latency, because the delays between nodes differ/,
-  );
-  for (const { comparisons } of rows)
-    assert.equal(
-      comparisons.find(({ measure }) => measure === "clientLatency")?.model,
-      "leaderCommitLatency",
-    );
-});
-
-test("closed-loop users are refused before any run, and a plain sweep derives nothing but points here", async () => {
-  await assert.rejects(
-    study(scenario("raft", { users: 4 }))
-      .sweep({ nodes: [3] })
-      .compareWith("derived")
-      .run(RUN),
-    /set rate or load instead of users/,
-  );
+test("a plain sweep derives nothing, but says how to", async () => {
   const plain = await raft.run({ ...RUN, operations: 50 });
   assert.equal(plain.closedForms.length, 0);
   assert.match(String(plain.table()), /numeric solver; --model derived/);

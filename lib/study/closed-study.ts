@@ -56,7 +56,8 @@ export async function withClosedForms<P extends PointShape>(
   const isWanted = readSelector("study: compareWith derived: where", where, unitOf);
   const [latency] = withClientLatencies(defaultMetricsWithWorkload([]), all, true);
   const asked = readRunOptions(options).measures?.map(referenceText);
-  const measures = asked ?? [referenceText(latency), UTILIZATION];
+  const hasUsers = all.some(({ workload }) => workload.arrivals.process === "closed");
+  const measures = asked ?? [referenceText(latency), ...(hasUsers ? ["throughput"] : []), UTILIZATION];
   const named = LATENCIES.filter((name) => measures.includes(name));
   const [notice, signal] = [noticesBeforeRuns(all.length, options), stopSignal(options.signal)];
   let steps = 0;
@@ -73,6 +74,7 @@ export async function withClosedForms<P extends PointShape>(
         latencies: named.length > 0 ? named : [referenceText(latency)],
         taken: parts.compared.map(({ model }) => model.id),
         pause,
+        labelOf: (point, axes) => pointLabel(study, point, axes),
       },
     );
   } catch (error) {
@@ -98,10 +100,13 @@ export async function withClosedForms<P extends PointShape>(
     }
     return { title: own || study.title, model: model?.id ?? null, ...form };
   });
-  // The default models stay if some latency would have no model without them.
+  // The default models stay if some latency, or a percentile of it, would have no model without them.
   const covered = groups.filter(({ metrics }) => metrics.some((name) => LATENCIES.includes(name)));
+  const isOfMeans = measures.every((one) => !LATENCIES.some((name) => one.startsWith(`${name}.`)));
   const replaces =
-    parts.hasDefaultModels === true && covered.flatMap(({ cases }) => cases).length === all.length;
+    parts.hasDefaultModels === true &&
+    isOfMeans &&
+    covered.flatMap(({ cases }) => cases).length === all.length;
   const defaults = () => definition.presets?.at(study.points(), options.seed, measures).compared;
   const others = replaces ? [] : ((parts.hasDefaultModels ? defaults() : undefined) ?? parts.compared);
   return {

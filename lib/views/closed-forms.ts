@@ -9,52 +9,106 @@ import type { ResultData } from "../results/result-data.ts";
 const ORIGIN =
   "Derived from separate probes of the simulator, and not fitted to this sweep. Agreement is no independent evidence.";
 
-/** Says how one formula fared at the points of the sweep. */
-function verdictOf({ rows }: ResultData, { model }: ClosedForm, metric: string): string {
+/** How one formula fared at the points of the sweep. */
+interface Verdict {
+  readonly text: string;
+  readonly isRefuted: boolean;
+}
+
+function verdictOf({ rows }: ResultData, { model }: ClosedForm, metric: string): Verdict {
   const judged = rows.flatMap(({ comparisons }) =>
     comparisons.filter((one) => one.model === model && one.measure === metric && one.verdict !== null),
   );
-  if (judged.length === 0) return `The sweep does not measure ${metric}, so that formula is not judged.`;
+  if (judged.length === 0)
+    return { text: `The sweep does not measure ${metric}, so that formula is not judged.`, isRefuted: false };
   const count = (verdict: string): number => judged.filter((one) => one.verdict === verdict).length;
   const worst = judged.reduce((most, { error }) => Math.max(most, Math.abs(error ?? 0)), 0);
   const by = worst > 0 ? `, and the largest error is ${percent(Number(worst.toPrecision(2)))}` : "";
   const of = `of ${counted(judged.length, "point")}`;
   const open = count("undecided") > 0 ? ` and is undecided at ${count("undecided")}` : "";
-  return count("differs") > 0
+  const isRefuted = count("differs") > 0;
+  const isOfOthers = rows.some(({ comparisons }) =>
+    comparisons.some(({ measure }) => measure.startsWith(`${metric}.`)),
+  );
+  const subject = isOfOthers
+    ? `The formula gives only the mean of ${metric}. There it`
+    : `The formula for ${metric}`;
+  const text = isRefuted
     ? `No short formula holds for ${metric} in this range: this one differs at ${count("differs")} ${of}${by}.`
-    : `The formula for ${metric} agrees at ${count("agrees")} ${of}${open}${by}.`;
+    : `${subject} agrees at ${count("agrees")} ${of}${open}${by}.`;
+  return { text, isRefuted };
 }
 
-/** Returns the sentences that follow the equations: their verdicts, what is missing, their range, and their origin. */
-function sentencesOf(result: ResultData, form: ClosedForm): string[] {
-  if (form.model === null) return [...form.missing];
+/** The sentences around the equations. */
+interface Sentences {
+  /** The verdicts on the formulas that the sweep refutes. */
+  readonly before: string;
+  /** The other verdicts, what is missing, the range, and the origin. */
+  readonly after: readonly string[];
+  readonly refuted: readonly string[];
+}
+
+function sentencesOf(result: ResultData, form: ClosedForm): Sentences {
+  if (form.model === null) return { before: "", after: form.missing, refuted: [] };
   const swept = result.rows[0]?.point ?? {};
   const settings = form.symbols
-    .filter(({ range }) => range !== "")
+    .filter(({ range, values }) => range !== "" && values === undefined)
     .sort((a, b) => Number(b.name in swept) - Number(a.name in swept))
     .map(({ name, range }) => `${name}=${range}`);
-  return [
-    [...form.metrics.map((metric) => verdictOf(result, form, metric)), ...form.missing].join(" "),
-    `Range: ${settings.join(", ")}. Other settings are as simulated. Terms that change no result by 1% there are dropped.`,
-    ORIGIN,
-  ];
+  const verdicts = form.metrics.map((metric) => ({ metric, ...verdictOf(result, form, metric) }));
+  const refuted = verdicts.filter(({ isRefuted }) => isRefuted);
+  const others = verdicts.filter(({ isRefuted }) => !isRefuted);
+  const marks = form.approximate?.length
+    ? ["An equation with ≈ has a count that was fitted to the probed sizes, and may not hold beyond them."]
+    : [];
+  return {
+    before: refuted.map(({ text }) => text).join(" "),
+    after: [
+      [...others.map(({ text }) => text), ...form.missing, ...marks].join(" "),
+      `Range: ${settings.join(", ")}. Other settings are as simulated. Terms that change no result by 1% there are dropped.`,
+      ORIGIN,
+    ].filter(Boolean),
+    refuted: refuted.map(({ metric }) => metric),
+  };
 }
 
 const headingOf = ({ title }: ClosedForm): string => `Closed forms of ${title}`;
 
 const each = (
   result: ResultData,
-  parts: (form: ClosedForm, sentences: string[]) => string[],
+  parts: (form: ClosedForm, sentences: Sentences) => string[],
   gap = "\n\n",
 ): string =>
   (result.facts.closedForms ?? [])
     .map((form) => parts(form, sentencesOf(result, form)).filter(Boolean).join(gap))
     .join("\n\n");
 
+/** Returns the equations with the meanings of the values that they define, and of those that the setup determines. */
+function commentedText({ text, symbols, metrics }: ClosedForm): string {
+  const meanings = new Map(
+    symbols
+      .filter(({ name, range }) => range === "" && !metrics.includes(name))
+      .map(({ name, meaning }) => [name, meaning]),
+  );
+  const lines = text.split("\n").map((line) => {
+    const meaning = meanings.get(line.split(" ")[0]);
+    return meaning ? `${line}  # ${meaning}` : line;
+  });
+  const ofSetup = symbols.flatMap(({ name, meaning, values }) =>
+    values ? `# ${name}, the ${meaning}: ${values.join(", ")}` : [],
+  );
+  return text && [...lines, ...ofSetup].join("\n");
+}
+
 export const closedFormsText = (result: ResultData): string =>
   each(
     result,
-    (form, sentences) => [`${headingOf(form)}:`, form.text.replace(/^(?=.)/gm, "  "), ...sentences],
+    (form, { before, after }) => [
+      `${headingOf(form)}:`,
+      before,
+      commentedText(form).replace(/^(?=.)/gm, "  "),
+      ...after,
+    ],
     "\n",
   );
 
@@ -65,21 +119,22 @@ const symbolsText = (
   plain: (text: string) => string,
 ): string =>
   symbols
-    .map(
-      ({ name, tex, meaning, range }) =>
-        `${math(tex)}: ${plain(range === "" || meaning === name ? meaning : `${meaning} (${name})`)}`,
-    )
+    .map(({ name, tex, meaning, range, values }) => {
+      const named = range === "" || meaning === name ? meaning : `${meaning} (${name})`;
+      return `${math(tex)}: ${plain(values ? `${named}, ${values.join(", ")}` : named)}`;
+    })
     .join("; ");
 
 const inDollars = (tex: string): string => `$${tex}$`;
 
 export const closedFormsMarkdown = (result: ResultData): string => {
   const plain = (text: string): string => text.replace(/[\\`*_$<[]/g, "\\$&");
-  return each(result, (form, sentences) => [
+  return each(result, (form, { before, after }) => [
     `**${plain(headingOf(form))}**`,
+    plain(before),
     form.latex && `$$\n${form.latex}\n$$`,
     symbolsText(form, inDollars, plain),
-    ...sentences.map(plain),
+    ...after.map(plain),
   ]);
 };
 
@@ -88,27 +143,36 @@ export const closedFormsHtml = (
   result: ResultData,
   typeset: (tex: string, isDisplay: boolean) => string,
 ): string =>
-  each(result, (form, sentences) => [
+  each(result, (form, { before, after }) => [
     `<h2>${escapeHtml(headingOf(form))}</h2>`,
+    before && `<p>${escapeHtml(before)}</p>`,
     form.latex && `<div class="scroll">${typeset(form.latex, true)}</div>`,
-    ...[symbolsText(form, (tex) => typeset(tex, false), escapeHtml), ...sentences.map(escapeHtml)].map(
+    ...[symbolsText(form, (tex) => typeset(tex, false), escapeHtml), ...after.map(escapeHtml)].map(
       (text) => text && `<p class="note">${text}</p>`,
     ),
     form.text &&
       `<details><summary>As text for formula</summary><pre>${escapeHtml(form.text)}</pre></details>`,
   ]);
 
-/** Returns the contents of `equations.tex`. */
+const commentedOut = (text: string): string => text.replace(/^(?=.)/gm, "% ");
+
+/** Returns the contents of `equations.tex`. Equations that the sweep refutes are comments, so that no paper prints them by accident. */
 export function closedFormsLatex(result: ResultData): string {
   const body = each(
     result,
-    (form, sentences) => [
-      `\\paragraph{${latexText(headingOf(form))}}`,
-      form.text.replace(/^(?=.)/gm, "% "),
-      form.latex && `\\begin{equation}\n${form.latex}\n\\end{equation}`,
-      `{\\raggedright${form.latex && `\n${symbolsText(form, inDollars, latexText)}.\nSizes are in bits, and bandwidths in bit/s.\n`}`,
-      `${sentences.map(latexText).join("\n")}\\par}`,
-    ],
+    (form, { before, after, refuted }) => {
+      const symbols = `${symbolsText(form, inDollars, latexText)}.\nSizes are in bits, and bandwidths in bit/s.`;
+      const equations = form.latex && `\\begin{equation}\n${form.latex}\n\\end{equation}`;
+      const isShown = form.latex !== "" && refuted.length === 0;
+      return [
+        `\\paragraph{${latexText(headingOf(form))}}`,
+        latexText(before),
+        commentedOut(form.text),
+        isShown ? equations : commentedOut(form.latex && `${equations}\n${symbols}`),
+        `{\\raggedright${isShown ? `\n${symbols}\n` : ""}`,
+        `${after.map(latexText).join("\n")}\\par}`,
+      ];
+    },
     "\n",
   );
   return `% For \\input. The document needs \\usepackage{amsmath}. The comments repeat the equations as text for formula.\n${body}\n`;

@@ -14,7 +14,7 @@ import { sharedRow } from "../../core/settings/shared-settings.ts";
 import { type Dimension, dimensionOfSiUnit } from "../../core/units.ts";
 import { equationModel, isEquation } from "../../formula/short-equations.ts";
 import { statementsOf } from "../../formula/statement-list.ts";
-import { settingAt } from "../../measure/comparison/bound-inputs.ts";
+import { inputAt } from "../../measure/comparison/bound-inputs.ts";
 import { vocabularyWith } from "../../measure/comparison/stated-model.ts";
 import {
   type Column,
@@ -154,7 +154,7 @@ export function readColumn(scope: ColumnScope, given: string, { better }: Column
         settings.map(([key, input]) => {
           const value = at.point[key];
           const swept = typeof value === "number" ? value : undefined;
-          return [key, settingAt(at, key, Reflect.get(input, "dimension")) ?? swept];
+          return [key, inputAt(at, key, Reflect.get(input, "dimension")) ?? swept];
         }),
       ),
     valueAt(known, values) {

@@ -1,4 +1,6 @@
 /** Expressions in a normal form, in which like terms are collected and common factors cancel. */
+
+import { gather } from "../../core/math/gathering.ts";
 import { readEquation } from "../../formula/equation.ts";
 import type { Expression } from "../../formula/expression.ts";
 import type { Values } from "../inputs.ts";
@@ -17,6 +19,15 @@ export type Term =
   | { readonly kind: "sum"; readonly terms: readonly Term[] }
   | { readonly kind: "power"; readonly base: Term; readonly exponent: Term }
   | { readonly kind: "call"; readonly name: string; readonly args: readonly Term[] };
+
+/** The function that marks a count without an exact form. No count is negative, so it changes no value. */
+export const APPROXIMATE = "abs";
+
+/** The functions of `formula` that `Math` lacks. */
+const FUNCTIONS: Readonly<Record<string, (...values: number[]) => number>> = {
+  gathered: (rate, delay, limit) => gather(rate, delay, limit).batch,
+  waited: (rate, delay, limit) => gather(rate, delay, limit).wait,
+};
 
 export const number = (factor: number): Product => ({ kind: "product", factor, over: [], under: [] });
 export const symbol = (name: string): Term => ({ kind: "symbol", name });
@@ -72,7 +83,7 @@ export function call(name: string, given: readonly Term[]): Term {
   if (isChoice && args.length === 1) return args[0];
   const term = { kind: "call", name, args } as const;
   const value = args.every(isNumber) ? valueAt(term, {}) : Number.NaN;
-  return Number.isInteger(value) ? number(value) : term;
+  return Number.isInteger(value) && name !== APPROXIMATE ? number(value) : term;
 }
 
 function power(base: Term, exponent: Term): Term {
@@ -146,16 +157,19 @@ export function valueAt(term: Term, values: Values): number {
     case "power":
       return of(term.base) ** of(term.exponent);
     case "call":
-      return Reflect.get(Math, term.name)(...term.args.map(of));
+      return (FUNCTIONS[term.name] ?? Reflect.get(Math, term.name))(...term.args.map(of));
   }
 }
 
 /** The divisors that a factor shows as a fraction, as in `rtt / 2`. */
 const DIVISORS = [1, 2, 3, 4];
+/** It shows these only in place of more than two digits, as for 1/16. */
+const RARE_DIVISORS = [6, 7, 8, 9, 12, 16, 32, 64];
 
 function productText({ factor, over, under }: Product): string {
   const isWhole = (value: number): boolean => Math.abs(value - Math.round(value)) < 1e-9;
-  const divisor = DIVISORS.find((one) => isWhole(factor * one)) ?? 1;
+  const isShort = Number(factor.toPrecision(2)) === factor;
+  const divisor = [...DIVISORS, ...(isShort ? [] : RARE_DIVISORS)].find((one) => isWhole(factor * one)) ?? 1;
   const [top, bottom] = [over, under].map((parts, i) => {
     const size = i === 0 ? Number(Math.abs(factor * divisor).toPrecision(6)) : divisor;
     const texts = parts.map((part) => (part.kind === "sum" ? `(${textOf(part)})` : textOf(part)));
@@ -200,3 +214,11 @@ function fromExpression(e: Expression): Term {
 /** Reads an expression in the syntax of `defineModel`. */
 export const termOf = (text: string): Term =>
   fromExpression(readEquation("derive", `x = ${text}`).expression);
+
+const isMark = (term: Term): boolean => term.kind === "call" && term.name === APPROXIMATE;
+
+/** Whether a term contains a count without an exact form. */
+export const isMarked = (term: Term): boolean => isMark(term) || partsOf(term).some(isMarked);
+
+export const unmarked = (term: Term): Term =>
+  replaced(term, (part) => (isMark(part) ? unmarked(partsOf(part)[0]) : undefined));

@@ -7,6 +7,7 @@ import { ifAllowed, numberSettings } from "../screening.ts";
 import type { Structure } from "../structure.ts";
 import { type Point, type Subject, systemAt, workloadAt } from "../subject.ts";
 import { inputName } from "../symbols.ts";
+import { withoutLimit } from "./batching.ts";
 
 /** One point of a sweep. */
 export interface Case {
@@ -65,10 +66,17 @@ function probedAt({ screened }: Structure, subject: Subject, point: Point): stri
 /**
  * Returns a derivation's inputs at another point of the sweep, or null if its formulas do not cover that point. They do
  * if a derivation there would probe the same system.
+ *
+ * @param limit the setting that limits a batch, which the formulas contain
  */
-export function coveredPoint(structure: Structure, other: Subject): Point | null {
+export function coveredPoint(structure: Structure, other: Subject, limit?: string): Point | null {
   const { subject } = structure.screened;
-  if (other.protocol !== subject.protocol) return null;
+  const isClosed = ({ workload }: Subject): boolean => workload.arrivals.process === "closed";
+  if (other.protocol !== subject.protocol || isClosed(other) !== isClosed(subject)) return null;
+  // Probes draw a variable from 2 upward. A smaller value often turns a step of the protocol off.
+  const isProbed = (name: string): boolean =>
+    Number(other.system.settings[name]) >= Math.min(2, Number(subject.system.settings[name]));
+  if (!subject.variables.every(isProbed)) return null;
   const point = pointOf(subject, other);
   const isSwitched = subject.costs.some(
     ({ name, setting }) => setting !== undefined && point.costs[name] === 0,
@@ -79,22 +87,38 @@ export function coveredPoint(structure: Structure, other: Subject): Point | null
       : subject.costs.some((one) => one.name === name);
   const hasReads = point.reads === subject.at.reads || mixesReads(structure);
   if (isSwitched || !hasReads || !other.costs.every(isCounted)) return null;
-  const { system, workload, given } = other;
+  const { system, workload, given, sendsWhole } = withoutLimit(other, { limit });
   const own = probedAt(structure, subject, point);
-  return own !== null && own === probedAt(structure, { ...subject, system, workload, given }, point)
+  return own !== null &&
+    own === probedAt(structure, { ...subject, system, workload, given, sendsWhole }, point)
     ? point
     : null;
 }
 
-/** Chooses where to derive: among the points that have the most costs, the one of median size. */
+/** Chooses where to derive: among the points that have the most costs and features, the one of median size. */
 export function mostTelling(subjects: readonly Subject[]): Subject {
   const costsOf = (one: Subject): number =>
-    [...Object.values(one.at.costs), one.at.reads, ...numberSettings(one).map(([, value]) => value)].filter(
-      Boolean,
-    ).length;
+    [
+      ...Object.values(one.at.costs),
+      one.at.reads,
+      ...numberSettings(one).flatMap(([, value, { integer }]) => [value, integer && value > 1]),
+    ].filter(Boolean).length;
   const most = subjects.reduce((all, one) => Math.max(all, costsOf(one)), 0);
   const best = subjects
     .filter((one) => costsOf(one) === most)
     .sort((a, b) => a.at.shape.nodes - b.at.shape.nodes);
   return best[Math.floor(best.length / 2)];
+}
+
+/** Below this fraction of the delay, the order in which a node's messages leave does not show in the latency. */
+const QUICK_FAN_OUT = 0.1;
+
+/** Lets the formulas of large messages cover the small ones too, if those leave so quickly that their order does not matter. */
+export function withOneSharing(subjects: readonly Subject[]): readonly Subject[] {
+  const isQuick = ({ at: { shape, costs, payload } }: Subject): boolean =>
+    shape.nodes * payload * costs["bandwidth"] < QUICK_FAN_OUT * costs["delay"];
+  const small = subjects.filter(({ sendsWhole }) => sendsWhole);
+  return small.length < subjects.length && small.every(isQuick)
+    ? subjects.map((one) => ({ ...one, sendsWhole: false }))
+    : subjects;
 }

@@ -3,11 +3,15 @@ import { test } from "node:test";
 import { mapValues } from "../../core/collections/records.ts";
 import type { Values } from "../inputs.ts";
 import { termOf, textOf } from "./algebra.ts";
-import { inlined, pruned, solved } from "./shorten.ts";
+import { collected, inlined, pruned, solved } from "./shorten.ts";
 
 function shortened(texts: Record<string, string>, ...points: Values[]): Record<string, string> {
   const system = mapValues(texts, termOf);
-  const targets = points.map((inputs) => ({ inputs, results: { T: solved(system, inputs)["T"] } }));
+  const targets = points.map((inputs) => ({
+    inputs,
+    tolerance: 0.01,
+    results: { T: solved(system, inputs)["T"] },
+  }));
   return mapValues(
     pruned(system, ["T"], targets, (name) => name === "n" || name === "k"),
     textOf,
@@ -35,14 +39,30 @@ test("counts and the distance from saturation stay whole", () => {
     assert.deepEqual(shortened({ T }, { n: 1000, k: 1, a: 1, b: 0.001 }), { T });
 });
 
-test("a fitted factor loses the digits that do not matter", () => {
-  assert.deepEqual(shortened({ T: "a + 0.512 * b" }, { a: 1, b: 0.1 }), { T: "a + b / 2" });
-  assert.deepEqual(shortened({ T: "1.273 * b" }, { b: 1 }), { T: "1.273 * b" });
-  assert.deepEqual(shortened({ T: "1.296 * b" }, { b: 1 }), { T: "1.3 * b" });
+test("an approximate count loses the digits and the growth that do not matter", () => {
+  assert.deepEqual(shortened({ T: "a + abs(0.512 * n) * b" }, { a: 1, b: 0.1, n: 3 }), {
+    T: "a + abs(n / 2) * b",
+  });
+  assert.deepEqual(shortened({ T: "abs(1.273 * n)" }, { n: 2 }), { T: "abs(1.273 * n)" });
+  const sizes = [3, 9].map((n) => ({ a: 1, b: 0.01, n }));
+  assert.deepEqual(shortened({ T: "a + abs(3 + 1 / n) * b" }, ...sizes), { T: "a + abs(3) * b" });
+});
+
+test("an exact fraction is never rounded", () => {
+  for (const T of ["a + (n - 1) * b / 16", "floor(2 * n / 3) * b"])
+    assert.deepEqual(shortened({ T }, { a: 1, b: 1, n: 4 }), { T });
+});
+
+test("summands that differ only in their counts become one", () => {
+  const joined = (text: string): string => textOf(collected(termOf(text), (name) => name === "n"));
+  assert.equal(joined("(n - 2) * r / 2 + a + r / 2"), "(n - 1) * r / 2 + a");
+  assert.equal(joined("(2 * n + 2) * r / 2"), "(n + 1) * r");
+  assert.equal(joined("max(a, n * s / b + s / b)"), "max(a, (n + 1) * s / b)");
+  assert.equal(joined("n * a + n * b"), "n * a + n * b");
 });
 
 test("a symbol that is not kept is written out wherever it is used", () => {
   const system = mapValues({ x: "a + b", y: "2 * c", T: "x * y + y" }, termOf);
-  const kept = inlined(system, (name, _, uses) => name === "T" || uses > 1);
+  const kept = inlined(system, (name, _, uses) => name === "T" || uses.count > 1);
   assert.deepEqual(mapValues(kept, textOf), { y: "2 * c", T: "(a + b) * y + y" });
 });

@@ -12,6 +12,7 @@ import type { InputTable, ModelInput } from "../../formula/model-types.ts";
 import { statisticIn } from "../../formula/setting-statistics.ts";
 import { hasFlag } from "../../protocols/declarations.ts";
 import { findProtocol } from "../../protocols/index.ts";
+import { isSetupSymbol, SETUP_SYMBOLS } from "../../protocols/setup-symbols.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import { isShipped } from "./protocol-formulas.ts";
 
@@ -111,6 +112,15 @@ export function settingAt(
   return (name === "nodes" || name === "rtt" ? stated : undefined) ?? read(system, workload);
 }
 
+/** Like `settingAt`, but a name that no setting has may be a symbol of the setup, such as `pathDelay`. */
+export function inputAt(at: Case, name: string, dimension: Dimension): number | undefined {
+  const stated = settingAt(at, name, dimension);
+  if (stated !== undefined || !isSetupSymbol(name) || findProtocol(at.system.protocol) === undefined)
+    return stated;
+  const symbol = SETUP_SYMBOLS[name];
+  return symbol.dimension === dimension ? symbol.valueAt(at.system, at.workload) : undefined;
+}
+
 function boundValue(model: Bindable, name: string, input: ModelInput, at: Case): number | undefined {
   if (!("dimension" in input) || (AMBIGUOUS.includes(name) && isShipped(model))) return undefined;
   return settingAt(at, name, input.dimension) ?? settingAt(at, SETTING_OF[name] ?? name, input.dimension);
@@ -127,7 +137,10 @@ function distributionAt(at: Case, name: string): number | string | undefined {
 function suppliedValue(model: Bindable, name: string, input: ModelInput, at: Case): unknown {
   if (input.kind === "structured")
     return input.type === "distribution" ? distributionAt(at, settingOfInput(name)) : undefined;
-  return boundValue(model, name, input, at) ?? boundValue(model, settingOfInput(name), input, at);
+  const bound = boundValue(model, name, input, at) ?? boundValue(model, settingOfInput(name), input, at);
+  const isOpen =
+    bound === undefined && isSetupSymbol(name) && input.default === undefined && "dimension" in input;
+  return isOpen ? inputAt(at, name, input.dimension) : bound;
 }
 
 /**

@@ -4,6 +4,7 @@ import { orElse, REJECTIONS } from "../../core/errors.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import type { Dimension } from "../../core/units.ts";
 import { allOwnProtocols, type OwnProtocol, withProtocols } from "../../protocols/registry.ts";
+import { isSetupSymbol } from "../../protocols/setup-symbols.ts";
 import { learnedMetrics } from "../metrics/learned-metrics.ts";
 import type { ComparableModel } from "./comparison.ts";
 
@@ -24,7 +25,9 @@ export function likelyScopes(text: string): (readonly OwnProtocol[])[] {
   const all = allOwnProtocols();
   const defined = new Set(text.match(/[A-Za-z]\w*(?=\s*=(?!=))/g));
   const isTelling = (name: string): boolean =>
-    defined.has(name) ? used.indexOf(name) === used.lastIndexOf(name) : !Object.hasOwn(SETTING_VALUES, name);
+    defined.has(name)
+      ? used.indexOf(name) === used.lastIndexOf(name)
+      : !Object.hasOwn(SETTING_VALUES, name) && !isSetupSymbol(name);
   const counted = all.map((own) => {
     const { name, parameters, measures } = own.protocol;
     const declared = { ...parameters, ...measures, ...learnedMetrics(name) };

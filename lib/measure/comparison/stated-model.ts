@@ -1,6 +1,7 @@
 /** Reads a model that a user states as the name of a shipped model or as equations. */
 
 import { Ambient } from "../../core/ambient.ts";
+import { mapValues } from "../../core/collections/records.ts";
 import { DomainError, orElse, UsageError } from "../../core/errors.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import type { Dimension } from "../../core/units.ts";
@@ -11,6 +12,7 @@ import {
   type Vocabulary,
 } from "../../formula/short-equations.ts";
 import { DERIVED } from "../../formula/solvers.ts";
+import { SETUP_SYMBOLS } from "../../protocols/setup-symbols.ts";
 import { readNode } from "../metrics/metric.ts";
 import { isBare, isLoad, metricInfo, ownersOf, readMetric, referenceText } from "../metrics/metrics.ts";
 import type { ComparableModel } from "./comparison.ts";
@@ -58,8 +60,9 @@ function unjudgedLoad(name: string): string | undefined {
 /** Returns the names that equations can use, given the dimensions of a study's own settings and parameters. */
 export function vocabularyWith(units: Readonly<Record<string, Dimension>>): Vocabulary {
   const shared = Object.entries(SETTING_VALUES).map(([name, [dimension]]) => [name, dimension]);
+  const ofSetup = mapValues(SETUP_SYMBOLS, ({ dimension }) => dimension);
   return {
-    settings: { ...Object.fromEntries(shared), ...units },
+    settings: { ...ofSetup, ...Object.fromEntries(shared), ...units },
     metric: metricNamed,
     unjudged: unjudgedLoad,
     functionNamed,

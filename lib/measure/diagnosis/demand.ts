@@ -14,6 +14,7 @@ import type { Demand, OfferedLoad } from "../../simulation/capacity.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import type { During } from "../planning/offered-load.ts";
 import { offeredLoad } from "../planning/offered-load.ts";
+import { repliesItself } from "./replying-node.ts";
 
 /** Allowance for rounding in products of rates and times. */
 export const ROUNDING = 1e-9;
@@ -39,7 +40,7 @@ export function demandsOf(
   const utilization = leastUtilisation?.(settings, load) ?? 0;
   const isConstant = Number(settings.serviceScv ?? 0) === 0;
   const own = demands?.(settings, load, system) ?? [{ resource: "busiest server", utilization, isConstant }];
-  return [...own, ...entryCpu(system, load)]
+  return [...own, ...entryCpu(system, workload, load)]
     .filter((demand) => demand.utilization > 0)
     .sort((a, b) => b.utilization - a.utilization);
 }
@@ -74,11 +75,15 @@ export function floodOf(system: SystemSpec, workload: WorkloadSpec): Demand | nu
   return Number(overload?.utilization) >= FLOOD_UTILIZATION ? overload : null;
 }
 
+/** Below this utilization, no conclusion depends on which node replies. */
+const NOTABLE_UTILIZATION = 0.5;
+
 /**
  * Returns the CPU demand at the node with the highest request rate. That node receives each request, makes
- * the protocol's calls, and replies.
+ * the protocol's calls, and usually replies.
  */
-function entryCpu({ protocol, settings, cpu, machines }: SystemSpec, load: OfferedLoad): Demand[] {
+function entryCpu(system: SystemSpec, workload: WorkloadSpec, load: OfferedLoad): Demand[] {
+  const { protocol, settings, cpu, machines } = system;
   const node = load.rates.reduce((best, rate, at) => (rate > load.rates[best] ? at : best), 0);
   if (machines?.some(({ nodes }) => nodes.includes(node))) return [];
   const { callsPerRequest, role } = protocolNamed(protocol);
@@ -92,7 +97,15 @@ function entryCpu({ protocol, settings, cpu, machines }: SystemSpec, load: Offer
   const seconds = request.mean + reply.mean + calls * (send.mean + receive.mean) + cpu.perByte * load.payload;
   const variance = request.variance + reply.variance + (calls > 0 ? send.variance + receive.variance : 0);
   const resource = `CPU of ${nodeText(node, role?.(node, settings) ?? null)}`;
-  return [{ resource, utilization: (seconds * load.rates[node]) / cpu.cores, isConstant: variance === 0 }];
+  const utilizationOf = (time: number): number => (time * load.rates[node]) / cpu.cores;
+  const replies = utilizationOf(seconds) < NOTABLE_UTILIZATION || repliesItself(system, workload, node);
+  return [
+    {
+      resource,
+      utilization: utilizationOf(replies ? seconds : seconds - reply.mean),
+      isConstant: variance === 0,
+    },
+  ];
 }
 
 export const nodeText = (node: NodeId, role: string | null): string =>

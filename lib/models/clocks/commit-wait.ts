@@ -84,11 +84,12 @@ export const commitWait = defineModel({
     },
     ...LOAD_INPUTS,
   },
-  between: { messageLoad: MESSAGE_LOAD, queueing: time("W", "mean wait for that CPU or link") },
+  between: { queueing: time("W", "mean wait for that CPU or link") },
   outputs: {
     commitWait: { ...time("w", "mean additional wait after the commit record is replicated") },
     commitLatency: { ...time("t", "mean time until the commit is acknowledged") },
     clientLatency: CLIENT_LATENCY,
+    messageLoad: MESSAGE_LOAD,
   },
   functions: {
     meanExcess: {
@@ -108,6 +109,7 @@ export const commitWait = defineModel({
     "clientLatency = commitLatency + clientDelay",
   ],
   stable: ["messageLoad < 1"],
+  loads: ["messageLoad"],
   reads: ["commit-wait"],
   fromSystem,
 });

@@ -4,9 +4,11 @@
  */
 import type { Distribution } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
+import type { Gathered } from "../../core/math/gathering.ts";
+import { gather } from "../../core/math/gathering.ts";
 import type { ModelAnswer, ModelGiven, ModelOutputs } from "../../formula/model.ts";
 import { stationWait } from "../queueing/station-wait.ts";
-import { backlog, type Gathered, gather, pipeline } from "./batching.ts";
+import { backlog, pipeline } from "./batching.ts";
 import { type COMMIT_INPUTS, type COMMIT_OUTPUTS, readDelay } from "./commit-symbols.ts";
 import { leaderCommitLatency } from "./leader-commit-latency.ts";
 import type { SlotWait } from "./quorums/quorum-round.ts";

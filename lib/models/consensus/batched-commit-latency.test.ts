@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { gather } from "../../core/math/gathering.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { FREE_CPU } from "../../core/spec/machines.ts";
 import { networks } from "../../core/spec/networks.ts";
@@ -8,7 +9,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import { slow } from "../../slow.fixture.ts";
 import { batchedCommitLatency } from "./batched-commit-latency.ts";
-import { backlog, gather, pipeline } from "./batching.ts";
+import { backlog, pipeline } from "./batching.ts";
 import { COMMIT_OUTPUTS } from "./commit-symbols.ts";
 import { leaderCommitLatency } from "./leader-commit-latency.ts";
 

@@ -185,6 +185,7 @@ export const batchedCommitLatency = defineModel({
     ...NAMES.map((name) => `${name} = ${name}Of(solution)`),
   ],
   stable: ["pipelineUtilisation < 1", "leaderUtilisation < 1"],
+  loads: ["leaderUtilisation", "followerUtilisation"],
   reads: LEADER_PROTOCOLS,
   fromSystem(system: SystemSpec, workload: WorkloadSpec) {
     const { settings } = system;

@@ -1,9 +1,9 @@
 /** Request latency of DAG-based BFT protocols, in which every node broadcasts the requests of its own clients. */
 
 import { DomainError } from "../../core/errors.ts";
+import { gather } from "../../core/math/gathering.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { ETHERNET } from "../../core/spec/tcp.ts";
-import { gather } from "../consensus/batching.ts";
 import { type Cluster, defineCycleModel, shareAt } from "../flow/cycle-model.ts";
 import { countInput, overClients, timeInput } from "../flow/flow-inputs.ts";
 import { replyTime } from "../flow/flow-load.ts";

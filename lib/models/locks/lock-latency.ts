@@ -106,6 +106,7 @@ export const lockLatency = defineModel({
     "clientLatency = commitLatency + clientDelay",
   ],
   stable: ["utilization < 1"],
+  loads: ["utilization"],
   reads: ["lock-service", "redlock"],
   fromSystem,
 });

@@ -9,7 +9,7 @@ import type { TimedEngine } from "./engine.ts";
 const LONGEST_START = 600;
 
 /** The work that one node has done since the start of a run. Times are in seconds. */
-export interface NodeUsage {
+export type NodeUsage = {
   readonly cpu: number;
   readonly worker: number;
   readonly egress: number;
@@ -17,7 +17,7 @@ export interface NodeUsage {
   /** Time spent transferring bytes to the disk, without the fsyncs. */
   readonly disk: number;
   readonly syncs: number;
-}
+};
 
 export class SteppedRun {
   /** Virtual seconds since the start of the run. */
@@ -49,6 +49,20 @@ export class SteppedRun {
   /** Replaces the arrival process from now on. Null stops the arrivals. */
   setArrivals(arrivals: ArrivalProcess | null): void {
     this.engine.replaceArrivals(arrivals);
+  }
+
+  /** Replaces the choice of each open request's location, which is an index into the workload's clients. */
+  setPlaces(next: () => number): void {
+    this.clients.source.drawPlace = next;
+  }
+
+  /** Turns the next requests into one write of each key. */
+  writeKeys(keys: number): void {
+    const { source } = this.clients;
+    const draw = source.draw.bind(source);
+    let key = 0;
+    source.draw = (...given) =>
+      key < keys ? { ...draw(...given), kind: "write", key: key++ } : draw(...given);
   }
 
   /** Number of requests that clients have sent. */

@@ -28,6 +28,12 @@ export function closedGrid(): Map<string, Record<string, (string | number)[]>> {
   return new Map(systems.map((name) => [name, axesOf(points.filter(({ system }) => system === name))]));
 }
 
+/** Returns the axes of a system on `testbed=lan`: the same sizes, at fractions of each one's own capacity. */
+export function axesOnLan(axes: Record<string, (string | number)[]>): Record<string, (string | number)[]> {
+  const [[size, values]] = Object.entries(axes);
+  return { [size]: values, load: LOADS };
+}
+
 /** Returns the largest error of a column's predictions, which is NaN if a point lacks a value. */
 export function largestError(points: readonly Cells[], column: string): number {
   const errors = points.map(
@@ -52,22 +58,38 @@ function errorText(error: number): string {
 export function closedFormsGrid(): string {
   const points = readCells(CLOSED_FILE);
   const scores = [...closedGrid().keys()].map((name) => {
-    const own = points.filter(({ system }) => system === name);
-    const [load, latency] = [true, false].map((isLoad) =>
-      own.filter(({ metric }) => (metric === "utilization") === isLoad),
+    const pointsOn = (testbed: string, isLoad: boolean): Cells[] =>
+      points.filter(
+        (one) => one.system === name && one.testbed === testbed && (one.metric === "utilization") === isLoad,
+      );
+    const errors = [true, false].flatMap((isLoad) =>
+      ["default", "derived"].map((column) => largestError(pointsOn("none", isLoad), column)),
     );
-    const errors = [load, latency].flatMap((some) =>
-      ["default", "derived"].map((column) => largestError(some, column)),
-    );
-    return { name, errors, equations: latency[0]?.equations ?? "" };
+    const onLan = [true, false].map((isLoad) => largestError(pointsOn("lan", isLoad), "derived"));
+    return { name, errors, onLan, equations: pointsOn("none", false)[0]?.equations ?? "" };
   });
   const count = (from: number): number =>
     scores.filter(({ errors }) => errors.slice(from, from + 2).some(holds)).length;
+  const [lanLoads, lanLatencies] = [0, 1].map((i) => scores.filter(({ onLan }) => holds(onLan[i])).length);
   return [
-    `Of ${scores.length} systems, ${count(0)} have a load formula within 10% at every point, and ${count(2)} have a short latency formula within 10%.`,
+    `Of ${scores.length} systems, ${count(0)} have a load formula within 10% at every point, and ${count(2)} have a short latency formula within 10%.\n` +
+      `On \`testbed=lan\`, the derived formulas alone reach ${lanLoads} for the load and ${lanLatencies} for the latency.`,
     table(
-      ["system", ">load, default", ">load, derived", ">latency, default", ">latency, derived", ">equations"],
-      scores.map(({ name, errors, equations }) => [`\`${name}\``, ...errors.map(errorText), equations]),
+      [
+        "system",
+        ">load, default",
+        ">load, derived",
+        ">latency, default",
+        ">latency, derived",
+        ">equations",
+        ">`lan`: load, latency",
+      ],
+      scores.map(({ name, errors, onLan, equations }) => [
+        `\`${name}\``,
+        ...errors.map(errorText),
+        equations,
+        onLan.map(errorText).join(", "),
+      ]),
     ),
   ].join("\n\n");
 }

@@ -11,10 +11,11 @@ import { defaultModels } from "../../../lib/scenario/default-models.ts";
 import { scenario } from "../../../lib/scenario/scenario.ts";
 import { study } from "../../../lib/study/study.ts";
 import { type Cells, readCells } from "./cells.ts";
-import { CLOSED_FILE, closedGrid } from "./closed-grid.ts";
+import { axesOnLan, CLOSED_FILE, closedGrid } from "./closed-grid.ts";
 
 const COLUMNS = [
   "system",
+  "testbed",
   "point",
   "metric",
   "state",
@@ -53,8 +54,17 @@ function defaultAt(row: StudyRow, metric: string): string {
   return "";
 }
 
-async function judged(system: string, axes: Record<string, (string | number)[]>): Promise<Cells[]> {
-  const plain = study(scenario(system, system === "station" ? { serviceTime: "1 ms" } : {})).sweep(axes);
+async function judged(
+  system: string,
+  testbed: string,
+  axes: Record<string, (string | number)[]>,
+): Promise<Cells[]> {
+  const plain = study(
+    scenario(system, {
+      ...(system === "station" && { serviceTime: "1 ms" }),
+      ...(testbed !== "none" && { testbed }),
+    }),
+  ).sweep(axes);
   const options = { seed: 1, progress: false, workers: 1, histories: false, maxRuns: 20 };
   const result = await plain
     .compareWith("derived")
@@ -76,6 +86,7 @@ async function judged(system: string, axes: Record<string, (string | number)[]>)
       return {
         ...{
           system,
+          testbed,
           point: Object.entries(row.point)
             .map((pair) => pair.join("="))
             .join(" "),
@@ -94,7 +105,12 @@ const recorded = (): Cells[] => (existsSync(CLOSED_FILE) ? readCells(CLOSED_FILE
 const [wanted, grid] = [process.argv.slice(2), closedGrid()];
 for (const [name, axes] of grid) {
   if (wanted.length > 0 ? !wanted.includes(name) : recorded().some(({ system }) => system === name)) continue;
-  const own = await judged(name, axes);
+  const onLan = await judged(name, "lan", axesOnLan(axes)).catch((error: unknown) => {
+    if (!isRejection(error)) throw error;
+    console.log(error.message);
+    return [];
+  });
+  const own = [...(await judged(name, "none", axes)), ...onLan];
   const others = recorded();
   const points = [...grid.keys()].flatMap((one) =>
     one === name ? own : others.filter(({ system }) => system === one),

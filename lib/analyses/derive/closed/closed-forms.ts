@@ -1,16 +1,18 @@
 /** Derives closed forms for the points of a sweep, once for each group of points that share a structure. */
 import { DomainError, isRejection, LimitError } from "../../../core/errors.ts";
-import { isActive } from "../../../core/spec/features.ts";
 import { breaksCapacity } from "../../../derive/causal/machines.ts";
-import { coveredPoint, mostTelling, withFreeSize } from "../../../derive/closed/range.ts";
-import { type Covered, LATENCIES, shortForms } from "../../../derive/closed/short-forms.ts";
+import { batchingOf, withoutLimit } from "../../../derive/closed/batching.ts";
+import { coveredPoint, mostTelling, withFreeSize, withOneSharing } from "../../../derive/closed/range.ts";
+import { LATENCIES, shortForms } from "../../../derive/closed/short-forms.ts";
+import type { Covered } from "../../../derive/closed/situation.ts";
 import { screen } from "../../../derive/screening.ts";
 import { structureOf } from "../../../derive/structure.ts";
 import { type Subject, subjectOf } from "../../../derive/subject.ts";
 import type { EquationModel } from "../../../formula/short-equations.ts";
 import type { Case } from "../../../measure/comparison/bound-inputs.ts";
 import { UTILIZATION } from "../../../measure/metrics/load-metrics.ts";
-import { type WrittenForm, writtenForm } from "./written-form.ts";
+import { gapsOf } from "./gaps.ts";
+import { type Naming, type WrittenForm, writtenForm } from "./written-form.ts";
 
 /** The formulas of some points, or the reason why they have none. */
 export interface Group extends Omit<WrittenForm, "model"> {
@@ -33,8 +35,6 @@ const without = (cases: readonly Case[], reason: string): Group => ({
 function subjectAt({ system, workload }: Case, pause: Subject["pause"]): Subject | string {
   try {
     const subject = subjectOf(system, workload, { seed: SEED, pause });
-    if (!("rate" in workload.arrivals))
-      return "the formulas need a request rate, so set rate or load instead of users";
     if (breaksCapacity(system))
       return "the formulas assume identical, healthy nodes whose cores share all work";
     return withFreeSize(subject);
@@ -44,10 +44,7 @@ function subjectAt({ system, workload }: Case, pause: Subject["pause"]): Subject
   }
 }
 
-const hasOneDelay = ({ system, workload }: Case): boolean =>
-  !isActive("unequal links", system, workload) && system.network.pairDelays === undefined;
-
-export interface Request {
+export interface Request extends Pick<Naming, "labelOf"> {
   /** The latencies to write formulas for. */
   readonly latencies: readonly string[];
   /** The IDs of the study's other models. */
@@ -56,40 +53,38 @@ export interface Request {
 }
 
 /** Derives at one of the open points, and returns the group of those that the result covers. */
-async function nextGroup(open: ReadonlyMap<Subject, Case>, { latencies, taken }: Request): Promise<Group> {
+async function nextGroup(
+  open: ReadonlyMap<Subject, Case>,
+  { latencies, taken, labelOf }: Request,
+): Promise<Group> {
   const [first] = open.keys();
   const alike = [...open.keys()].filter(({ protocol }) => protocol === first.protocol);
   const chosen = mostTelling(alike);
   const caseOf = (subject: Subject): Case => open.get(subject) as Case;
-  const hasLatency = hasOneDelay(caseOf(chosen));
   try {
-    const structure = await structureOf(screen(chosen), false);
-    const covered = alike.flatMap((subject): Covered[] => {
-      const isAlike = hasOneDelay(caseOf(subject)) === hasLatency;
+    const screened = screen(chosen);
+    const batching = batchingOf(screened);
+    const subject = withoutLimit(screened.subject, { limit: batching?.limit });
+    const structure = await structureOf(
+      { ...screened, subject },
+      alike.map(({ at }) => at.shape.nodes),
+    );
+    const covered = alike.flatMap((one): Covered[] => {
       const point =
-        subject === chosen ? structure.screened.subject.at : isAlike && coveredPoint(structure, subject);
-      return point ? [{ subject, point }] : [];
+        one === chosen ? structure.screened.subject.at : coveredPoint(structure, one, batching?.limit);
+      return point ? [{ subject: one, point }] : [];
     });
-    const forms = await shortForms(structure, covered, hasLatency);
-    const cases = covered.map(({ subject }) => caseOf(subject));
+    const forms = await shortForms(structure, batching, covered, latencies);
+    const cases = covered.map((one) => caseOf(one.subject));
     const known = latencies.filter((name) => name in forms.system);
     const wanted = [
       UTILIZATION,
-      ...(forms.isCapacityConfirmed ? ["capacity"] : []),
-      ...(known.length > 0 || !hasLatency ? known : LATENCIES.slice(0, 1)),
+      ...(forms.capacityRatio === 1 ? ["capacity"] : []),
+      ...(known.length > 0 ? known : LATENCIES.slice(0, 1)),
+      ...("throughput" in forms.system ? ["throughput"] : []),
     ];
-    const written = writtenForm(forms, cases, wanted, { name: "Derived formula", taken });
-    const missing = [
-      ...(hasLatency
-        ? []
-        : [
-            "No short formula gives the latency, because the delays between nodes differ. The command derive gives one for any geography.",
-          ]),
-      ...(forms.isCapacityConfirmed
-        ? []
-        : ["No short formula gives the capacity, because the busiest resource does not set it."]),
-    ];
-    return { ...written, cases, missing: [...missing, ...written.missing] };
+    const written = writtenForm(forms, cases, wanted, { name: "Derived formula", taken, labelOf });
+    return { ...written, cases, missing: [...gapsOf(forms, written.metrics), ...written.missing] };
   } catch (error) {
     if (!(isRejection(error) || error instanceof LimitError)) throw error;
     return without(alike.map(caseOf), error.message);
@@ -98,12 +93,15 @@ async function nextGroup(open: ReadonlyMap<Subject, Case>, { latencies, taken }:
 
 /** @throws DomainError, before any work, if no point can have closed forms */
 export async function closedForms(cases: readonly Case[], request: Request): Promise<Group[]> {
-  const [open, excluded] = [new Map<Subject, Case>(), new Map<string, Case[]>()];
+  const stated = new Map<Subject, Case>();
+  const excluded = new Map<string, Case[]>();
   for (const one of cases) {
     const subject = subjectAt(one, request.pause);
     if (typeof subject === "string") excluded.set(subject, [...(excluded.get(subject) ?? []), one]);
-    else open.set(subject, one);
+    else stated.set(subject, one);
   }
+  const derivable = [...stated.values()];
+  const open = new Map(withOneSharing([...stated.keys()]).map((subject, i) => [subject, derivable[i]]));
   if (open.size === 0)
     throw new DomainError(`study: no closed form can be derived: ${[...excluded.keys()][0]}`);
   const groups: Group[] = [];

@@ -1,5 +1,14 @@
 /** Typesets equations so that they fit one column of a paper. */
-import { partsOf, sum, type Term, termsIn, textOf } from "../../../derive/closed/algebra.ts";
+import {
+  APPROXIMATE,
+  isMarked,
+  partsOf,
+  sum,
+  type Term,
+  termsIn,
+  textOf,
+  unmarked,
+} from "../../../derive/closed/algebra.ts";
 import type { System } from "../../../derive/closed/shorten.ts";
 import { paperLatex } from "../../../formula/equation.ts";
 
@@ -29,18 +38,28 @@ export function widthOf(term: Term, notation: Notation): number {
     case "sum":
       return total(term.terms.map(of)) + EMS.operator * (term.terms.length - 1);
     case "product": {
-      const digits = Math.abs(term.factor) === 1 ? "" : String(Number(Math.abs(term.factor).toPrecision(4)));
-      return Math.max(factors(term.over) + 0.5 * digits.length, factors(term.under) + EMS.letter, EMS.letter);
+      const size = Math.abs(term.factor);
+      const digitsOf = (value: number): number =>
+        value === 1 ? 0 : 0.5 * String(Number(value.toPrecision(4))).length;
+      const [above, below] = Number.isInteger(1 / size) ? [1, 1 / size] : [size, 1];
+      const isFraction = term.under.length > 0 || below > 1;
+      // A sum that is alone above or below a fraction's bar needs no brackets.
+      const side = (parts: readonly Term[], factor: number): number =>
+        isFraction && parts.length === 1 && factor === 1 ? of(parts[0]) : factors(parts) + digitsOf(factor);
+      return (
+        Math.max(side(term.over, above), side(term.under, below), EMS.letter) + (isFraction ? EMS.gap : 0)
+      );
     }
     case "power":
       return (
         factors([term.base]) + (term.base.kind === "symbol" ? 0 : EMS.brackets) + 0.7 * of(term.exponent)
       );
     case "call":
+      if (term.name === APPROXIMATE) return of(term.args[0]);
       return (
         total(term.args.map((arg) => of(arg) + 0.5)) +
         EMS.brackets +
-        (["floor", "ceil"].includes(term.name) ? 0 : 2)
+        (["floor", "ceil"].includes(term.name) ? 0 : Math.max(2, 0.5 * term.name.length))
       );
   }
 }
@@ -59,10 +78,13 @@ export function partToName(term: Term, notation: Notation): Term | undefined {
 /** Returns the lines of an `aligned` environment for each equation. A long sum continues on further lines. */
 export function linesOf(system: System, notation: Notation): Record<string, string> {
   const latex = (terms: readonly Term[]): string =>
-    paperLatex(textOf(sum(terms)), { symbol: (name) => notation[name], call: () => "" });
+    paperLatex(textOf(sum(terms)), {
+      symbol: (name) => notation[name],
+      call: (name) => `\\operatorname{${name}}`,
+    });
   const entries = Object.entries(system).map(([name, term]) => {
     const lines: Term[][] = [[]];
-    for (const one of termsIn(term)) {
+    for (const one of termsIn(unmarked(term))) {
       const last = lines[lines.length - 1];
       const indent = lines.length > 1 ? EMS.operator : 0;
       if (last.length > 0 && indent + widthOf(sum([...last, one]), notation) > COLUMN) lines.push([one]);
@@ -72,7 +94,10 @@ export function linesOf(system: System, notation: Notation): Record<string, stri
       const isNegative = terms[0].kind === "product" && terms[0].factor < 0;
       return `&\\quad {} ${isNegative ? "" : "+ "}${latex(terms)}`;
     });
-    return [name, [`${notation[name]} &= ${latex(lines[0])}`, ...rest].join(" \\\\\n")];
+    return [
+      name,
+      [`${notation[name]} &${isMarked(term) ? "\\approx" : "="} ${latex(lines[0])}`, ...rest].join(" \\\\\n"),
+    ];
   });
   return Object.fromEntries(entries);
 }

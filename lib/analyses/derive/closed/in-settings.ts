@@ -4,6 +4,7 @@ import { type Dimension, formatTyped } from "../../../core/units.ts";
 import {
   namesIn,
   number,
+  partsOf,
   product,
   replaced,
   substituted,
@@ -11,16 +12,22 @@ import {
   symbol,
   type Term,
   textOf,
+  valueAt,
+  withParts,
 } from "../../../derive/closed/algebra.ts";
-import type { ShortForms } from "../../../derive/closed/short-forms.ts";
-import { inlined, neededFor, type System } from "../../../derive/closed/shorten.ts";
+import { LATENCIES, type ShortForms } from "../../../derive/closed/short-forms.ts";
+import { collected, inlined, neededFor, type System } from "../../../derive/closed/shorten.ts";
+import { FACTORS, SETUP_INPUTS, WAITS } from "../../../derive/closed/symbols.ts";
 import { inputName } from "../../../derive/symbols.ts";
-import { type Case, settingAt } from "../../../measure/comparison/bound-inputs.ts";
+import { type Case, inputAt, settingAt } from "../../../measure/comparison/bound-inputs.ts";
 
 /** Inputs that are a multiple of a setting with another name. */
 const MULTIPLES: Readonly<Record<string, readonly [setting: string, factor: number]>> = {
   header: ["headerBytes", 1],
   delay: ["rtt", 0.5],
+  userCount: ["users", 1],
+  thinkTime: ["think", 1],
+  ...mapValues(SETUP_INPUTS, (name) => [name, 1] as const),
 };
 
 /** An input in terms of settings. `constant` is the value of a symbol that no setting holds. */
@@ -53,7 +60,7 @@ function bindingOf(name: string, forms: ShortForms, cases: readonly Case[]): Bin
   const own = Object.keys(cases[0].system.settings).find((key) => inputName(key) === name);
   const [setting, factor] = MULTIPLES[name] ?? [own ?? name, 1];
   const rests = cases.map((one, i) => {
-    const stated = factor * (settingAt(one, setting, dimension) ?? Number.NaN);
+    const stated = factor * (inputAt(one, setting, dimension) ?? Number.NaN);
     // Derivations and formulas have different numbers for an unlimited bandwidth.
     return isClose(stated, values[i]) || Math.min(stated, values[i]) >= 1e18 ? 0 : values[i] - stated;
   });
@@ -77,7 +84,10 @@ function bindingOf(name: string, forms: ShortForms, cases: readonly Case[]): Bin
 }
 
 export interface InSettings {
+  /** The equations, in which each count without an exact form still has its mark. */
   readonly system: System;
+  /** The constants that were fitted to probes. */
+  readonly fitted: Readonly<Record<string, number>>;
   /** The values of the symbols that no setting holds, with their units. */
   readonly constants: Readonly<Record<string, string>>;
   /** The dimension of each setting that the equations may read. */
@@ -87,13 +97,43 @@ export interface InSettings {
   readonly unbound: Readonly<Record<string, string>>;
 }
 
+/** The values that keep their names unless they are trivial, however rarely they are used. */
+const NAMED = ["batchWait", "aloneLatency", "kneeWait", "wait"];
 /** An intermediate value with at most this many symbols is written out wherever it is used. */
 const TRIVIAL = 1;
-/** One that is used only once keeps its name if it has more symbols than this. */
+/** One that is used only once keeps its name if it has more symbols than this, or than this in parentheses. */
 const LONG = 7;
+const LONG_IN_PARENTHESES = 4;
 
-/** @param wanted the results to keep */
-export function inSettings(forms: ShortForms, cases: readonly Case[], wanted: readonly string[]): InSettings {
+/** Returns the meaning of the wait, if its parts have no names of their own. */
+function waitMeaning({ symbols }: ShortForms, wait: Term): string {
+  const parts = namesIn(wait).filter((name) => WAITS.includes(name));
+  return parts.map((name) => symbols[name].meaning).join(", plus the ") || symbols["wait"].meaning;
+}
+
+/** Gives a result the right-hand side of an intermediate value that it merely repeats. */
+function withoutAliases(system: System, results: readonly string[]): System {
+  return results.reduce((all, result) => {
+    const { [result]: term, ...others } = all;
+    if (term.kind !== "symbol" || !(term.name in all) || results.includes(term.name)) return all;
+    const entries = Object.entries(others).map(([name, one]) => [
+      name === term.name ? result : name,
+      substituted(one, { [term.name]: symbol(result) }),
+    ]);
+    return Object.fromEntries(entries);
+  }, system);
+}
+
+/**
+ * @param wanted the results to keep
+ * @param isCompact whether to write the wait as one equation, and to name no demand that is used once
+ */
+export function inSettings(
+  forms: ShortForms,
+  cases: readonly Case[],
+  wanted: readonly string[],
+  isCompact = false,
+): InSettings {
   const inputsOf = (result: string): string[] =>
     Object.values(neededFor(forms.system, [result]))
       .flatMap(namesIn)
@@ -109,7 +149,10 @@ export function inSettings(forms: ShortForms, cases: readonly Case[], wanted: re
   const bound = [...new Set(results.flatMap(inputsOf))].map(
     (name) => [name, bindings.get(name) as Binding] as const,
   );
-  const needed = neededFor(forms.system, results);
+  const needed = withoutAliases(
+    neededFor(forms.system, results),
+    results.filter((name) => LATENCIES.includes(name)),
+  );
   const labels = mapValues(needed, (_, name) =>
     results.includes(name) || !/^\w+$/.test(forms.symbols[name].text) ? name : forms.symbols[name].text,
   );
@@ -118,24 +161,36 @@ export function inSettings(forms: ShortForms, cases: readonly Case[], wanted: re
     ...Object.fromEntries(bound.map(([name, { term }]) => [name, term])),
   };
   const renamed = Object.entries(needed).map(([name, term]) => [labels[name], substituted(term, by)]);
-  const isDemand = (label: string): boolean =>
-    Object.keys(labels).some((name) => labels[name] === label && name.endsWith("Demand"));
-  const system = inlined(Object.fromEntries(renamed), (name, term, uses) => {
+  const isMeasured = (name: string): boolean =>
+    name === "slots" && !Number.isInteger(valueAt(needed[name], {}));
+  const fitted = Object.keys(needed).filter((name) => FACTORS.includes(name) || isMeasured(name));
+  const waits = Object.keys(needed).filter((name) => WAITS.includes(name));
+  const hasOneWait = "wait" in needed && (isCompact || waits.length < 2);
+  const nameOf = new Map(Object.entries(labels).map(([name, label]) => [label, name]));
+  const system = inlined(Object.fromEntries(renamed), (label, term, { count, isSummand }) => {
+    const name = String(nameOf.get(label));
     const size = namesIn(term).length;
-    const isSum = term.kind === "sum" && name !== "W";
-    return (
-      results.includes(name) ||
-      (size > TRIVIAL && (uses > 1 || isDemand(name) || name === "W" || (size > LONG && !isSum)))
-    );
+    if ([...results, ...FACTORS, "batchRequests", "slots"].includes(name)) return true;
+    if (waits.includes(name)) return !hasOneWait;
+    if (NAMED.includes(name)) return size > (name === "wait" ? 0 : TRIVIAL);
+    const isLong = term.kind === "sum" ? !isSummand && size > LONG_IN_PARENTHESES : size > LONG;
+    return size > TRIVIAL && (count > 1 || isLong || (name.endsWith("Demand") && !isCompact));
   });
+  const counts = bound.flatMap(([name, { setting }]) =>
+    setting && forms.symbols[name].dimension === "one" && !(name in SETUP_INPUTS) ? setting : [],
+  );
   return {
-    system: withResultsReused(system, results),
+    system: mapValues(withResultsReused(system, results), (term) =>
+      collected(term, (name) => counts.includes(name)),
+    ),
+    fitted: Object.fromEntries(fitted.map((name) => [labels[name], valueAt(needed[name], {})])),
     constants: Object.fromEntries(bound.flatMap(([, { constant }]) => (constant ? [constant] : []))),
     settings: Object.fromEntries(
       bound.flatMap(([name, { setting }]) => (setting ? [[setting, forms.symbols[name].dimension]] : [])),
     ),
     meanings: {
       ...Object.fromEntries(Object.keys(needed).map((name) => [labels[name], forms.symbols[name].meaning])),
+      ...(hasOneWait && { [labels["wait"]]: waitMeaning(forms, needed["wait"]) }),
       ...Object.fromEntries(
         bound.flatMap(([name, { constant }]) =>
           constant
@@ -157,11 +212,17 @@ export function inSettings(forms: ShortForms, cases: readonly Case[], wanted: re
 function withResultsReused(system: System, results: readonly string[]): System {
   const { utilization } = system;
   if (utilization === undefined || !results.includes("utilization")) return system;
-  const [plain, negative] = [1, -1].map((sign) => textOf(product([number(sign), utilization])));
-  const named = (part: Term): Term | undefined =>
-    [plain, negative].includes(textOf(part))
-      ? product([number(textOf(part) === plain ? 1 : -1), symbol("utilization")])
-      : undefined;
+  const hasAll = (whole: readonly Term[], parts: readonly Term[]): boolean =>
+    parts.every((one) => whole.map(textOf).includes(textOf(one)));
+  const named = (part: Term): Term | undefined => {
+    if (textOf(part) === textOf(utilization)) return symbol("utilization");
+    if (part.kind !== "product" || utilization.kind !== "product" || utilization.factor !== 1)
+      return undefined;
+    if (!hasAll(part.over, utilization.over) || !hasAll(part.under, utilization.under)) return undefined;
+    const rest = product([part], [utilization]);
+    const inner = partsOf(rest).map((one) => replaced(one, named));
+    return product([withParts(rest, inner), symbol("utilization")]);
+  };
   const earlier = Object.keys(neededFor(system, ["utilization"]));
   return mapValues(system, (term, name) => (earlier.includes(name) ? term : replaced(term, named)));
 }

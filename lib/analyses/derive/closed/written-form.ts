@@ -1,15 +1,25 @@
 /** Turns derived equations into a formula that a sweep can judge, with its LaTeX and the range in which it holds. */
-import { mapValues } from "../../../core/collections/records.ts";
+import { keysIn, mapValues } from "../../../core/collections/records.ts";
 import { type Dimension, formatInline, formatTyped } from "../../../core/units.ts";
 import { listed } from "../../../core/words.ts";
-import { replaced, symbol, type Term, termsIn, textOf } from "../../../derive/closed/algebra.ts";
+import {
+  isMarked,
+  replaced,
+  symbol,
+  type Term,
+  termsIn,
+  textOf,
+  unmarked,
+} from "../../../derive/closed/algebra.ts";
 import { LATENCIES, type ShortForms } from "../../../derive/closed/short-forms.ts";
 import { neededFor, type System } from "../../../derive/closed/shorten.ts";
+import { FIELD } from "../../../formula/field-symbols.ts";
 import type { EquationModel } from "../../../formula/short-equations.ts";
-import { type Case, settingAt } from "../../../measure/comparison/bound-inputs.ts";
+import { type Case, inputAt } from "../../../measure/comparison/bound-inputs.ts";
 import { judgedLoad, namedEquations, vocabularyWith } from "../../../measure/comparison/stated-model.ts";
 import { UTILIZATION } from "../../../measure/metrics/load-metrics.ts";
 import { findProtocol } from "../../../protocols/index.ts";
+import { isSetupSymbol } from "../../../protocols/setup-symbols.ts";
 import type { ClosedForm } from "../../../results/closed-forms.ts";
 import { fitsColumn, linesOf, partToName } from "./column-latex.ts";
 import { type InSettings, inSettings } from "./in-settings.ts";
@@ -17,10 +27,15 @@ import { type InSettings, inSettings } from "./in-settings.ts";
 /** Most equations that a short formula for the latency may need. */
 export const MAX_EQUATIONS = 12;
 
+/** With more statements than this, the parts of the wait lose their names. */
+const ROOMY_STATEMENTS = 13;
+
 /** The name of a derived model, and the IDs that it must avoid. */
 export interface Naming {
   readonly name: string;
   readonly taken: readonly string[];
+  /** Writes the values of some swept settings at a point. */
+  labelOf(point: Case["point"], axes: readonly string[]): string;
 }
 
 export interface WrittenForm extends Omit<ClosedForm, "title" | "model"> {
@@ -28,17 +43,21 @@ export interface WrittenForm extends Omit<ClosedForm, "title" | "model"> {
 }
 
 /** Lists the statements. The condition for a steady state precedes the equations that need it. */
-function statementsOf({ system, constants }: InSettings): string[] {
-  const line = ([name, term]: [string, Term]): string => `${name} = ${textOf(term)}`;
-  const early = neededFor(system, [UTILIZATION, "capacity"]);
+function statementsOf({ system, constants, fitted }: InSettings): string[] {
+  const line = ([name, term]: [string, Term]): string =>
+    `${name} ${isMarked(term) ? "≈" : "="} ${fitted[name] ?? textOf(unmarked(term))}`;
+  // Users cannot overload a system. Batches that grow keep a resource busy without overloading it.
+  const isOpen = !("throughput" in system) && LATENCIES.some((name) => name in system);
+  const hasBatches = "meanBatch" in system && "capacity" in system;
+  const early = isOpen ? neededFor(system, [UTILIZATION, "capacity"]) : {};
   const conditions = [
-    ...(UTILIZATION in system ? [`${UTILIZATION} < 1`] : []),
-    ...("capacity" in system && isLimitedInFlight(system) ? ["rate < capacity"] : []),
+    ...(UTILIZATION in system && !hasBatches ? [`${UTILIZATION} < 1`] : []),
+    ...("capacity" in system && (hasBatches || isLimitedInFlight(system)) ? ["rate < capacity"] : []),
   ];
   return [
     ...Object.entries(constants).map(([name, text]) => `${name} = ${text}`),
     ...Object.entries(early).map(line),
-    ...(LATENCIES.some((name) => name in system) ? conditions : []),
+    ...(isOpen ? conditions : []),
     ...Object.entries(system)
       .filter(([name]) => !(name in early))
       .map(line),
@@ -47,7 +66,7 @@ function statementsOf({ system, constants }: InSettings): string[] {
 
 /** Whether the capacity depends on the delay, as it does behind a window or a lock. */
 const isLimitedInFlight = (system: System): boolean =>
-  /\b(rtt|fsync)\b/.test(
+  /\b(rtt|fsync|pathDelay)\b/.test(
     Object.values(neededFor(system, ["capacity"]))
       .map(textOf)
       .join(),
@@ -56,7 +75,10 @@ const isLimitedInFlight = (system: System): boolean =>
 function modelOf(written: InSettings, { name, taken }: Naming, protocol: string): EquationModel {
   const vocabulary = {
     ...vocabularyWith(written.settings),
-    notation: mapValues(written.meanings, (meaning) => ({ meaning })),
+    notation: mapValues(written.meanings, (meaning, name) => ({
+      meaning,
+      ...(isSetupSymbol(name) && { tex: FIELD[name][1] }),
+    })),
     meaningOf: (key: string) => findProtocol(protocol)?.parameters[key]?.meaning.split(/[;.] /)[0],
   };
   return judgedLoad.during([UTILIZATION], () =>
@@ -85,13 +107,36 @@ function narrowed(written: InSettings, known: Readonly<Record<string, string>>):
   return { ...written, system, meanings };
 }
 
+const valueText = (value: number, dimension: Dimension): string =>
+  value >= 1e30
+    ? "unlimited"
+    : (dimension === "rate" ? formatInline : formatTyped)(Number(value.toPrecision(4)), dimension, 4);
+
 function rangeOf(name: string, dimension: Dimension, cases: readonly Case[]): string {
-  const values = cases.map((one) => Number(settingAt(one, name, dimension))).sort((a, b) => a - b);
-  const text = (value: number): string =>
-    value >= 1e30
-      ? "unlimited"
-      : (dimension === "rate" ? formatInline : formatTyped)(Number(value.toPrecision(4)), dimension, 4);
-  return [...new Set([values[0], values[values.length - 1]].map(text))].join(" to ");
+  const values = cases.map((one) => Number(inputAt(one, name, dimension))).sort((a, b) => a - b);
+  return [...new Set([values[0], values[values.length - 1]].map((one) => valueText(one, dimension)))].join(
+    " to ",
+  );
+}
+
+/** Lists the values of a symbol, each with those swept settings that change it. */
+function valuesOf(name: string, dimension: Dimension, cases: readonly Case[], { labelOf }: Naming): string[] {
+  const texts = cases.map((one) => valueText(Number(inputAt(one, name, dimension)), dimension));
+  const linesFor = (axes: readonly string[]): string[] => [
+    ...new Set(
+      cases.map(({ point }, i) => (axes.length === 0 ? texts[i] : `${texts[i]} at ${labelOf(point, axes)}`)),
+    ),
+  ];
+  const decides = (axes: readonly string[]): boolean =>
+    linesFor(axes).length === new Set(cases.map(({ point }) => labelOf(point, axes))).size;
+  const axes = keysIn(cases, "point").reduceRight(
+    (kept, axis) => {
+      const others = kept.filter((one) => one !== axis);
+      return decides(others) ? others : kept;
+    },
+    keysIn(cases, "point"),
+  );
+  return linesFor(axes);
 }
 
 function latexOf(written: InSettings, model: EquationModel): string {
@@ -104,6 +149,7 @@ function latexOf(written: InSettings, model: EquationModel): string {
   };
   const typeset = statements.map((text) => {
     const [name] = text.split(" ");
+    if (name in written.fitted) return `${notation[name]} &= ${written.fitted[name]}`;
     return conditions[text] ?? lines[name] ?? model.latex(name).replace(" = ", " &= ");
   });
   return `\\begin{aligned}\n${typeset.join(" \\\\\n")}\n\\end{aligned}`;
@@ -123,7 +169,11 @@ export function writtenForm(
     ([name, meaning]) => `No short formula gives ${name}, because no setting gives the ${meaning}.`,
   );
   if (metrics.length === 0) return { model: null, text: "", latex: "", symbols: [], metrics, missing };
-  const written = narrowed(wide, notationOf(modelOf(wide, naming, protocol)));
+  const inColumn = (one: InSettings): InSettings => narrowed(one, notationOf(modelOf(one, naming, protocol)));
+  const roomy = inColumn(wide);
+  const compact =
+    statementsOf(roomy).length > ROOMY_STATEMENTS ? inColumn(inSettings(forms, cases, wanted, true)) : roomy;
+  const written = statementsOf(compact).length < statementsOf(roomy).length ? compact : roomy;
   const latencies = metrics.filter((name) => LATENCIES.includes(name));
   const size = Object.keys({ ...written.constants, ...neededFor(written.system, latencies) }).length;
   if (size > MAX_EQUATIONS && latencies.length > 0) {
@@ -142,14 +192,18 @@ export function writtenForm(
   const symbols = model.symbols().map(({ name, tex, meaning, role }) => ({
     name,
     tex,
-    meaning,
+    meaning: name in written.fitted ? `${meaning}, fitted as ${written.fitted[name]}` : meaning,
     range: role === "input" ? rangeOf(name, dimensions[name], cases) : "",
+    ...(role === "input" &&
+      isSetupSymbol(name) && { values: valuesOf(name, dimensions[name], cases, naming) }),
   }));
   return {
     model: Object.assign(model, { latex: (name?: string) => (name === undefined ? latex : ownLatex(name)) }),
     text: statementsOf(written).join("\n"),
     latex,
     symbols,
+    approximate: Object.keys(written.system).filter((name) => isMarked(written.system[name])),
+    fitted: written.fitted,
     metrics,
     missing,
   };

@@ -1,0 +1,107 @@
+/** Finds the settings with which a protocol batches, by their effects, and writes the size of its batches. */
+import { batches } from "../load.ts";
+import { evenGaps, probe } from "../probe.ts";
+import { ifAllowed, numberSettings, type Screened } from "../screening.ts";
+import { quietGap, shrunk } from "../slopes.ts";
+import type { Subject } from "../subject.ts";
+import { inputName } from "../symbols.ts";
+import { call, number, type Term, termOf } from "./algebra.ts";
+
+export interface Batching {
+  /** The setting that limits the requests of a batch, if there is one. */
+  readonly limit: string | undefined;
+  /** The input for the time that a batch's first request waits for others, if it does. */
+  readonly timer: string | undefined;
+  /** Whether reads wait for that timer too. */
+  readonly hasReads: boolean;
+}
+
+/** A limit that no burst of a probe reaches. */
+const UNREACHED = 4096;
+const BURST = 32;
+/** Without batches, a burst needs at least this many times the messages. */
+const MORE_MESSAGES = 1.2;
+
+/** Returns a subject whose probes have another value of a setting. */
+export const withSetting = (subject: Subject, name: string | undefined, value: number): Subject =>
+  name === undefined ? subject : { ...subject, given: { ...subject.given, [name]: value } };
+
+/** Returns a subject whose batches are as large as a burst, so that a burst shows the work for each request alone. */
+export function withoutLimit(subject: Subject, { limit }: Pick<Batching, "limit">): Subject {
+  const [, , { max = UNREACHED } = {}] = numberSettings(subject).find(([name]) => name === limit) ?? [];
+  return withSetting(subject, limit, Math.min(max, UNREACHED));
+}
+
+function limitOf({ subject, typical, latency }: Screened): string | undefined {
+  const messagesOf = (one: Subject): number | null =>
+    ifAllowed(() => {
+      const plan = { gaps: [latency, ...evenGaps(BURST - 1, 0)], readAt: [BURST * latency], latency };
+      const idle = probe(one, { ...typical, reads: 0 }, { ...plan, gaps: [latency] }).readings[0].messages;
+      return probe(one, { ...typical, reads: 0 }, plan).readings[0].messages - idle;
+    });
+  const usual = messagesOf(subject) ?? Number.POSITIVE_INFINITY;
+  return numberSettings(subject).find(
+    ([name, value, { integer, dimension }]) =>
+      integer &&
+      dimension === "one" &&
+      value > 1 &&
+      Number(messagesOf(withSetting(subject, name, 1))) > MORE_MESSAGES * usual,
+  )?.[0];
+}
+
+/** Whether a request that follows another after half of a time waits that much less. */
+function sharesTimer({ subject, typical }: Screened, timer: string, reads: number): boolean {
+  const small = shrunk(subject, { ...typical, reads });
+  const time = quietGap(subject, small);
+  const point = { ...small, costs: { ...small.costs, [timer]: time } };
+  const plan = { gaps: [4 * time, 4 * time, 4 * time, time / 2], latency: time };
+  const [, , first, second] = ifAllowed(() => probe(subject, point, plan).latencies) ?? [];
+  return Math.abs((first - second) / time - 0.5) < 0.2;
+}
+
+/** Returns null if requests that arrive together need as much work each as single ones. */
+export function batchingOf(screened: Screened): Batching | null {
+  const { subject, behavior, hasRareWork } = screened;
+  const reads = subject.workload.semantics === undefined ? 0 : subject.at.reads;
+  if (behavior === "timed" || hasRareWork || ifAllowed(() => batches(screened, reads)) !== true) return null;
+  const timer = subject.costs.find(
+    ({ name, setting }) => setting && sharesTimer(screened, name, reads),
+  )?.name;
+  const hasReads = timer !== undefined && subject.at.reads > 0 && sharesTimer(screened, timer, 1);
+  return { limit: limitOf(screened), timer, hasReads };
+}
+
+/** One way to write the size of a batch, and the wait for it. */
+export interface BatchForm {
+  readonly size: Term;
+  readonly wait: Term;
+}
+
+/**
+ * Lists the ways to write a batch under an open load, the simplest first.
+ *
+ * @param rate the rate of the requests that join batches
+ * @param rounds the times during which a busy server may gather requests
+ */
+export function batchForms({ limit, timer }: Batching, rate: string, rounds: readonly string[]): BatchForm[] {
+  const most = limit && inputName(limit);
+  const limited = (size: Term): Term => (most ? call("min", [termOf(most), size]) : size);
+  if (timer === undefined) {
+    const loads = ["keepUp", ...rounds.map((time) => `max(keepUp, ${rate} * ${time})`)];
+    // Some requests arrive during a round. If none does, the next one starts a batch alone.
+    const sizes = loads.flatMap((load) => [`max(1, ${load})`, `${load} + exp(-${load})`, `1 + ${load}`]);
+    return sizes.map((size) => ({ size: limited(termOf(size)), wait: number(0) }));
+  }
+  const gathered = termOf(`1 + ${rate} * ${timer}`);
+  // The first request of a batch waits for the whole timer, and the others for half of it on average.
+  const byTimer = termOf(`${timer} * (1 + 1 / batchRequests) / 2`);
+  const wait = most ? call("min", [byTimer, termOf(`(${most} - 1) / (2 * ${rate})`)]) : byTimer;
+  const exactly = (name: string): Term => termOf(`${name}(${rate}, ${timer}, ${most})`);
+  const plain = [
+    { size: limited(gathered), wait },
+    ...(most ? [{ size: exactly("gathered"), wait: exactly("waited") }] : []),
+  ];
+  const busy = rounds.map((time) => ({ size: limited(termOf(`1 + ${rate} * (${timer} + ${time})`)), wait }));
+  const growing = { size: limited(call("max", [gathered, termOf("keepUp")])), wait };
+  return [...plain, growing, ...busy];
+}

@@ -1,0 +1,177 @@
+/** Completes the equations for closed-loop users: the two bounds of operational analysis, and the waits between them. */
+import { average } from "../../core/math/sum.ts";
+import type { Values } from "../inputs.ts";
+import { inputName } from "../symbols.ts";
+import { closedLoopAt } from "../under-load.ts";
+import { call, number, product, substituted, sum, symbol, type Term, termOf } from "./algebra.ts";
+import type { Completed } from "./basis.ts";
+import { type Basis, weighted } from "./basis.ts";
+import { FACTOR_PRICE, PLAIN_ERROR } from "./choose-terms.ts";
+import { keepUpSizes } from "./demands.ts";
+import { nearby } from "./real-probes.ts";
+import { type System, solved } from "./shorten.ts";
+import { withInputs } from "./situation.ts";
+import { QUEUE_TITLES, WAITS } from "./symbols.ts";
+import type { WaitTerm } from "./wait-terms.ts";
+import { namedWaits } from "./wait-terms.ts";
+
+const PROBES = 20;
+/** The reductions of the relative error that justify the wait near the knee, and any other term. */
+const PRICES = { knee: 0.006, term: 0.004 };
+/** The factors that a fit tries. */
+const FACTORS = [
+  0.1, 0.15, 0.2, 0.25, 0.3, 0.35, 0.4, 0.45, 0.5, 0.6, 0.7, 0.8, 0.9, 1.1, 1.2, 1.3, 1.5, 1.7, 2, 2.5, 3, 4,
+  5, 6,
+];
+
+/** A wait that does not depend on the bottleneck, and the wait near the knee. A factor of 0 leaves one out. */
+interface Variant {
+  readonly wait: WaitTerm | null;
+  readonly factor: number;
+  readonly knee: number;
+}
+
+/** Lists the waits for other users that do not grow without bound. */
+function waitsOf({ structure, batching, demands }: Basis): WaitTerm[] {
+  const others = "(userCount - 1) / userCount";
+  const hasSyncs = structure.screened.subject.system.disk !== null && "fsync" in structure.write.paths[0];
+  const meets = "min(1, (userCount - 1) * fsync / (thinkTime + idleLatency + clientTrip))";
+  const ofSyncs = [
+    [
+      "fsync",
+      `${meets} * fsync / 2`,
+      "wait for the rest of another user's fsync, times the chance that there is one",
+    ],
+    ["fsync", `${others} * fsync / 2`, "wait for the rest of an fsync that another user has started"],
+  ];
+  const ofBatches = [
+    ["round", `${others} * idleLatency`, "wait for a round that another user has started"],
+    ...demands.batched.map((queue) => [
+      "peers",
+      `(userCount - 1) * ${queue}PerRequest / 2`,
+      `wait while the ${QUEUE_TITLES[queue]} serves half of the other users of the batch`,
+    ]),
+  ];
+  const rows = [
+    ...(hasSyncs ? ofSyncs : []),
+    ...(batching ? ofBatches : []),
+    ["other", `${others} / capacity`, "wait at the bottleneck for one other user"],
+    ["others", "(userCount - 1) / capacity", "wait at the bottleneck for the other users, who move in step"],
+  ];
+  return rows.map(([index, text, meaning]) => ({ index, meaning, term: termOf(text), rarity: 0 }));
+}
+
+/** Users who wait for the same timer stay together in one batch, as far as they fit. */
+function batchesOf({ batching }: Basis): System {
+  if (batching === null) return {};
+  const { timer, limit } = batching;
+  if (timer === undefined) return { batchRequests: number(1), batchWait: number(0) };
+  const most = limit && inputName(limit);
+  return {
+    batchRequests: termOf(most ? `min(${most}, userCount)` : "userCount"),
+    batchWait: termOf(most ? `${timer} * min(1, ${most} - batchRequests)` : timer),
+  };
+}
+
+function systemOf(basis: Basis, { wait, factor, knee }: Variant): System {
+  const { demands, idle, capacity, batching } = basis;
+  const parts = weighted([
+    [symbol(WAITS[0]), factor],
+    [termOf("2 * (userCount - 1) / capacity ^ 2"), knee],
+  ]);
+  const [extra, spread] = parts.terms;
+  const latency =
+    knee === 0
+      ? { clientLatency: termOf("max(aloneLatency, userCount / capacity - thinkTime)") }
+      : {
+          excess: termOf("userCount / capacity - thinkTime - aloneLatency"),
+          kneeWait: product(
+            [sum([symbol("excess"), call("sqrt", [sum([termOf("excess ^ 2"), spread])])])],
+            [number(2)],
+          ),
+          clientLatency: termOf("aloneLatency + kneeWait"),
+        };
+  const atThroughput = (one: Term): Term => substituted(one, { rate: symbol("throughput") });
+  const grows = batching !== null && batching.timer === undefined;
+  const { batchRequests, ...fixedBatches } = batchesOf(basis);
+  const ofIdle = grows
+    ? Object.fromEntries(
+        Object.entries(idle.system).map(([name, one]) => [
+          name,
+          substituted(one, { batchRequests: number(1) }),
+        ]),
+      )
+    : idle.system;
+  return {
+    ...demands.fixed,
+    ...(batching && !grows && { batchRequests }),
+    ...fixedBatches,
+    ...ofIdle,
+    capacity,
+    ...parts.factors,
+    ...(wait && namedWaits([wait]).system),
+    aloneLatency: sum([termOf("idleLatency + clientTrip"), extra]),
+    ...latency,
+    commitLatency: termOf("clientLatency - clientTrip"),
+    throughput: termOf("userCount / (thinkTime + clientLatency)"),
+    ...(grows && {
+      batchRequests: call("max", [
+        number(1),
+        ...keepUpSizes(
+          demands,
+          "throughput",
+          basis.situations.map(({ inputs }) => inputs),
+        ),
+      ]),
+    }),
+    ...demands.ofBatches,
+    utilization: atThroughput(basis.utilization),
+  };
+}
+
+export async function closedLoopOf(basis: Basis): Promise<Completed> {
+  const { screened } = basis.structure;
+  const { subject } = screened;
+  const samples: { readonly inputs: Values; readonly gap: number; readonly latency: number }[] = [];
+  for (const [run, { swept, near, factor }] of nearby(subject, basis.situations, PROBES).entries()) {
+    const { arrivals } = swept.subject.workload;
+    if (arrivals.process !== "closed") continue;
+    const clients = Math.max(1, Math.round(factor * arrivals.clients));
+    const latency = closedLoopAt(subject, near.point, { ...arrivals, clients }, run);
+    if (latency !== null)
+      samples.push({
+        inputs: withInputs(near, { userCount: clients }).inputs,
+        gap: basis.idleGaps.at(swept, near),
+        latency,
+      });
+    await subject.pause();
+  }
+  const errorOf = (variant: Variant): number => {
+    const system = systemOf(basis, variant);
+    const measured = { ...system, aloneLatency: sum([system["aloneLatency"], symbol("gap")]) };
+    const squares = samples.map(
+      ({ inputs, gap, latency }) =>
+        (solved(measured, { ...inputs, gap })["clientLatency"] / latency - 1) ** 2,
+    );
+    return Math.sqrt(average(squares)) || 0;
+  };
+  const best = (factors: readonly number[]): Variant & { readonly error: number } => {
+    const waits = [
+      { wait: null, factor: 0 },
+      ...waitsOf(basis).flatMap((wait) => factors.map((factor) => ({ wait, factor }))),
+    ];
+    const scored = waits.flatMap((wait) =>
+      [0, ...factors].map((knee) => {
+        const error = errorOf({ ...wait, knee });
+        const fitted = [wait.factor, knee].filter((one) => one !== 0 && one !== 1).length;
+        const price =
+          (knee > 0 ? PRICES.knee : 0) + (wait.factor > 0 ? PRICES.term : 0) + FACTOR_PRICE * fitted;
+        return { ...wait, knee, error, score: error + price };
+      }),
+    );
+    return scored.reduce((a, b) => (b.score < a.score ? b : a));
+  };
+  const plain = best([1]);
+  const chosen = plain.error <= PLAIN_ERROR ? plain : best([1, ...FACTORS]);
+  return { system: systemOf(basis, chosen), symbols: namedWaits(chosen.wait ? [chosen.wait] : []).symbols };
+}

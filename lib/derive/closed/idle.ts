@@ -1,0 +1,198 @@
+/** Writes the latency of a request that meets no other, and the time between the client and the servers. */
+import { hasJitter } from "../../core/spec/one-way-delay.ts";
+import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
+import { type Count, ZERO } from "../counts.ts";
+import { mixed, mixesReads } from "../equations.ts";
+import { FormWriter } from "../expressions.ts";
+import { type Form, formAt } from "../forms.ts";
+import { ratiosAt } from "../paths.ts";
+import { ifAllowed } from "../screening.ts";
+import type { RequestKind, Structure } from "../structure.ts";
+import type { Point } from "../subject.ts";
+import { isNumber, number, substituted, sum, symbol, type Term, termOf, termsIn, textOf } from "./algebra.ts";
+import type { Batching } from "./batching.ts";
+import type { System } from "./shorten.ts";
+import { type Covered, inBytes, type Situation } from "./situation.ts";
+
+/** A path is spare if another is always within this fraction of the longest, at the swept points and in a larger cluster. */
+const SPARE_PATH = 0.001;
+const SPARE_BEYOND = 0.08;
+/** Random delays get their own symbol once they move the path by this fraction of its counted delays. */
+const NOTABLE_JITTER = 0.02;
+
+/**
+ * Drops the paths that are critical at no swept point, so that the others are written as one sum. An approximate path
+ * can also exceed the idle latency far from where it was found, so a probe checks each where it leads the most.
+ *
+ * @param larger the swept points in a cluster of about twice the size
+ */
+export function withCriticalPaths(
+  structure: Structure,
+  swept: readonly Point[],
+  larger: readonly Point[],
+): Structure {
+  const { screened, finder, write, read } = structure;
+  const { subject } = screened;
+  const trimmed = (kind: RequestKind, reads: number): RequestKind => {
+    const leadsIn = (
+      points: readonly Point[],
+      margin: number,
+      path: Form,
+      others: readonly Form[],
+    ): boolean => {
+      const leads = points.map((point) => {
+        const [own, ...rest] = [path, ...others].map((one) => formAt(subject, finder, one, point));
+        return 1 - Math.max(...rest) / own || 0;
+      });
+      const most = leads.reduce((best, lead, i) => (lead > leads[best] ? i : best), 0);
+      if (!(leads[most] > margin)) return false;
+      const point = { ...points[most], payload: Math.round(points[most].payload), reads };
+      const [own, ...rest] = ifAllowed(() => ratiosAt(structure, [path, ...others], point)) ?? [1];
+      return own - 1 <= Math.abs(1 - Math.max(...rest));
+    };
+    const paths = kind.paths.reduceRight((kept, path) => {
+      const others = kept.filter((one) => one !== path);
+      const isNeeded =
+        others.length === 0 ||
+        leadsIn(swept, SPARE_PATH, path, others) ||
+        leadsIn(larger, SPARE_BEYOND, path, others);
+      return isNeeded ? kept : others;
+    }, kind.paths);
+    return { ...kind, paths };
+  };
+  const isPlain = subject.workload.semantics === undefined;
+  return {
+    ...structure,
+    write: trimmed(write, isPlain ? 0 : subject.at.reads),
+    read: read && trimmed(read, 1),
+  };
+}
+
+const hasOneDelay = ({ subject: { system, workload } }: Covered): boolean =>
+  SETTING_VALUES["rtt"][1](system, workload) !== undefined;
+
+/** Whether counting the delays may not give the network's part of the latency. */
+export const mayNeedDelays = (one: Covered): boolean =>
+  !hasOneDelay(one) || hasJitter(one.subject.system) || one.subject.system.network.sites.length > 1;
+
+const withoutAtom = (form: Form, atom: string | undefined): Form =>
+  Object.fromEntries(Object.entries(form).filter(([name]) => name !== atom));
+
+/** Whether a count of equal delays misses the network's delay at some point, on the path or to the clients. */
+function missesDelay(
+  situations: readonly Situation[],
+  input: string,
+  counted: (point: Point) => number,
+  least: number,
+): boolean {
+  return situations.some((one) => {
+    const { inputs, point } = one;
+    const error = Math.abs(inputs[input] - counted(point) * point.costs["delay"]);
+    return (
+      input in inputs && (error > least * inputs[input] || (!hasOneDelay(one) && inputs[input] + error > 0))
+    );
+  });
+}
+
+/** The costs that a path spends on each kind of queue. */
+const COSTS_OF: Readonly<Record<string, RegExp>> = { link: /^bandwidth/, cpu: /^cpu/ };
+
+/** Names the times that the path spends on links and on CPUs, which some waits read. */
+function timesOnPath(structure: Structure, writer: FormWriter): System {
+  const entries = Object.entries(COSTS_OF).map(([queue, costs]): [string, Term] => {
+    const own = ({ paths }: RequestKind): Form =>
+      Object.fromEntries(Object.entries(paths[0]).filter(([atom]) => costs.test(atom)));
+    return [`${queue}OnPath`, inBytes(mixed(structure, (kind) => writer.time(own(kind))))];
+  });
+  return Object.fromEntries(entries.filter(([, term]) => !isNumber(term)));
+}
+
+/** Writes each of some sums by its name, if a term contains all of its summands. */
+function withNames(term: Term, named: System): Term {
+  return Object.entries(named).reduce((whole, [name, part]) => {
+    const own = termsIn(part).map(textOf);
+    const others = termsIn(whole).filter((one) => !own.includes(textOf(one)));
+    return others.length + own.length === termsIn(whole).length ? sum([...others, symbol(name)]) : whole;
+  }, term);
+}
+
+export interface Idle {
+  /** The equations, up to `idleLatency` and `clientTrip`. They read `batchRequests` and `batchWait` if there are batches. */
+  readonly system: System;
+  /** False if the network's delay is a symbol, because delays differ. */
+  readonly countsDelays: boolean;
+}
+
+export function idleOf(
+  structure: Structure,
+  batching: Batching | null,
+  situations: readonly Situation[],
+): Idle {
+  const { screened, finder, write, read, slow } = structure;
+  const writer = new FormWriter(screened.subject, finder);
+  const delaysOn = (form: Form | null): Count => form?.["delay"] ?? ZERO;
+  const deepest = ({ paths }: RequestKind): Count =>
+    paths.map(delaysOn).reduce((most, count) => (finder.isAtMost(count, most) ? most : count));
+  const meanCount =
+    (countOf: (kind: RequestKind) => Count) =>
+    ({ shape, reads }: Point): number => {
+      const [ofWrites, ofReads] = [write, mixesReads(structure) ? (read as RequestKind) : write].map((kind) =>
+        finder.at(countOf(kind), shape),
+      );
+      return (1 - reads) * ofWrites + reads * ofReads;
+    };
+  const hasPath = missesDelay(situations, "setupPath", meanCount(deepest), NOTABLE_JITTER);
+  const hasClient = missesDelay(
+    situations,
+    "setupClient",
+    meanCount(({ toClient }) => delaysOn(toClient)),
+    NOTABLE_JITTER,
+  );
+  const latencyOf = (kind: RequestKind): Term => {
+    const paths = hasPath
+      ? kind.paths
+          .filter((path) => finder.isAtMost(deepest(kind), delaysOn(path)))
+          .map((path) => withoutAtom(path, "delay"))
+      : kind.paths;
+    const alone = inBytes(writer.maximum(paths));
+    const isBatched = batching !== null && (kind === write || batching.hasReads);
+    if (!isBatched) return alone;
+    const ofBatch = { payload: termOf("batchRequests * payload") };
+    return substituted(alone, {
+      ...ofBatch,
+      ...(batching.timer && { [batching.timer]: symbol("batchWait") }),
+    });
+  };
+  const network = hasPath ? symbol("setupPath") : number(0);
+  const onPath = batching === null ? timesOnPath(structure, writer) : {};
+  const ofKinds = mixesReads(structure)
+    ? {
+        writeLatency: latencyOf(write),
+        readLatency: latencyOf(read as RequestKind),
+        idleLatency: sum([network, termOf("(1 - readShare) * writeLatency + readShare * readLatency")]),
+      }
+    : {
+        writeLatency: withNames(sum([network, latencyOf(write)]), onPath),
+        idleLatency: symbol("writeLatency"),
+      };
+  const toClient = mixed(structure, (kind) =>
+    writer.time(withoutAtom(kind.toClient ?? {}, hasClient ? "delay" : undefined)),
+  );
+  const { requestDelay, readDelay } = screened.subject.system.cpu;
+  const software = mixed(structure, (kind) =>
+    kind !== write && readDelay !== undefined
+      ? "readDelay"
+      : requestDelay === undefined
+        ? "0"
+        : "requestDelay",
+  );
+  return {
+    system: {
+      ...onPath,
+      ...ofKinds,
+      ...(slow !== null && !hasPath && { slowPathLatency: inBytes(writer.time(slow)) }),
+      clientTrip: sum([hasClient ? symbol("setupClient") : number(0), inBytes(toClient), termOf(software)]),
+    },
+    countsDelays: !hasPath,
+  };
+}

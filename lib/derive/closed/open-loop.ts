@@ -1,0 +1,155 @@
+import { affordableRate, HIGHEST_UTILIZATION } from "../fitting.ts";
+import type { Values } from "../inputs.ts";
+import { type Expected, meanLatency, utilizationAt } from "../under-load.ts";
+import { call, sum, symbol, termOf, valueAt } from "./algebra.ts";
+import type { Completed } from "./basis.ts";
+import { type Basis, weighted } from "./basis.ts";
+import { type BatchForm, batchForms } from "./batching.ts";
+import { chooseTerms, type Sample } from "./choose-terms.ts";
+import { keepUpSizes } from "./demands.ts";
+import { nearby } from "./real-probes.ts";
+import { type System, solved } from "./shorten.ts";
+import { type Situation, withInputs } from "./situation.ts";
+import { WAITS } from "./symbols.ts";
+import type { WaitTerm } from "./wait-terms.ts";
+import { namedWaits, waitTermsOf } from "./wait-terms.ts";
+
+const PROBES = 28;
+const LOAD_PROBES = 8;
+/** After this many events, half of the probes are enough. */
+const EVENT_BUDGET = 6e6;
+const PRECISION = 0.03;
+/** The reductions of the relative error that justify a term of the wait, and each degree of its rarity. */
+const PRICES = { term: 0.004, rarity: 0.002 };
+/** A size of a batch that gives the utilization within this fraction is taken, however much better a longer one is. */
+const CLOSE_LOAD = 0.05;
+
+function withBatches(
+  { demands, idle, capacity, utilization, situations }: Basis,
+  form: BatchForm | undefined,
+): System {
+  const keepUp = call(
+    "max",
+    keepUpSizes(
+      demands,
+      "rate",
+      situations.map(({ inputs }) => inputs),
+    ),
+  );
+  const ofBatches = form && { keepUp, batchRequests: form.size, batchWait: form.wait, ...demands.ofBatches };
+  return { ...demands.fixed, ...ofBatches, ...idle.system, capacity, utilization };
+}
+
+/** Returns some situations near the swept ones, at rates that the equations can serve. */
+function loadedNearby({ structure, situations }: Basis, system: System, count: number) {
+  const fullRate = ({ inputs }: Situation): number => solved(system, inputs)["capacity"];
+  return nearby(structure.screened.subject, situations, count).flatMap(({ swept, near, factor }) => {
+    const load = Math.min((factor * swept.inputs["rate"]) / fullRate(swept), HIGHEST_UTILIZATION);
+    const rate = Number.isFinite(fullRate(near)) ? load * fullRate(near) : factor * swept.inputs["rate"];
+    return rate > 0 ? [{ swept, near: withInputs(near, { rate }) }] : [];
+  });
+}
+
+/** Chooses the simplest size of a batch that gives the utilization of some probes. */
+async function batchFormOf(basis: Basis): Promise<BatchForm | undefined> {
+  const { structure, batching, demands } = basis;
+  if (batching === null) return undefined;
+  const { subject } = structure.screened;
+  const rate = batching.hasReads || subject.at.reads === 0 ? "rate" : "(1 - readShare) * rate";
+  const rounds = [
+    ...demands.batched.map((queue) => `${queue}PerBatch`),
+    ...(subject.system.disk ? ["fsync"] : []),
+    ...basis.rounds,
+  ];
+  const forms = batchForms(batching, rate, rounds);
+  const probes: [Values, number][] = [];
+  for (const { near } of loadedNearby(basis, withBatches(basis, forms[0]), LOAD_PROBES)) {
+    const found = utilizationAt(subject, near.point, near.inputs["rate"]);
+    if (found) probes.push([near.inputs, found]);
+    await subject.pause();
+  }
+  const errors = forms.map((form) =>
+    Math.max(
+      0,
+      ...probes.map(([inputs, found]) =>
+        Math.abs(solved(withBatches(basis, form), inputs)["utilization"] / found - 1),
+      ),
+    ),
+  );
+  const least = Math.min(...errors.filter(Number.isFinite));
+  return forms[errors.findIndex((error) => error <= Math.max(CLOSE_LOAD, 1.2 * least))] ?? forms[0];
+}
+
+async function samplesOf(basis: Basis, system: System): Promise<(Sample & { readonly values: Values })[]> {
+  const { screened, finder, write } = basis.structure;
+  const { subject } = screened;
+  const lastEvent = subject.spent.events + EVENT_BUDGET;
+  const samples: (Sample & { readonly values: Values })[] = [];
+  for (const [run, { swept, near }] of loadedNearby(basis, system, PROBES).entries()) {
+    if (subject.spent.events > lastEvent && samples.length >= PROBES / 2) break;
+    const { capacity, idleLatency, clientTrip, batchRequests = 1 } = solved(system, near.inputs);
+    const messages = finder.at((write.alone ?? write.saturated).messages, near.point.shape) / batchRequests;
+    const expected: Expected = {
+      idleLatency: idleLatency + clientTrip,
+      capacity,
+      fullRate: Math.min(capacity, 1e12),
+      messages,
+    };
+    const rate = affordableRate(expected, near.inputs["rate"] / expected.fullRate);
+    const found = meanLatency(screened, near.point, rate, expected, run, {
+      precision: PRECISION,
+      isAtClient: basis.isAtClient,
+    });
+    await subject.pause();
+    if (found === null || !(found.mean > 0)) continue;
+    const values = solved(system, { ...near.inputs, rate });
+    const base = values["idleLatency"] + (basis.isAtClient ? values["clientTrip"] : 0);
+    // Trust noisy samples less, and keep one that collapsed under contention from deciding the fit.
+    const weight = 1 / Math.hypot(1, found.halfWidth / found.mean / 0.04);
+    samples.push({
+      values,
+      latency: found.mean,
+      wait: found.mean - base - basis.idleGaps.at(swept, near),
+      weight,
+    });
+  }
+  return samples;
+}
+
+export async function openLoopOf(basis: Basis): Promise<Completed> {
+  const { system, terms: all } = waitTermsOf(basis, withBatches(basis, await batchFormOf(basis)));
+  const samples = await samplesOf(basis, system);
+  const isDefined = ({ term }: WaitTerm): boolean =>
+    [
+      ...samples.map(({ values }) => values),
+      ...basis.situations
+        .map(({ inputs }) => solved(system, inputs))
+        .filter((one) => one["rate"] < one["capacity"]),
+    ].every((values) => {
+      const value = valueAt(term, values);
+      return value >= 0 && value < 1e6 * values["idleLatency"];
+    });
+  const terms = all.filter(isDefined);
+  const candidates = terms.map(({ index, term, rarity }) => ({
+    wait: index,
+    values: samples.map(({ values }) => valueAt(term, values)),
+    price: PRICES.term + PRICES.rarity * rarity,
+  }));
+  // The equations of batches leave room for fewer terms.
+  const choice = chooseTerms(candidates, samples, WAITS.length - (basis.batching ? 1 : 0));
+  const waits = namedWaits(choice.terms.map(({ index }) => terms[index]));
+  const { factors, terms: chosen } = weighted(
+    choice.terms.map(({ factor }, i) => [symbol(WAITS[i]), factor]),
+  );
+  return {
+    system: {
+      ...system,
+      ...factors,
+      ...waits.system,
+      wait: sum(chosen),
+      commitLatency: termOf("idleLatency + wait"),
+      clientLatency: termOf("commitLatency + clientTrip"),
+    },
+    symbols: waits.symbols,
+  };
+}

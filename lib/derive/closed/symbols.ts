@@ -1,0 +1,84 @@
+/** The symbols that only the closed forms of a sweep have. */
+import { FIELD, type SymbolCells, type Symbols, sub, symbolsFrom } from "../../formula/field-symbols.ts";
+
+/** The inputs that are symbols of the setup. A protocol may have a setting of the public name, so they have their own. */
+export const SETUP_INPUTS = {
+  setupPath: "pathDelay",
+  setupClient: "clientDelay",
+  setupPackets: "packetFactor",
+} as const;
+
+/** The names of the fitted factors, in the order of their use. */
+export const FACTORS = ["fitted1", "fitted2", "fitted3"];
+
+/** The names of the parts of the wait. Their symbols and meanings depend on which terms were chosen. */
+export const WAITS = ["wait1", "wait2", "wait3"];
+
+/** The kinds of queues, by the prefix of their symbols. */
+export const QUEUE_TITLES: Readonly<Record<string, string>> = {
+  cpu: "CPU",
+  link: "link",
+  worker: "worker",
+  disk: "disk",
+};
+
+const renamed = (text: string, [, ...others]: SymbolCells): SymbolCells => [text, ...others];
+
+const ofQueue = ([queue, title]: readonly [string, string]): Record<string, SymbolCells> => ({
+  [`${queue}OfWrite`]: [...sub("D", `${queue}Write`), "time", `time of a write on the busiest ${title}`],
+  [`${queue}OfRead`]: [...sub("D", `${queue}Read`), "time", `time of a read on the busiest ${title}`],
+  [`${queue}OnPath`]: [
+    ...sub("S", queue),
+    "time",
+    `time that an idle request's critical path spends on ${title}s`,
+  ],
+  [`${queue}PerRequest`]: [
+    ...sub("D", queue === "cpu" ? "request" : `${queue}Req`),
+    "time",
+    `time on the busiest ${title} for each request of a batch`,
+  ],
+  [`${queue}PerBatch`]: [
+    ...sub("D", queue === "cpu" ? "batch" : `${queue}Batch`),
+    "time",
+    `time on the busiest ${title} for each batch, however large`,
+  ],
+});
+
+export const CLOSED_SYMBOLS: Symbols = symbolsFrom({
+  setupPath: renamed("R_path", FIELD.pathDelay),
+  setupClient: renamed("R_client", FIELD.clientDelay),
+  setupPackets: FIELD.packetFactor,
+  readDelay: [...sub("t", "clientRead"), "time", "extra delay per client round trip of a read"],
+  userCount: FIELD.users,
+  thinkTime: FIELD.think,
+  throughput: FIELD.throughput,
+  ...Object.assign({}, ...Object.entries(QUEUE_TITLES).map(ofQueue)),
+  slots: ["m", "m", "one", "most requests that the system serves at a time"],
+  keepUp: [
+    "K",
+    "K",
+    "one",
+    "requests that arrive while the busiest resource serves one batch, if it never rests",
+  ],
+  batchRequests: renamed("meanBatch", FIELD.meanBatch),
+  batchWait: [...sub("W", "batch"), "time", "mean wait until a request's batch is sent"],
+  batchTime: [...sub("S", "batch"), "time", "time that the busiest resource spends on one batch"],
+  clientTrip: [...sub("T", "trip"), "time", "time from a client to the servers and back"],
+  aloneLatency: [...sub("T", "low"), "time", "latency that a user sees well below the knee"],
+  kneeWait: [
+    "W",
+    "W",
+    "time",
+    "wait at the bottleneck: E far above the knee, 0 far below it, and a smooth bend between",
+  ],
+  wait: ["W", "W", "time", "mean wait under load"],
+  excess: [
+    "E",
+    "E",
+    "time",
+    "time by which one request of every user at the bottleneck outlasts a user's idle cycle",
+  ],
+  ...Object.fromEntries(
+    FACTORS.map((name, i) => [name, [`a_${i + 1}`, `a_{${i + 1}}`, "one", "factor of a wait"] as const]),
+  ),
+});

@@ -1,0 +1,153 @@
+/**
+ * Finds how much of an idle request's latency is the network's delay.
+ *
+ * Requests run one at a time on machines and links that cost nothing. Their latency is then a sum of delays and of waits
+ * for timers. The part that grows when all delays do is the network's.
+ */
+import { Memo } from "../core/collections/memo.ts";
+import { deterministic } from "../core/distributions.ts";
+import { DomainError, LimitError, orElse } from "../core/errors.ts";
+import { average, sum } from "../core/math/sum.ts";
+import { longestRtt } from "../core/spec/longest-rtt.ts";
+import { FREE_CPU } from "../core/spec/machines.ts";
+import { hasClients } from "../core/spec/no-clients.ts";
+import { withScaledDelays } from "../core/spec/scaled-delays.ts";
+import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../core/spec/system.ts";
+import { OK } from "../simulation/timed/history.ts";
+import { simulateRun } from "../simulation/timed/run.ts";
+import { protocolNamed } from "./index.ts";
+
+/** Means over the workload's locations, reads, and writes, in seconds. */
+export interface IdleDelays {
+  /** From a request's arrival at a server until the reply leaves. */
+  readonly path: number;
+  /** Between the client and the servers, in both directions. */
+  readonly client: number;
+}
+
+/** The relative change of all delays whose effect is measured. */
+const STEP = 2 ** -10;
+/** Turns of all locations that show whether anything is random. One more comes first, to warm up. */
+const FEW_TURNS = 4;
+/** Requests over which random delays or choices are averaged. */
+const MANY_REQUESTS = 1000;
+/** Most times that the wait for a reply doubles. */
+const MAX_DOUBLINGS = 24;
+
+function withDelaysAlone({ protocol, settings, network, cpu }: SystemSpec): SystemSpec {
+  const { sites, placement, partOf, oneWay, pairDelays, order } = network;
+  return {
+    protocol,
+    settings,
+    network: {
+      sites,
+      placement,
+      ...(partOf && { partOf }),
+      oneWay,
+      ...(pairDelays && { pairDelays }),
+      order,
+      egress: null,
+      ingress: null,
+    },
+    cpu: { ...FREE_CPU, ...(cpu.delay && { delay: cpu.delay }) },
+    disk: null,
+  };
+}
+
+/** Returns the commit and the client latency of each request. The locations take turns. */
+function latenciesOf(system: SystemSpec, workload: WorkloadSpec, count: number, pause: number): number[][] {
+  const latencies: number[][] = [];
+  simulateRun(protocolNamed(system.protocol), system, workload, {
+    seed: 1,
+    operations: count + 1,
+    history: "off",
+    maxEvents: 2e7,
+    completion(commit, client, _isRead, outcome) {
+      latencies.push(outcome === OK ? [commit, client] : [Number.NaN, Number.NaN]);
+    },
+    drive(run) {
+      run.setPlaces(() => latencies.length % workload.clients.length);
+      for (let sent = 0; sent < count; sent++) {
+        const gaps = [2 * pause];
+        run.setArrivals({ gap: () => gaps.pop() ?? Number.POSITIVE_INFINITY });
+        for (let i = 1; latencies.length <= sent; i++) {
+          if (i > MAX_DOUBLINGS) throw new DomainError("an idle request got no reply");
+          run.advance(run.now + pause * 2 ** i);
+        }
+      }
+    },
+  });
+  return latencies;
+}
+
+function delaysOf(system: SystemSpec, workload: WorkloadSpec): IdleDelays {
+  const { clients } = workload;
+  const pause = longestRtt(system.network, "sites") || 1e-6;
+  const turnsOf = (turns: number): number[][] => {
+    const count = (turns + 1) * clients.length;
+    const plain = latenciesOf(system, workload, count, pause);
+    // The delays of pairs of nodes cannot be scaled, so they count together with any timer.
+    const longer = system.network.pairDelays
+      ? undefined
+      : latenciesOf(withScaledDelays(system, 1 + STEP), workload, count, pause);
+    const networkPart = (i: number, end: number): number => {
+      const whole = plain[i][end];
+      // A timer that a longer delay just misses makes the latency jump.
+      return longer ? Math.min(whole, Math.max(0, (longer[i][end] - whole) / STEP)) : whole;
+    };
+    return Array.from({ length: turns }, (_, turn) =>
+      [0, 1].map((end) =>
+        sum(clients.map(({ share }, at) => share * networkPart((turn + 1) * clients.length + at, end))),
+      ),
+    );
+  };
+  const few = turnsOf(FEW_TURNS);
+  const isSame = few.every(([, client]) => Math.abs(client - few[0][1]) <= 1e-6 * client);
+  const all = (isSame ? few : turnsOf(Math.ceil(MANY_REQUESTS / clients.length))).filter(
+    ([commit]) => commit >= 0,
+  );
+  const [path, whole] = [0, 1].map((end) => average(all.map((turn) => turn[end])));
+  return { path, client: Math.max(0, whole - path) };
+}
+
+const known = new WeakMap<object, Memo<IdleDelays>>();
+
+const rounded = (seconds: number): number => Number(seconds.toFixed(10));
+
+/** Returns undefined if the system has no clients, or if its idle requests get no reply. */
+export function idleDelays(given: SystemSpec, load: WorkloadSpec): IdleDelays | undefined {
+  if (!hasClients(load) || load.roles !== undefined) return undefined;
+  const system = withDelaysAlone(given);
+  const { retry: _, load: __, by: ___, ...others } = load;
+  const workload: WorkloadSpec = {
+    ...others,
+    arrivals: { process: "poisson", rate: 1 },
+    payload: deterministic(1).spec,
+    timeout: null,
+  };
+  const protocol = protocolNamed(system.protocol);
+  const memo = known.get(protocol) ?? new Memo(256);
+  known.set(protocol, memo);
+  const found = memo.get(canonicalJson([system, workload]), () => {
+    const isMixed = workload.semantics === undefined;
+    const kinds = isMixed
+      ? [
+          [0, 1 - workload.reads],
+          [1, workload.reads],
+        ]
+      : [[workload.reads, 1]];
+    const parts = kinds
+      .filter(([, share]) => share > 0)
+      .map(([reads, share]) => ({
+        share,
+        ...orElse([DomainError, LimitError], { path: Number.NaN, client: Number.NaN }, () =>
+          delaysOf(system, { ...workload, reads }),
+        ),
+      }));
+    return {
+      path: rounded(sum(parts.map(({ share, path }) => share * path))),
+      client: rounded(sum(parts.map(({ share, client }) => share * client))),
+    };
+  });
+  return Number.isNaN(found.path) ? undefined : found;
+}

@@ -1,0 +1,68 @@
+/**
+ * The quantities of a setup that no setting states, but that the settings determine. Derived formulas are written in them,
+ * and a user's formula can read them.
+ */
+import { Memo } from "../core/collections/memo.ts";
+import { deterministic } from "../core/distributions/deterministic.ts";
+import { meanOf } from "../core/distributions.ts";
+import { gather } from "../core/math/gathering.ts";
+import { hasClients } from "../core/spec/no-clients.ts";
+import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
+import { canonicalJson } from "../core/spec/system.ts";
+import type { Dimension } from "../core/units.ts";
+import { simulateRun } from "../simulation/timed/run.ts";
+import { idleDelays } from "./idle-delays.ts";
+import { protocolNamed } from "./index.ts";
+
+interface SetupSymbol {
+  readonly dimension: Dimension;
+  /** Returns undefined if the setup has no such quantity. */
+  valueAt(system: SystemSpec, workload: WorkloadSpec): number | undefined;
+}
+
+function packetFactor({ network: { framing }, settings }: SystemSpec, { payload }: WorkloadSpec): number {
+  const bytes = meanOf(payload) + Number(settings.headerBytes ?? 0);
+  if (framing === undefined || bytes === 0) return 1;
+  return 1 + (Math.ceil(bytes / framing.payload) * framing.overhead) / bytes;
+}
+
+/** Requests in each of the two runs that count the messages of batches. */
+const REQUESTS = 2000;
+const counted = new Memo<number>(256);
+
+/** A timer's batches follow from the rate. Those that form under load show in the messages that they save. */
+function meanBatch(system: SystemSpec, workload: WorkloadSpec): number | undefined {
+  const { batchMax = 1, batchDelay = 0 } = system.settings;
+  const { arrivals } = workload;
+  if (batchMax === 1) return 1;
+  if (arrivals.process === "poisson" && Number(batchDelay) > 0)
+    return gather(arrivals.rate * (1 - workload.reads), Number(batchDelay), Number(batchMax)).batch;
+  if (!hasClients(workload)) return undefined;
+  const messagesWith = (limit: number, load: WorkloadSpec): number => {
+    const { faults: _, ...healthy } = system;
+    const { messages, operations } = simulateRun(
+      protocolNamed(system.protocol),
+      { ...healthy, settings: { ...system.settings, batchMax: limit } },
+      load,
+      { seed: 1, operations: REQUESTS, history: "off" },
+    );
+    return messages.sent / operations.ok;
+  };
+  const alone: WorkloadSpec = {
+    ...workload,
+    arrivals: { process: "closed", clients: 1, think: deterministic(0).spec },
+  };
+  return counted.get(canonicalJson([system, workload]), () =>
+    Math.max(1, messagesWith(1, alone) / messagesWith(Number(batchMax), workload) || 1),
+  );
+}
+
+export const SETUP_SYMBOLS = {
+  pathDelay: { dimension: "time", valueAt: (system, workload) => idleDelays(system, workload)?.path },
+  clientDelay: { dimension: "time", valueAt: (system, workload) => idleDelays(system, workload)?.client },
+  packetFactor: { dimension: "one", valueAt: packetFactor },
+  meanBatch: { dimension: "one", valueAt: meanBatch },
+} as const satisfies Readonly<Record<string, SetupSymbol>>;
+
+export const isSetupSymbol = (name: string): name is keyof typeof SETUP_SYMBOLS =>
+  Object.hasOwn(SETUP_SYMBOLS, name);
