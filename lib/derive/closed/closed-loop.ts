@@ -17,7 +17,7 @@ import { namedWaits } from "./wait-terms.ts";
 
 const PROBES = 20;
 /** The reductions of the relative error that justify the wait near the knee, and any other term. */
-const PRICES = { knee: 0.006, term: 0.004 };
+const PRICES = { knee: 0.006, term: 0.004, rarity: 0.002 };
 /** The factors that a fit tries. */
 const FACTORS = [
   0.1, 0.15, 0.2, 0.25, 0.3, 0.35, 0.4, 0.45, 0.5, 0.6, 0.7, 0.8, 0.9, 1.1, 1.2, 1.3, 1.5, 1.7, 2, 2.5, 3, 4,
@@ -58,7 +58,12 @@ function waitsOf({ structure, batching, demands }: Basis): WaitTerm[] {
     ["other", `${others} / capacity`, "wait at the bottleneck for one other user"],
     ["others", "(userCount - 1) / capacity", "wait at the bottleneck for the other users, who move in step"],
   ];
-  return rows.map(([index, text, meaning]) => ({ index, meaning, term: termOf(text), rarity: 0 }));
+  return rows.map(([index, text, meaning]) => ({
+    index,
+    meaning,
+    term: termOf(text),
+    rarity: index.startsWith("other") ? 6 : 0,
+  }));
 }
 
 /** Users who wait for the same timer stay together in one batch, as far as they fit. */
@@ -160,13 +165,15 @@ export async function closedLoopOf(basis: Basis): Promise<Completed> {
       { wait: null, factor: 0 },
       ...waitsOf(basis).flatMap((wait) => factors.map((factor) => ({ wait, factor }))),
     ];
-    const scored = waits.flatMap((wait) =>
+    const scored = waits.flatMap((variant) =>
       [0, ...factors].map((knee) => {
-        const error = errorOf({ ...wait, knee });
-        const fitted = [wait.factor, knee].filter((one) => one !== 0 && one !== 1).length;
+        const error = errorOf({ ...variant, knee });
+        const fitted = [variant.factor, knee].filter((one) => one !== 0 && one !== 1).length;
         const price =
-          (knee > 0 ? PRICES.knee : 0) + (wait.factor > 0 ? PRICES.term : 0) + FACTOR_PRICE * fitted;
-        return { ...wait, knee, error, score: error + price };
+          (knee > 0 ? PRICES.knee : 0) +
+          (variant.wait ? PRICES.term + PRICES.rarity * variant.wait.rarity : 0) +
+          FACTOR_PRICE * fitted;
+        return { ...variant, knee, error, score: error + price };
       }),
     );
     return scored.reduce((a, b) => (b.score < a.score ? b : a));

@@ -2,9 +2,10 @@
 import { hasJitter } from "../../core/spec/one-way-delay.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import { type Count, ZERO } from "../counts.ts";
-import { mixed, mixesReads } from "../equations.ts";
+import { mixed, mixesReads, QUEUES } from "../equations.ts";
 import { FormWriter } from "../expressions.ts";
 import { type Form, formAt } from "../forms.ts";
+import { RESOURCES } from "../load.ts";
 import { ratiosAt } from "../paths.ts";
 import { ifAllowed } from "../screening.ts";
 import type { RequestKind, Structure } from "../structure.ts";
@@ -13,6 +14,7 @@ import { isNumber, number, substituted, sum, symbol, type Term, termOf, termsIn,
 import type { Batching } from "./batching.ts";
 import type { System } from "./shorten.ts";
 import { type Covered, inBytes, type Situation } from "./situation.ts";
+import { QUEUE_TITLES } from "./symbols.ts";
 
 /** A path is spare if another is always within this fraction of the longest, at the swept points and in a larger cluster. */
 const SPARE_PATH = 0.001;
@@ -94,14 +96,15 @@ function missesDelay(
   });
 }
 
-/** The costs that a path spends on each kind of queue. */
-const COSTS_OF: Readonly<Record<string, RegExp>> = { link: /^bandwidth/, cpu: /^cpu/ };
-
-/** Names the times that the path spends on links and on CPUs, which some waits read. */
+/** Names the times that the path spends on each kind of queue, which some waits read. */
 function timesOnPath(structure: Structure, writer: FormWriter): System {
-  const entries = Object.entries(COSTS_OF).map(([queue, costs]): [string, Term] => {
+  const { roles } = structure.write.saturated;
+  const entries = Object.keys(QUEUE_TITLES).map((queue): [string, Term] => {
+    const resources = RESOURCES.filter((resource) => QUEUES[resource] === queue);
+    const isOwn = (atom: string): boolean =>
+      roles.some(({ busy }) => resources.some((one) => atom in busy[one]));
     const own = ({ paths }: RequestKind): Form =>
-      Object.fromEntries(Object.entries(paths[0]).filter(([atom]) => costs.test(atom)));
+      Object.fromEntries(Object.entries(paths[0]).filter(([atom]) => isOwn(atom)));
     return [`${queue}OnPath`, inBytes(mixed(structure, (kind) => writer.time(own(kind))))];
   });
   return Object.fromEntries(entries.filter(([, term]) => !isNumber(term)));

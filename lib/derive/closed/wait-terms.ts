@@ -55,7 +55,7 @@ function queueRows({ structure }: Basis, queue: string, has: (name: string) => b
       `${queue}Path`,
       1,
       `${onPath} * ${busy} / (1 - ${busy})`,
-      `slowdown of each ${title} on the path, which is shared (M/G/1-PS)`,
+      `slowdown of each ${title} on the path, as in M/M/1 or under processor sharing`,
     ],
     [
       `${queue}Path`,
@@ -66,7 +66,12 @@ function queueRows({ structure }: Basis, queue: string, has: (name: string) => b
   ];
   return [
     [queue, 0, plain, `M/D/${cores} wait at the busiest ${title}`],
-    [queue, 1, `2 * ${plain}`, `M/D/${cores} wait at the busiest ${title}, which a request passes twice`],
+    [
+      queue,
+      1,
+      `2 * ${plain}`,
+      `M/M/${cores} wait at the busiest ${title}, twice that of M/D/${cores}: its times vary, or a request comes twice`,
+    ],
     [
       `${queue}Again`,
       2,

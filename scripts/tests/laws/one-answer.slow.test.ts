@@ -3,6 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Process, type Sim, scenario, simulation, study } from "protolab";
 import { cases } from "../../../lib/cases.fixture.ts";
+import { idleLatencyAt } from "../../../lib/derive/closed/real-probes.ts";
+import { screen } from "../../../lib/derive/screening.ts";
+import { subjectOf } from "../../../lib/derive/subject.ts";
 import { describeSystem } from "../../../lib/lab/explore/catalog.ts";
 import { choices } from "./laws.fixture.ts";
 
@@ -102,3 +105,48 @@ for (const [kind, [declared, setup]] of Object.entries(KINDS))
           at(2),
         );
     });
+
+const SETUPS: readonly (readonly object[])[] = [
+  [
+    { transport: "ideal", rtt: "2 ms" },
+    { transport: "tcp", rtt: "2 ms" },
+    { testbed: "lan" },
+    { testbed: "zones" },
+    { testbed: "regions" },
+  ],
+  [
+    { payload: "200 B" },
+    { payload: "4 kB", bandwidth: "50 Mbit/s" },
+    { payload: "64 kB", bandwidth: "200 Mbit/s" },
+  ],
+  [{}, { fsync: "1 ms" }, { cpuDelay: "0.3 ms" }, { cpuPerByte: "5 ns/B" }],
+  [{ nodes: 4 }, { nodes: 5 }, { nodes: 7 }],
+];
+
+for (let seed = 0; seed < cases(24); seed++)
+  test(`a probe's idle latency is the simulation's, seed ${seed}`, async () => {
+    const draw = choices(seed);
+    const name = draw.of(["raft", "zab", "chain", "primary-backup", "quorum-store", "abd", "pig-paxos"]);
+    const settings = Object.assign({ rate: 0.2, keys: 1 }, ...SETUPS.map((one) => draw.of(one)));
+    const one = study(scenario(name, settings));
+    const { rows } = await one.run({
+      ...RUN,
+      operations: 100,
+      measure: "clientLatency",
+      controlVariate: false,
+    });
+    const { mean, halfWidth } = rows[0].measures.clientLatency ?? {};
+    const [{ system, workload }] = rows;
+    const subject = subjectOf(system, workload, { seed: 1, pause: async () => {} });
+    const probed = idleLatencyAt(
+      screen(subject),
+      { ...subject.at, real: { system, workload } },
+      Number(mean),
+    );
+    assertNear(
+      `${name} ${JSON.stringify(settings)}`,
+      probed?.client,
+      Number(mean),
+      0.02 + (2 * Number(halfWidth)) / Number(mean),
+    );
+  });
