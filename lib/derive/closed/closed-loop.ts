@@ -85,7 +85,7 @@ function systemOf(basis: Basis, { wait, factor, knee }: Variant): System {
     [termOf("2 * (userCount - 1) / capacity ^ 2"), knee],
   ]);
   const [extra, spread] = parts.terms;
-  const latency =
+  const latency: System =
     knee === 0
       ? { clientLatency: termOf("max(aloneLatency, userCount / capacity - thinkTime)") }
       : {

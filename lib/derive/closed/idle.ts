@@ -168,7 +168,7 @@ export function idleOf(
   };
   const network = hasPath ? symbol("setupPath") : number(0);
   const onPath = batching === null ? timesOnPath(structure, writer) : {};
-  const ofKinds = mixesReads(structure)
+  const ofKinds: System = mixesReads(structure)
     ? {
         writeLatency: latencyOf(write),
         readLatency: latencyOf(read as RequestKind),

@@ -1,6 +1,7 @@
 /** The waits from which a sweep's latency formula is composed. Each is a term of queueing theory with one meaning. */
 import { mapValues } from "../../core/collections/records.ts";
 import { type Symbols, sub, symbolsFrom } from "../../formula/field-symbols.ts";
+import type { Equations } from "../equations.ts";
 import { exactEquations, mixesReads } from "../equations.ts";
 import { countText } from "../expressions.ts";
 import { queueWait, waitEquations } from "../waits.ts";
@@ -216,7 +217,7 @@ export interface WaitTerms {
 export function waitTermsOf(basis: Basis, known: System): WaitTerms {
   const { structure, demands, batching } = basis;
   const { syncLoad } = exactEquations(structure, null);
-  const { sendDemand, receiveDemand } = batching
+  const { sendDemand, receiveDemand }: Equations = batching
     ? {}
     : waitEquations(
         structure,

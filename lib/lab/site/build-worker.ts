@@ -27,6 +27,10 @@ export interface OwnSystem {
 /** The analyses and charts that Explore never uses. */
 const UNUSED = [
   "analyses/crossover/crossover",
+  "analyses/day/simulate-day",
+  "analyses/difference/designs",
+  "results/measured/measurement-columns",
+  "results/measured/measurements",
   "study/calibrate-study",
   "study/closed-study",
   "study/derive-study",
@@ -38,6 +42,7 @@ const UNUSED = [
   "views/plots/timeline-plot",
   "views/replay/samples",
   "views/rows/unsimulated-plot",
+  "views/tables/print-table",
   "views/tables/score-table",
   "analyses/sensitivity/sensitivity",
   "analyses/sweep/over-time",
