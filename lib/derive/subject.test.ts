@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { scenario } from "../scenario/scenario.ts";
+import { study } from "../study/study.ts";
 import { clientsAt, constant, RING, subjectFor, WORKLOAD, withCpu } from "./structures.fixture.ts";
 import { type Subject, subjectOf, systemAt, workloadAt } from "./subject.ts";
 
@@ -66,4 +68,12 @@ test("the header is the protocol's setting, or else 64 bytes", () => {
     ),
     [64, 90],
   );
+});
+
+test("a probe never runs with a count that the protocol does not allow", () => {
+  const subject = subjectFor(study(scenario("hotstuff")).systemAt({}));
+  const withChain = (chain: number): unknown =>
+    systemAt({ ...subject, given: { ...subject.given, chain } }, subject.at).settings["chain"];
+  assert.equal(withChain(2), 2);
+  for (const chain of [1, 4]) assert.throws(() => withChain(chain), /chain must be/);
 });

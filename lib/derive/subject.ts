@@ -125,7 +125,7 @@ const constant = (value: number): { readonly distribution: "deterministic"; read
   value,
 });
 
-/** Completes and checks a protocol's settings. Whatever its code throws there means that it rejects them. */
+/** Completes and checks a protocol's settings, whose counts a probe may have changed. Whatever its code throws there means that it rejects them. */
 function checkedSettings(
   protocol: AnyProtocol,
   stated: ValuesOf<ParameterTable>,
@@ -133,6 +133,11 @@ function checkedSettings(
   nodes: number,
 ): ValuesOf<ParameterTable> {
   try {
+    for (const [name, value] of Object.entries(stated)) {
+      const parameter = protocol.parameters[name];
+      if (Number.isInteger(value) && parameter && "integer" in parameter && value !== parameter.default)
+        readParameters("derive", { [name]: parameter }, { [name]: value });
+    }
     const filled = protocol.derive?.(stated, facts) ?? stated;
     protocol.check?.(filled, nodes);
     return filled;

@@ -8,6 +8,8 @@ import { NO_CLIENTS } from "../../core/spec/no-clients.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
+import { scenario } from "../../scenario/scenario.ts";
+import { study } from "../../study/study.ts";
 import { offeredLoad } from "../planning/offered-load.ts";
 import { demandsOf, floodOf, provenOverload } from "./demand.ts";
 import { CLOSED, copies, demanding, PLAIN, SCHEDULED, startsAt, stub, withFaults } from "./runs.fixture.ts";
@@ -67,21 +69,32 @@ test("the busiest entry node's CPU pays for the request, the reply, the calls, a
     { callsPerRequest: () => 3, role: () => "web", leastUtilisation: () => 0.1 },
     { cpu: cpu({ ...costs, request: 0.004, reply: 0.008 }) },
   );
-  const load = workload.poisson(100, { ...split, payload: 700 });
+  const load = workload.poisson(40, { ...split, payload: 700 });
   const namesOf = (more: Partial<SystemSpec>) =>
     demandsOf({ ...system, ...more }, load).map(({ resource }) => resource);
-  near(demandsOf(system, load)[0].utilization, (75 * (0.004 + 0.008 + 0.009 + 0.007)) / 4);
-  near(demandsOf({ ...PLAIN, cpu: cpu(costs) }, load)[0].utilization, (75 * (0.003 + 0.007)) / 4);
+  near(demandsOf(system, load)[0].utilization, (30 * (0.004 + 0.008 + 0.009 + 0.007)) / 4);
+  near(demandsOf({ ...PLAIN, cpu: cpu(costs) }, load)[0].utilization, (30 * (0.003 + 0.007)) / 4);
   assert.deepEqual(namesOf({ machines: [{ nodes: [0] }] }), ["CPU of node 2 (web)", "busiest server"]);
   assert.deepEqual(namesOf({ machines: [{ nodes: [0] }, { nodes: [2] }] }), ["busiest server"]);
   assert.deepEqual(namesOf(PLAIN), []);
+});
+
+test("a busy entry node pays for the reply only if it sends it", () => {
+  const costs = cpu({ receive: 0, send: 0, request: 0.004, reply: 0.005 });
+  const entryLoad = (protocol: string): number => {
+    const system = study(scenario(protocol, { nodes: 3, transport: "ideal" })).systemAt({});
+    const load = workload.poisson(100, { clients: [{ at: "node 0", share: 1 }] });
+    return demandsOf({ ...system, cpu: costs }, load)[0].utilization;
+  };
+  near(entryLoad("primary-backup"), 0.9);
+  near(entryLoad("chain"), 0.4);
 });
 
 test("a demand is constant only if every cost that it includes is constant", () => {
   const isConstant = (step: string, calls: number) =>
     demandsOf(
       stub({ callsPerRequest: () => calls }, { cpu: cpu({ request: 1, reply: 1, [step]: exponential(1) }) }),
-      even,
+      workload.deterministic(0.1),
     )[0].isConstant;
   assert.deepEqual(
     [isConstant("request", 0), isConstant("reply", 0), isConstant("send", 1), isConstant("receive", 1)],
