@@ -20,6 +20,14 @@ const entriesOf = ({ protocol, system, workload }: Subject): number[] =>
     isAtNode(one) ? 0 : Math.max(0, placeOf(system, one.at, protocol.entry).home),
   );
 
+/** Moves each location of clients onto the node at which its requests enter. */
+export function clientsAtEntries(subject: Subject): ClientSpec[] {
+  const entries = entriesOf(subject);
+  return subject.workload.clients.map((one, i) =>
+    isAtNode(one) ? one : { ...one, at: `node ${entries[i]}` },
+  );
+}
+
 const serversOf = ({ protocol }: Subject, nodes: number): number => nodes - (protocol.masters ?? 0);
 
 /** Whether every server has its own remote clients, as in a leaderless protocol on a testbed. */

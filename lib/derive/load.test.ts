@@ -113,7 +113,7 @@ test("one disturbance does not change the load of requests that are all alike", 
   assert.deepEqual((await loadOf(screenedFor(subject), finderFor(3), 0, false)).messages, count({ 1: 1 }));
 });
 
-slow("bursts are three times as large if clients or keys spread the requests", async () => {
+slow("bursts are three times as large if keys spread the requests, and start at a leader", async () => {
   const largest = async (workload: Parameters<typeof subjectFor>[1], dependsOnKeys: boolean) => {
     let most = 0;
     const subject = subjectFor(
@@ -139,6 +139,6 @@ slow("bursts are three times as large if clients or keys spread the requests", a
       await largest({ keys: 2 }, true),
       await largest(clientsAt("leader", "lan"), false),
     ],
-    [320, 320, 960, 960],
+    [320, 320, 960, 320],
   );
 });

@@ -7,6 +7,7 @@ import type { NodeUsage } from "../simulation/timed/stepped-run.ts";
 import { atomValue, type Cost } from "./costs.ts";
 import type { Count, CountFinder, Measured } from "./counts.ts";
 import { type Form, formOf, type MeasuredForm, summarized } from "./forms.ts";
+import { clientsAtEntries } from "./layout.ts";
 import { evenGaps, inTurns, probe, type Reading, succeeded } from "./probe.ts";
 import type { Screened } from "./screening.ts";
 import { probePayload, quietGap, shrunk, slopesAt, variableCosts } from "./slopes.ts";
@@ -113,12 +114,15 @@ function inBursts(screened: Screened, given: Point, run: number): Meter {
   ];
 }
 
+const isLed = ({ protocol, system }: Subject): boolean =>
+  protocol.entry === "leader" || system.settings["initialLeader"] !== undefined;
+
 /** Names each node's role. Without roles from the protocol, the leader or the entry node stands apart. */
 export function rolesAt(subject: Subject, point: Point): string[] {
   const { protocol } = subject;
   const system = systemAt(subject, point);
   const { clients } = workloadAt(subject, point);
-  const hasLeader = protocol.entry === "leader" || system.settings["initialLeader"] !== undefined;
+  const hasLeader = isLed(subject);
   const special =
     hasLeader || clients.length === 1
       ? placeOf(system, hasLeader ? "leader" : clients[0].at, protocol.entry).target
@@ -152,7 +156,7 @@ export function busiestAmong(nodes: readonly number[], work: (node: number) => M
   const all = nodes.map(work);
   const top = Math.max(...all.map(({ value }) => value));
   const noise = Math.sqrt(mean(all.map(({ error }) => error ** 2)));
-  return nodes.filter((_, i) => all[i].value >= top * (1 - 1e-6) - 5 * noise);
+  return nodes.filter((_, i) => all[i].value >= top - 1e-6 * Math.abs(top) - 5 * noise);
 }
 
 /** Lists the nodes of each role at a point. */
@@ -251,15 +255,50 @@ function measure(
   return { messages: over(values, [width - 1]), roles: new Map(roles), demand };
 }
 
+/** Returns `whole` less what `batched` saves over `single`. */
+function lessSavings(whole: MeasuredLoad, single: MeasuredLoad, batched: MeasuredLoad): MeasuredLoad {
+  const less = (...[a, b, c]: readonly Measured[]): Measured => ({
+    value: a.value - b.value + c.value,
+    error: Math.hypot(a.error, b.error, c.error),
+  });
+  const roles = [...whole.roles].map(([role, own]): [string, MeasuredRole] => {
+    const all = [own, single.roles.get(role) ?? own, batched.roles.get(role) ?? own];
+    const busy = mapValues(own.busy, (form, resource) =>
+      mapValues(form, (_, atom) => less(...all.map((one) => one.busy[resource][atom]))),
+    );
+    return [role, { isUniform: own.isUniform, busy, syncs: less(...all.map(({ syncs }) => syncs)) }];
+  });
+  return {
+    messages: less(whole.messages, single.messages, batched.messages),
+    roles: new Map(roles),
+    demand: whole.demand - single.demand + batched.demand,
+  };
+}
+
+/**
+ * Measures the work per request at saturation. A burst from elsewhere reaches a server as a trickle, whose
+ * batches change with every cost. What batches save is therefore measured with clients at the servers that batch.
+ */
+function saturated(screened: Screened, point: Point, run: number, grouping?: RoleNodes): MeasuredLoad {
+  const { subject } = screened;
+  const by = (meter: typeof inBursts, one: Screened): MeasuredLoad =>
+    measure(one, point, meter(one, point, run), grouping);
+  const { clients } = subject.workload;
+  const local = isLed(subject) ? [{ at: "leader", share: 1 }] : clientsAtEntries(subject);
+  if (screened.behavior === "timed" || clients.every(({ at }, i) => at === local[i]?.at))
+    return by(inBursts, screened);
+  const direct = { ...screened, subject: { ...subject, workload: { ...subject.workload, clients: local } } };
+  return lessSavings(by(oneAtATime, screened), by(oneAtATime, direct), by(inBursts, direct));
+}
+
 /** A protocol batches if a burst needs less than this fraction of the work per request. */
 const BATCHING_GAIN = 0.9;
 
 /** Returns whether requests that arrive together need less work each. */
 export function batches(screened: Screened, reads: number): boolean {
   const point = { ...screened.typical, reads };
-  const demandBy = (meter: typeof inBursts): number =>
-    measure(screened, point, meter(screened, point, 1)).demand;
-  return demandBy(inBursts) < BATCHING_GAIN * demandBy(oneAtATime);
+  const alone = measure(screened, point, oneAtATime(screened, point, 1));
+  return saturated(screened, point, 1).demand < BATCHING_GAIN * alone.demand;
 }
 
 /**
@@ -279,7 +318,9 @@ export async function loadOf(
   for (const [run, shape] of finder.shapes.entries()) {
     const point = { ...typical, shape, reads };
     measured.push(
-      measure(screened, point, (isSaturated ? inBursts : oneAtATime)(screened, point, run), grouping),
+      isSaturated
+        ? saturated(screened, point, run, grouping)
+        : measure(screened, point, oneAtATime(screened, point, run), grouping),
     );
     await subject.pause();
   }

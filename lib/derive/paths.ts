@@ -2,7 +2,7 @@ import { mean } from "simple-statistics";
 import { mapValues } from "../core/collections/records.ts";
 import { randomStreams } from "../core/random/random.ts";
 import { atomsOf, atomValue, type Cost } from "./costs.ts";
-import { CountFinder, type Measured } from "./counts.ts";
+import { CountFinder, type Measured, ZERO } from "./counts.ts";
 import { type Form, formAt, formOf, type MeasuredForm, summarized } from "./forms.ts";
 import { evenGaps, inTurns, perTurn, probe, succeeded } from "./probe.ts";
 import { pointNear } from "./samples.ts";
@@ -194,6 +194,11 @@ export async function criticalPaths(shapes: Shapes, reads: number, budget: numbe
   let chosen: Candidate[] = [];
   const errors = (): number[] => (chosen.length === 0 ? targets.map(() => 1) : errorsOf(chosen, targets));
   const add = (form: Form): void => {
+    // A count that holds only in large clusters can be negative in a small one, which a paper's formula must not be.
+    const isNegative = Object.entries(form).some(
+      ([atom, count]) => !atom.endsWith(":header") && !finder.isAtMost(ZERO, count),
+    );
+    if (finder.swept && isNegative && candidates.size > 0) return;
     const ratios = targets.map(({ small, latency: { value } }) =>
       value === 0 ? 1 : formAt(subject, finder, form, small) / value,
     );

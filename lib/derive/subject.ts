@@ -10,7 +10,7 @@ import { type ParameterTable, readParameters, type ValuesOf } from "../core/sett
 import { hasClients } from "../core/spec/no-clients.ts";
 import { scaledSpec, withScaledDelays } from "../core/spec/scaled-delays.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
-import { sharesLinks, unsplitBytes } from "../core/spec/tcp.ts";
+import { sharesLinks, unsplitBytes, windowOf } from "../core/spec/tcp.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { changedSettings } from "../protocols/idle-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";
@@ -155,6 +155,8 @@ const UNCOUNTED = {
     "framing",
     "packetLoss",
     "tcpSlowStart",
+    "tcpWindow",
+    "pacing",
     "jitterPeriod",
     "notes",
   ],
@@ -162,11 +164,15 @@ const UNCOUNTED = {
 } as const;
 
 /** Lists the parts of a setup that counting drops, and that no symbol stands for. */
-export function leftOutOf({ system: { network, cpu }, workload }: Subject): string[] {
+export function leftOutOf({ system: { network, cpu, faults = [] }, workload }: Subject): string[] {
   const parts = {
     "the bandwidth between sites": network.siteLinks,
     packetLoss: network.packetLoss,
     tcpSlowStart: network.tcpSlowStart,
+    "the round trips of a payload that exceeds the TCP window": meanOf(workload.payload) > windowOf(network),
+    pacing: network.pacing === "bbr",
+    "the bursts of the arrivals": !["poisson", "deterministic", "closed"].includes(workload.arrivals.process),
+    faults: faults.length > 0,
     "the CPU's stalls": cpu.stalls,
     retries: workload.retry,
   };

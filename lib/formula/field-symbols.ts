@@ -45,6 +45,11 @@ export const FIELD = {
   cpuPerByte: [...sub("t", "byte"), "timePerByte", "CPU time per byte"],
   pathDelay: [...sub("R", "path"), "time", "network's delay on the critical path of an idle request"],
   clientDelay: [...sub("R", "client"), "time", "network's delay from a client to the servers and back"],
+  windowDelay: [
+    ...sub("R", "window"),
+    "time",
+    "round trip of the busiest TCP connection, times its copies of a payload per request",
+  ],
   packetFactor: ["k", "k", "one", "bytes on the wire per byte of a message, with the packets' headers"],
   meanBatch: ["B", "B", "one", "mean number of requests in a batch"],
   cores: ["c", "c", "one", "CPU cores per node"],

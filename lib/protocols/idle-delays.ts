@@ -14,7 +14,7 @@ import { hasClients } from "../core/spec/no-clients.ts";
 import { withScaledDelays } from "../core/spec/scaled-delays.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../core/spec/system.ts";
 import { OK } from "../simulation/timed/history.ts";
-import { simulateRun } from "../simulation/timed/run.ts";
+import { simulateWith } from "../simulation/timed/run.ts";
 import { protocolNamed } from "./index.ts";
 
 /** Means over the workload's locations, reads, and writes, in seconds. */
@@ -55,9 +55,15 @@ function withDelaysAlone({ protocol, settings, network, cpu }: SystemSpec): Syst
 }
 
 /** Returns the commit and the client latency of each request. The locations take turns. */
-function latenciesOf(system: SystemSpec, workload: WorkloadSpec, count: number, pause: number): number[][] {
+function latenciesOf(
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  count: number,
+  pause: number,
+  prepare: Parameters<typeof simulateWith>[0] = () => undefined,
+): number[][] {
   const latencies: number[][] = [];
-  simulateRun(protocolNamed(system.protocol), system, workload, {
+  simulateWith(prepare, protocolNamed(system.protocol), system, workload, {
     seed: 1,
     operations: count + 1,
     history: "off",
@@ -114,40 +120,80 @@ const known = new WeakMap<object, Memo<IdleDelays>>();
 
 const rounded = (seconds: number): number => Number(seconds.toFixed(10));
 
+function oneAtATime(load: WorkloadSpec, payload: number): WorkloadSpec {
+  const { retry: _, load: __, by: ___, ...others } = load;
+  return {
+    ...others,
+    arrivals: { process: "poisson", rate: 1 },
+    payload: deterministic(payload).spec,
+    timeout: null,
+  };
+}
+
+/** Lists the kinds of requests that are probed apart, each as its fraction of reads and its share of all requests. */
+function kindsOf({ semantics, reads }: WorkloadSpec): (readonly [reads: number, share: number])[] {
+  const both = [[0, 1 - reads] as const, [1, reads] as const];
+  return semantics === undefined ? both.filter(([, share]) => share > 0) : [[reads, 1]];
+}
+
 /** Returns undefined if the system has no clients, or if its idle requests get no reply. */
 export function idleDelays(given: SystemSpec, load: WorkloadSpec): IdleDelays | undefined {
   if (!hasClients(load) || load.roles !== undefined) return undefined;
   const system = withDelaysAlone(given);
-  const { retry: _, load: __, by: ___, ...others } = load;
-  const workload: WorkloadSpec = {
-    ...others,
-    arrivals: { process: "poisson", rate: 1 },
-    payload: deterministic(1).spec,
-    timeout: null,
-  };
+  const workload = oneAtATime(load, 1);
   const protocol = protocolNamed(system.protocol);
   const memo = known.get(protocol) ?? new Memo(256);
   known.set(protocol, memo);
   const found = memo.get(canonicalJson([system, workload]), () => {
-    const isMixed = workload.semantics === undefined;
-    const kinds = isMixed
-      ? [
-          [0, 1 - workload.reads],
-          [1, workload.reads],
-        ]
-      : [[workload.reads, 1]];
-    const parts = kinds
-      .filter(([, share]) => share > 0)
-      .map(([reads, share]) => ({
-        share,
-        ...orElse([DomainError, LimitError], { path: Number.NaN, client: Number.NaN }, () =>
-          delaysOf(system, { ...workload, reads }),
-        ),
-      }));
+    const parts = kindsOf(workload).map(([reads, share]) => ({
+      share,
+      ...orElse([DomainError, LimitError], { path: Number.NaN, client: Number.NaN }, () =>
+        delaysOf(system, { ...workload, reads }),
+      ),
+    }));
     return {
       path: rounded(sum(parts.map(({ share, path }) => share * path))),
       client: rounded(sum(parts.map(({ share, client }) => share * client))),
     };
   });
   return Number.isNaN(found.path) ? undefined : found;
+}
+
+/** A payload beside which headers and heartbeats vanish, and a window that it never fills, in bytes. */
+const LARGE_PAYLOAD = 2 ** 18;
+const LARGE_WINDOW = 2 ** 32;
+const WINDOW_REQUESTS = 24;
+const knownWindows = new WeakMap<object, Memo<number>>();
+
+/**
+ * Returns the round trip of the busiest TCP connection, times the copies of a payload that it carries per request.
+ * A window must hold that many seconds of payloads. Returns undefined without TCP.
+ */
+export function windowDelay(given: SystemSpec, load: WorkloadSpec): number | undefined {
+  if (given.network.transport !== "tcp" || idleDelays(given, load) === undefined) return undefined;
+  const plain = withDelaysAlone(given);
+  const network = { ...plain.network, transport: "tcp", tcpWindow: LARGE_WINDOW } as const;
+  const system = { ...plain, network };
+  const workload = oneAtATime(load, LARGE_PAYLOAD);
+  const count = workload.clients.length * Math.ceil(WINDOW_REQUESTS / workload.clients.length);
+  const busyAt = (reads: number): number[] => {
+    let busy = (): number[] => [];
+    latenciesOf(system, { ...workload, reads }, count, longestRtt(network, "sites") || 1e-6, (engine) => {
+      const { connections } = engine.network;
+      busy = () => network.placement.map((_, node) => connections?.windowBusy(node, Number.MAX_VALUE) ?? 0);
+    });
+    return busy();
+  };
+  const protocol = protocolNamed(system.protocol);
+  const memo = knownWindows.get(protocol) ?? new Memo(256);
+  knownWindows.set(protocol, memo);
+  const measured = (): number => {
+    const kinds = kindsOf(workload).map(([reads, share]) => busyAt(reads).map((busy) => share * busy));
+    const busiest = Math.max(...network.placement.map((_, node) => sum(kinds.map((kind) => kind[node]))));
+    return Number(((busiest * LARGE_WINDOW) / LARGE_PAYLOAD / count).toPrecision(3));
+  };
+  const found = memo.get(canonicalJson([system, workload]), () =>
+    orElse([DomainError, LimitError], Number.NaN, measured),
+  );
+  return Number.isNaN(found) ? undefined : found;
 }

@@ -71,3 +71,16 @@ test("a formula reads them, unless the user gives the name another value", async
   assertNear(await predicted("pathDelay = 7 ms; commitLatency = pathDelay"), 0.007);
   assertNear(await predicted("commitLatency = pathDelay", () => ({ pathDelay: "9 ms" })), 0.009);
 });
+
+test("reads join a timer's batch only if they go through the log", () => {
+  const mix = { rate: 4000, readShare: 0.5, batchMax: 64, batchDelay: "1 ms" };
+  assertNear(symbolAt("meanBatch", "raft", { ...mix, reads: "log" }), 5);
+  assertNear(symbolAt("meanBatch", "raft", { ...mix, reads: "lease" }), 3);
+});
+
+test("the window's delay is that of the farthest follower, for the requests that reach it", () => {
+  const tcp = { ...FAR, transport: "tcp" };
+  assertNear(symbolAt("windowDelay", "raft", tcp), 0.08, 0.01);
+  assertNear(symbolAt("windowDelay", "raft", { ...tcp, readShare: 0.75, reads: "lease" }), 0.02, 0.01);
+  assert.ok(Number.isNaN(symbolAt("windowDelay", "raft", { ...FAR, transport: "ideal" })));
+});

@@ -11,7 +11,7 @@ import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { canonicalJson } from "../core/spec/system.ts";
 import type { Dimension } from "../core/units.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
-import { idleDelays } from "./idle-delays.ts";
+import { idleDelays, windowDelay } from "./idle-delays.ts";
 import { protocolNamed } from "./index.ts";
 
 interface SetupSymbol {
@@ -32,11 +32,12 @@ const counted = new Memo<number>(256);
 
 /** A timer's batches follow from the rate. Those that form under load show in the messages that they save. */
 function meanBatch(system: SystemSpec, workload: WorkloadSpec): number | undefined {
-  const { batchMax = 1, batchDelay = 0 } = system.settings;
+  const { batchMax = 1, batchDelay = 0, reads = "log" } = system.settings;
   const { arrivals } = workload;
   if (batchMax === 1) return 1;
+  const joining = reads === "log" ? 1 : 1 - workload.reads;
   if (arrivals.process === "poisson" && Number(batchDelay) > 0)
-    return gather(arrivals.rate * (1 - workload.reads), Number(batchDelay), Number(batchMax)).batch;
+    return gather(arrivals.rate * joining, Number(batchDelay), Number(batchMax)).batch;
   if (!hasClients(workload)) return undefined;
   const messagesWith = (limit: number, load: WorkloadSpec): number => {
     const { faults: _, ...healthy } = system;
@@ -60,6 +61,7 @@ function meanBatch(system: SystemSpec, workload: WorkloadSpec): number | undefin
 export const SETUP_SYMBOLS = {
   pathDelay: { dimension: "time", valueAt: (system, workload) => idleDelays(system, workload)?.path },
   clientDelay: { dimension: "time", valueAt: (system, workload) => idleDelays(system, workload)?.client },
+  windowDelay: { dimension: "time", valueAt: windowDelay },
   packetFactor: { dimension: "one", valueAt: packetFactor },
   meanBatch: { dimension: "one", valueAt: meanBatch },
 } as const satisfies Readonly<Record<string, SetupSymbol>>;

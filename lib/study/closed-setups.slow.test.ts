@@ -235,3 +235,27 @@ test("a chain's head does not pay for the tail's replies", async () => {
   const { rows } = await study(scenario("chain", settings)).run({ ...RUN, operations: 5000 });
   assert.equal(rows[0].state, "steady");
 });
+
+test("batches save the same work wherever the clients are", async () => {
+  const settings = { testbed: "zones", batchMax: 16, batchDelay: "1 ms" };
+  const result = await derived("raft", settings, { rate: [1000, 10_000, 40_000] });
+  // A request takes 10 us, and a batch of 2, 11, or 16 takes 20 us more.
+  assertPredicts(result, "utilization", [0.02, 0.1182, 0.45], 0.03);
+  assert.deepEqual(result.closedForms[0].approximate, []);
+});
+
+test("across regions, the TCP window is a resource", async () => {
+  const result = await derived("raft", { testbed: "regions", payload: "10 kB" }, { rate: [300, 1000] });
+  // The window of 3 MiB holds the writes of one round trip to Tokyo, which takes 141 ms.
+  const demand = (10_000 * 0.141) / (3 * 2 ** 20);
+  assertPredicts(result, "utilization", [300 * demand, 1000 * demand], 0.02);
+  assert.match(assertHolds(result, 0.06), /windowDelay \/ tcpWindow/);
+  assert.deepEqual(result.closedForms[0].fitted, {});
+});
+
+test("no count is negative in a small cluster", async () => {
+  const axes = { nodes: [3, 5, 7], payload: [1000, 20_000] };
+  const result = await derived("raft", { testbed: "lan", rate: 500 }, axes);
+  assert.match(assertHolds(result, 0.06), /clientLatency [=≈] rtt \+ /);
+  assert.doesNotMatch(String(result.table()), /factor of 8/);
+});

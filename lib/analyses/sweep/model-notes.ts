@@ -34,7 +34,8 @@ const FACTOR_8 = /(?<![\w.])8\s*\*|[*/]\s*8(?![\w.]|\s+[a-z])/i;
 function equationNotes({ model }: CompareSpec): Note[] {
   const { id, text, latex } = model;
   if (text === undefined) return [];
-  const isDoubled = FACTOR_8.test(text) && /bandwidth|gress/i.test(text);
+  const convertsSize = (term: string): boolean => FACTOR_8.test(term) && !/cpu|rtt|fsync|delay/i.test(term);
+  const isDoubled = text.split(/[\n;,+]/).some(convertsSize) && /bandwidth|gress/i.test(text);
   const doubled = `Warning: ${id} has a factor of 8, but bytes and bits already convert by themselves.`;
   return [
     { code: "equation", model: id, text: `${modelLabel(model)}: ${text}` },

@@ -5,6 +5,7 @@ import { type Dimension, parseQuantity } from "../units.ts";
 import { originOf } from "./origin.ts";
 import { slowestSiteLink } from "./site-links.ts";
 import type { SystemSpec, WorkloadSpec } from "./system.ts";
+import { windowOf } from "./tcp.ts";
 
 /** Represents an unlimited bandwidth, because models accept only finite numbers. */
 const UNLIMITED = 1e30;
@@ -36,6 +37,7 @@ const VALUES: Readonly<Partial<Record<SharedKey, Reader<number | undefined>>>> =
   egress: (s) => s.network.egress ?? UNLIMITED,
   ingress: (s) => s.network.ingress ?? UNLIMITED,
   siteBandwidth: (s) => slowestSiteLink(s.network) ?? UNLIMITED,
+  tcpWindow: (s) => (s.network.transport === "tcp" ? windowOf(s.network) : undefined),
   cpuReceive: (s) => meanOf(s.cpu.receive),
   cpuSend: (s) => meanOf(s.cpu.send),
   cpuRequest: (s) => meanOf(s.cpu.request ?? s.cpu.receive),

@@ -23,7 +23,7 @@ import {
   valueAt,
 } from "./algebra.ts";
 import { type Batching, withSetting } from "./batching.ts";
-import { type Demands, demandsOf } from "./demands.ts";
+import { type Demands, demandsOf, withWindow } from "./demands.ts";
 import { type Idle, idleOf } from "./idle.ts";
 import { IdleGaps } from "./idle-gaps.ts";
 import { type System, solved } from "./shorten.ts";
@@ -117,13 +117,15 @@ function expectedIn(system: System, { inputs }: Situation): Expected {
 
 function capacityRatioOf(structure: Structure, system: System, situations: readonly Situation[]): number {
   const byCapacity = situations
-    .map((one) => ({ point: one.point, expected: expectedIn(system, one) }))
+    .map((one) => ({ ...one, expected: expectedIn(system, one) }))
     .sort((a, b) => a.expected.capacity - b.expected.capacity);
-  for (const { point, expected } of new Set([byCapacity[0], byCapacity[byCapacity.length - 1]])) {
+  for (const { point, inputs, expected } of new Set([byCapacity[0], byCapacity[byCapacity.length - 1]])) {
     if (expected.capacity > UNLIMITED_RATE) return Number.NaN;
     const ratio =
       (capacityOf(structure, point, expected, CAPACITY_BUDGET) ?? expected.capacity) / expected.capacity;
-    if (Math.abs(ratio - 1) > CAPACITY_TOLERANCE) return ratio;
+    // Users who wait only for a majority can outrun the window of a distant replica, whose backlog then grows.
+    const outrunsWindow = ratio > 1 && solved(system, inputs)["windowDemand"] * expected.capacity > 0.999;
+    if (Math.abs(ratio - 1) > CAPACITY_TOLERANCE && !outrunsWindow) return ratio;
   }
   return 1;
 }
@@ -155,7 +157,10 @@ export async function basisOf(
   const hasPackets = situations.some(({ inputs }) => inputs["setupPackets"] > 1);
   const onWire = (term: Term): Term =>
     substituted(term, hasPackets ? { bandwidth: termOf("bandwidth / setupPackets") } : {});
-  const counted = demandsOf(structure, batching, situations[0].inputs);
+  const counted = withWindow(
+    demandsOf(structure, batching, situations[0].inputs),
+    situations.map(({ inputs }) => inputs),
+  );
   const demands = { ...counted, fixed: mapValues(counted.fixed, onWire) };
   const plain = idleOf(structure, batching, situations);
   const idle = { ...plain, system: mapValues(plain.system, onWire) };

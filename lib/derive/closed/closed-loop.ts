@@ -37,11 +37,7 @@ function waitsOf({ structure, batching, demands }: Basis): WaitTerm[] {
   const hasSyncs = structure.screened.subject.system.disk !== null && "fsync" in structure.write.paths[0];
   const meets = "min(1, (userCount - 1) * fsync / (thinkTime + idleLatency + clientTrip))";
   const ofSyncs = [
-    [
-      "fsync",
-      `${meets} * fsync / 2`,
-      "wait for the rest of another user's fsync, times the chance that there is one",
-    ],
+    ["fsync", `${meets} * fsync / 2`, "mean wait for the rest of another user's fsync"],
     ["fsync", `${others} * fsync / 2`, "wait for the rest of an fsync that another user has started"],
   ];
   const ofBatches = [

@@ -114,6 +114,24 @@ export function demandsOf(structure: Structure, batching: Batching | null, input
   };
 }
 
+/** A TCP window gets a term if it is at least this busy, relative to the busiest machine, at some point. */
+const NOTABLE_WINDOW = 0.5;
+
+/** Adds the busiest TCP window as a resource. By Little's law, it holds the bytes that are sent during a round trip. */
+export function withWindow(demands: Demands, points: readonly Values[]): Demands {
+  const windowDemand = termOf("(payload + header) * setupWindow / tcpWindow");
+  const matters = (inputs: Values): boolean =>
+    valueAt(windowDemand, inputs) * solved(demands.fixed, inputs)["capacity"] > NOTABLE_WINDOW;
+  if (!points.every((inputs) => "setupWindow" in inputs) || !points.some(matters)) return demands;
+  const { capacity, ...others } = demands.fixed;
+  const busiest = highest([demands.busiest, symbol("windowDemand")]);
+  const limit =
+    demands.batched.length === 0
+      ? product([], [busiest])
+      : call("min", [capacity, termOf("1 / windowDemand")]);
+  return { ...demands, fixed: { ...others, windowDemand, capacity: limit }, busiest };
+}
+
 /** Returns the size of a batch with which each resource just keeps up with a rate, unless another always needs more. */
 export function keepUpSizes({ batched, fixed }: Demands, rate: string, points: readonly Values[]): Term[] {
   const all = points.map((inputs) => solved(fixed, inputs));

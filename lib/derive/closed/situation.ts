@@ -1,7 +1,8 @@
 /** The points of a sweep that one derivation covers, and the inputs of its equations at them and near them. */
 import { mapValues } from "../../core/collections/records.ts";
 import { type DistributionSpec, meanOf } from "../../core/distributions.ts";
-import { idleDelays } from "../../protocols/idle-delays.ts";
+import { windowOf } from "../../core/spec/tcp.ts";
+import { idleDelays, windowDelay } from "../../protocols/idle-delays.ts";
 import { SETUP_SYMBOLS } from "../../protocols/setup-symbols.ts";
 import { BANDWIDTHS } from "../costs.ts";
 import { inputsAt, type Values } from "../inputs.ts";
@@ -38,12 +39,14 @@ export function situationOf({ subject, point }: Covered, needsDelays: boolean): 
   const { arrivals } = workload;
   const { requestDelay, readDelay = requestDelay } = system.cpu;
   const delays = needsDelays ? idleDelays(system, workload) : undefined;
+  const window = windowDelay(system, workload);
   const inputs = {
     ...Object.fromEntries(numberSettings(subject).map(([name, value]) => [inputName(name), value])),
     ...costInputs(subject, point, "rate" in arrivals ? arrivals.rate : 0),
     requestDelay: meanOrZero(requestDelay),
     readDelay: meanOrZero(readDelay),
     setupPackets: SETUP_SYMBOLS.packetFactor.valueAt(system, workload),
+    ...(window !== undefined && { setupWindow: window, tcpWindow: windowOf(system.network) }),
     ...(delays && { setupPath: delays.path, setupClient: delays.client }),
     ...(arrivals.process === "closed" && { userCount: arrivals.clients, thinkTime: meanOf(arrivals.think) }),
   };
@@ -54,7 +57,10 @@ export function situationOf({ subject, point }: Covered, needsDelays: boolean): 
 export function withCosts({ subject, point, inputs }: Situation, factors: Values): Situation {
   const costs = mapValues(point.costs, (value, name) => value * (factors[name] ?? 1));
   const moved = { ...point, costs };
-  const delays = ["setupPath", "setupClient"].map((name) => [name, inputs[name] * (factors["delay"] ?? 1)]);
+  const delays = ["setupPath", "setupClient", "setupWindow"].map((name) => [
+    name,
+    inputs[name] * (factors["delay"] ?? 1),
+  ]);
   return {
     subject,
     point: moved,

@@ -6,6 +6,7 @@ export const SETUP_INPUTS = {
   setupPath: "pathDelay",
   setupClient: "clientDelay",
   setupPackets: "packetFactor",
+  setupWindow: "windowDelay",
 } as const;
 
 /** The names of the fitted factors, in the order of their use. */
@@ -48,6 +49,9 @@ export const CLOSED_SYMBOLS: Symbols = symbolsFrom({
   setupPath: renamed("R_path", FIELD.pathDelay),
   setupClient: renamed("R_client", FIELD.clientDelay),
   setupPackets: FIELD.packetFactor,
+  setupWindow: renamed("R_window", FIELD.windowDelay),
+  tcpWindow: ["w", "w", "size", "TCP window"],
+  windowDemand: [...sub("D", "window"), "time", "time for which a request occupies the busiest TCP window"],
   readDelay: [...sub("t", "clientRead"), "time", "extra delay per client round trip of a read"],
   userCount: FIELD.users,
   thinkTime: FIELD.think,

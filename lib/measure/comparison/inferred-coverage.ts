@@ -35,6 +35,7 @@ const COVERED_BY: Readonly<Record<string, readonly Feature[]>> = {
   ...{ jitter: RANDOM_DELAY, roundTrip: RANDOM_DELAY, meanRoundTrip: RANDOM_DELAY },
   pathDelay: [...RANDOM_DELAY, "unequal links", "delays by pair of nodes", "delay of messages"],
   clientDelay: ["client distance"],
+  windowDelay: ["TCP window"],
   packetFactor: ["framing"],
   meanBatch: ["batching", "batches of a busy leader"],
   roundTrips: [...RANDOM_DELAY, "unequal links"],

@@ -162,7 +162,7 @@ export function inSettings(
   };
   const renamed = Object.entries(needed).map(([name, term]) => [labels[name], substituted(term, by)]);
   const isMeasured = (name: string): boolean =>
-    name === "slots" && !Number.isInteger(valueAt(needed[name], {}));
+    name === "slots" && ![1, ...Object.values(forms.inputs[0])].includes(valueAt(needed[name], {}));
   const fitted = Object.keys(needed).filter((name) => FACTORS.includes(name) || isMeasured(name));
   const waits = Object.keys(needed).filter((name) => WAITS.includes(name));
   const hasOneWait = "wait" in needed && (isCompact || waits.length < 2);
