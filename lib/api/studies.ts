@@ -161,6 +161,7 @@ export type { Calibrations } from "../views/export/calibration-file.ts";
 export { bibtex } from "../views/export/references.ts";
 export type { ExportedFiles, ExportOptions as StudyExportOptions } from "../views/export/result-export.ts";
 export type { RowExportOptions } from "../views/export/row-export.ts";
+export type { Overview } from "../views/overview.ts";
 export type { AttributionPlotOptions, BreakdownPlotOptions } from "../views/plots/breakdown-plot.ts";
 export type {
   ComparisonChoice,

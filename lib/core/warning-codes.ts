@@ -33,6 +33,8 @@ export interface Code {
   readonly minorBelow?: number;
   /** Whether it is a permanent property of a product, which prints as a note. */
   readonly isCaveat?: true;
+  /** Whether the result is right for its settings, and only other settings are advised. It prints as a note, and circles no point. */
+  readonly isAdvice?: true;
 }
 
 type Rows = Readonly<Record<string, string | readonly [text: string, more: Code]>>;
@@ -162,7 +164,7 @@ const BY_KIND = {
     unsafe: ["a setting breaks a guarantee of the protocol", { separate }],
     "ideal-transport": [
       "the network is idealized, and the values would differ by more than 10% over TCP",
-      { caption, terse: "TCP would change values by over 10%" },
+      { caption, terse: "TCP would change values by over 10%", isAdvice: true },
     ],
     "packet-loss": [
       "latencies are lower bounds, because retransmission timeouts are not simulated",

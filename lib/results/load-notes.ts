@@ -1,8 +1,10 @@
 /** Explains how the load of a result's rows was set. */
 
+import { groupBy } from "../core/collections/records.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
 import type { WorkloadSpec } from "../core/spec/system.ts";
 import type { Note } from "../core/warning.ts";
+import { counted, listed } from "../core/words.ts";
 import { loadInfo, UTILIZATION } from "../measure/metrics/load-metrics.ts";
 import { CAPACITY_HINT, isLoad, loadAmong } from "../measure/metrics/metrics.ts";
 import { findProtocol } from "../protocols/index.ts";
@@ -13,6 +15,22 @@ const FAR = 5e-3;
 
 /** Most resources that a note names. */
 const MAX_NAMED = 3;
+
+/** Names the busiest resource. If the rows differ in it, the most frequent ones come with their numbers of points. */
+export function busiestText(rows: readonly StudyRow[]): string | undefined {
+  const resources = rows.flatMap(({ measures, system, busiest, bottleneck }) =>
+    measures[UTILIZATION] &&
+    loadAmong([{ measure: UTILIZATION, statistic: "mean" }], system.protocol).length > 0
+      ? (busiest ?? bottleneck?.resource ?? [])
+      : [],
+  );
+  const groups = [...groupBy(resources, (one) => one)].sort(([, a], [, b]) => b.length - a.length);
+  if (groups.length < 2) return groups[0] && `The busiest resource is the ${groups[0][0]}`;
+  const named = groups
+    .slice(0, MAX_NAMED)
+    .map(([name, { length }]) => `the ${name} at ${counted(length, "point")}`);
+  return `The busiest resource is ${listed(named)}`;
+}
 
 export function loadNotes(rows: readonly StudyRow[]): Note[] {
   const notes: Note[] = [];
@@ -28,17 +46,8 @@ export function loadNotes(rows: readonly StudyRow[]): Note[] {
       brief: "Equal loads are different rates",
       text: "Load is a fraction of each point's own measured capacity, so equal loads are different rates",
     });
-  const measured = rows.filter(
-    ({ measures, system }) =>
-      measures[UTILIZATION] &&
-      loadAmong([{ measure: UTILIZATION, statistic: "mean" }], system.protocol).length > 0,
-  );
-  const busiest = [...new Set(measured.flatMap((row) => row.busiest ?? row.bottleneck?.resource ?? []))];
-  if (busiest.length > 0) {
-    const field = measured.some((row) => row.busiest) ? "busiest, or else its bottleneck," : "bottleneck";
-    const text = `The busiest resource is the ${busiest.slice(0, MAX_NAMED).join(", or the ")}${busiest.length > 1 ? `, as each row's ${field} says` : ""}`;
-    notes.push({ code: "busiest", text, brief: text });
-  }
+  const busiest = busiestText(rows);
+  if (busiest !== undefined) notes.push({ code: "busiest", text: busiest, brief: busiest });
   if (
     rows.some(({ measures }) =>
       Object.keys(measures).some((name) => isLoad(name) && loadInfo(name)?.meanWord),

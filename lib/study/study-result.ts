@@ -57,6 +57,7 @@ import { BaseResult, type Result } from "../views/common.ts";
 import { type Calibrations, savable } from "../views/export/calibration-file.ts";
 import { type ExportedFiles, type ExportOptions, exportResult } from "../views/export/result-export.ts";
 import { resultJson } from "../views/export/result-json.ts";
+import { type Overview, overview } from "../views/overview.ts";
 import {
   type AttributionPlotOptions,
   attributionPlot,
@@ -466,7 +467,12 @@ export class StudyResult<P extends PointShape = PointShape>
     return latencyThroughputPlot(studySource(this), options);
   }
 
-  /** Charts the latency and the load as two panels, each with its model. */
+  /** Returns the figure of latency and load, the formulas, and how far they are off. The options are those of the figure. */
+  overview(options?: LoadPlotOptions): Overview {
+    return overview(this, options);
+  }
+
+  /** Charts the latency above the load, each with its model. A third swept parameter gets columns. */
   loadPlot(options?: LoadPlotOptions): Chart {
     return loadPlot(this, options);
   }

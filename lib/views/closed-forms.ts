@@ -1,5 +1,6 @@
 /** Shows the closed forms of a sweep, with their range and their verdicts, as text, Markdown, HTML, and LaTeX. */
 import { inspect, RICH_DISPLAY } from "../charts/display-symbols.ts";
+import { withPrintUnits } from "../charts/text.ts";
 import { escapeHtml } from "../core/html-text.ts";
 import { latexText } from "../core/latex-text.ts";
 import { counted, percent } from "../core/words.ts";
@@ -100,14 +101,15 @@ function commentedText({ text, symbols, metrics }: ClosedForm): string {
   return text && [...lines, ...ofSetup].join("\n");
 }
 
-export const closedFormsText = (result: ResultData): string =>
+/** @param options.isBrief whether to leave out the verdicts that agree, the range, and the origin */
+export const closedFormsText = (result: ResultData, { isBrief = false } = {}): string =>
   each(
     result,
     (form, { before, after }) => [
       `${headingOf(form)}:`,
       before,
       commentedText(form).replace(/^(?=.)/gm, "  "),
-      ...after,
+      ...(isBrief ? form.missing : after),
     ],
     "\n",
   );
@@ -115,13 +117,13 @@ export const closedFormsText = (result: ResultData): string =>
 /** Lists the symbols in one sentence. `math` marks a symbol's LaTeX, and `plain` escapes other text. */
 const symbolsText = (
   { symbols }: ClosedForm,
-  math: (tex: string) => string,
+  math: (tex: string, name: string) => string,
   plain: (text: string) => string,
 ): string =>
   symbols
     .map(({ name, tex, meaning, range, values }) => {
       const named = range === "" || meaning === name ? meaning : `${meaning} (${name})`;
-      return `${math(tex)}: ${plain(values ? `${named}, ${values.join(", ")}` : named)}`;
+      return `${math(tex, name)}: ${plain(values ? `${named}, ${values.join(", ")}` : named)}`;
     })
     .join("; ");
 
@@ -138,44 +140,71 @@ export const closedFormsMarkdown = (result: ResultData): string => {
   ]);
 };
 
-/** @param typeset turns LaTeX into HTML */
-export const closedFormsHtml = (
-  result: ResultData,
-  typeset: (tex: string, isDisplay: boolean) => string,
-): string =>
-  each(result, (form, { before, after }) => [
-    `<h2>${escapeHtml(headingOf(form))}</h2>`,
-    before && `<p>${escapeHtml(before)}</p>`,
-    form.latex && `<div class="scroll">${typeset(form.latex, true)}</div>`,
-    ...[symbolsText(form, (tex) => typeset(tex, false), escapeHtml), ...after.map(escapeHtml)].map(
-      (text) => text && `<p class="note">${text}</p>`,
-    ),
-    form.text &&
-      `<details><summary>As text for formula</summary><pre>${escapeHtml(form.text)}</pre></details>`,
-  ]);
+/** Turns LaTeX into HTML. `text` says the same in plain text. */
+export type Typeset = (latex: string, isDisplay: boolean, text: string) => string;
+
+/** Most sets of formulas that a page shows unfolded. */
+const MAX_OPEN = 2;
+
+/** Shows the equations, and what refutes or limits them. Their symbols, range, and method are folded. */
+export function closedFormsHtml(result: ResultData, typeset: Typeset): string {
+  const note = (html: string): string => html && `<p class="note">${html}</p>`;
+  const sets = (result.facts.closedForms ?? []).map((form) => {
+    const { before, after } = sentencesOf(result, form);
+    const symbols = symbolsText(form, (tex, name) => typeset(tex, false, name), escapeHtml);
+    const folded = [
+      note(symbols),
+      ...after.map((text) => note(escapeHtml(text))),
+      `<pre>${escapeHtml(form.text)}</pre>`,
+    ];
+    return [
+      `<p style="margin:0.8em 0 0"><b>${escapeHtml(headingOf(form))}</b></p>`,
+      before && `<p>${escapeHtml(before)}</p>`,
+      form.latex &&
+        `<div style="overflow-x:auto;white-space:pre-line">${typeset(form.latex, true, form.text)}</div>`,
+      note(escapeHtml(form.missing.join(" "))),
+      form.latex && `<details><summary>Symbols, range, and method</summary>${folded.join("")}</details>`,
+    ].join("\n");
+  });
+  const more = sets.slice(MAX_OPEN);
+  const summary = `<summary>${counted(more.length, "more set")} of formulas</summary>`;
+  return [
+    ...sets.slice(0, MAX_OPEN),
+    ...(more.length > 0 ? [`<details>${summary}${more.join("\n")}</details>`] : []),
+  ].join("\n");
+}
 
 const commentedOut = (text: string): string => text.replace(/^(?=.)/gm, "% ");
+
+/** Writes the equations, their symbols, and their range for a paper. No setting appears by its name. */
+function forPaper({ latex, symbols, approximate = [] }: ClosedForm): string {
+  const plain = (text: string): string => latexText(withPrintUnits(text));
+  const meanings = symbols.map(
+    ({ tex, meaning, values }) =>
+      `${inDollars(tex)}: ${plain(values ? `${meaning}, ${values.join(", ")}` : meaning)}`,
+  );
+  const ranges = symbols.flatMap(({ tex, range, values }) =>
+    range === "" || values ? [] : `${inDollars(tex)} = ${plain(range)}`,
+  );
+  return [
+    `\\begin{equation}\n${latex}\n\\end{equation}`,
+    `{\\raggedright\n${meanings.join(";\n")}.`,
+    ...(approximate.length > 0 ? ["An equation with $\\approx$ has a fitted count."] : []),
+    `Range: ${ranges.join(", ")}.\\par}`,
+  ].join("\n");
+}
 
 /** Returns the contents of `equations.tex`. Equations that the sweep refutes are comments, so that no paper prints them by accident. */
 export function closedFormsLatex(result: ResultData): string {
   const body = each(
     result,
-    (form, { before, after, refuted }) => {
-      const symbols = `${symbolsText(form, inDollars, latexText)}.\nSizes are in bits, and bandwidths in bit/s.`;
-      const equations = form.latex && `\\begin{equation}\n${form.latex}\n\\end{equation}`;
-      const isShown = form.latex !== "" && refuted.length === 0;
-      return [
-        `\\paragraph{${latexText(headingOf(form))}}`,
-        latexText(before),
-        commentedOut(form.text),
-        isShown ? equations : commentedOut(form.latex && `${equations}\n${symbols}`),
-        `{\\raggedright${isShown ? `\n${symbols}\n` : ""}`,
-        `${after.map(latexText).join("\n")}\\par}`,
-      ];
-    },
+    (form, { before, after, refuted }) => [
+      commentedOut([headingOf(form), before, form.text, ...after].filter(Boolean).join("\n")),
+      form.latex && (refuted.length > 0 ? commentedOut(forPaper(form)) : forPaper(form)),
+    ],
     "\n",
   );
-  return `% For \\input. The document needs \\usepackage{amsmath}. The comments repeat the equations as text for formula.\n${body}\n`;
+  return `% For \\input. The document needs \\usepackage{amsmath}. The comments have the verdicts, and the equations as text for formula.\n${body}\n`;
 }
 
 /** Returns a result's closed forms as an array that consoles print and notebooks typeset. */

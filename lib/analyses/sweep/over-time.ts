@@ -316,7 +316,7 @@ export function timePlot(
   { y, interval, until, runs, run, ...options }: TimePlotOptions,
 ): Chart {
   const isSwept = (name: string): boolean => name === "metric" || name in result.rows[0].point;
-  const by = [options.series, options.panels].find((name) => name !== undefined && !isSwept(name));
+  const by = [options.series ?? [], options.panels ?? []].flat().find((name) => !isSwept(name));
   const where = Object.fromEntries(
     Object.entries(options.at ?? {}).filter(([name]) => name in result.rows[0].point),
   );

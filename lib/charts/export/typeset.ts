@@ -37,13 +37,15 @@ export function typeset(
 
 const ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'" };
 
-/** Typesets the formulas that a table's HTML marks, in place of their text. */
+/** Typesets the formulas that a result's HTML marks, in place of their text. */
 export const withTypesetFormulas = (html: string): string =>
-  html.replace(/<span class="tex" title="([^"]*)">[^<]*<\/span>/g, (_, tex: string) =>
-    typeset(
-      tex.replace(/&(amp|lt|gt|quot|#39);/g, (_, name: string) => ENTITIES[name]),
-      true,
-    ),
+  html.replace(
+    /<span class="tex( inline)?" title="([^"]*)">[^<]*<\/span>/g,
+    (_, inline: string | undefined, tex: string) =>
+      typeset(
+        tex.replace(/&(amp|lt|gt|quot|#39);/g, (_, name: string) => ENTITIES[name]),
+        inline === undefined,
+      ),
   );
 
 /**

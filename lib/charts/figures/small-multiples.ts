@@ -151,7 +151,12 @@ function draw(where: string, input: Framed<SmallMultiplesInput>): Figure {
 }
 
 /** Returns each panel's axis. The entries are the same object if the panels share their range. */
-function axesOf(where: string, input: AxisInput, values: readonly number[][], fromZero: boolean): Axis[] {
+export function axesOf(
+  where: string,
+  input: AxisInput,
+  values: readonly number[][],
+  fromZero: boolean,
+): Axis[] {
   const shared = makeAxis(where, input, values.flat(), { fromZero });
   const own = values.map((list) => makeAxis(where, { ...input, unit: shared.unit }, list, { fromZero }));
   // Readers compare capacities across panels, which needs one scale.
@@ -197,7 +202,7 @@ function dimensions(
  * Drops a panel's saturation labels if it has several, because they would not fit. The crosses and lines
  * remain.
  */
-function withoutManyLabels(panel: Panel): Panel {
+export function withoutManyLabels(panel: Panel): Panel {
   const [regions, others] = [true, false].map((wanted) =>
     panel.labels.filter((label) => label.region === wanted),
   );

@@ -12,6 +12,7 @@ export {
   unavailable as comparisonPlot,
   unavailable as errorMap,
   unavailable as loadPlot,
+  unavailable as overview,
   unavailable as timelinePlot,
   unavailable as unsimulatedPlot,
   unavailable as overTime,

@@ -35,6 +35,7 @@ const UNUSED = [
   "study/closed-study",
   "study/derive-study",
   "study/place-study",
+  "views/overview",
   "views/plots/breakdown-plot",
   "views/plots/comparison-figures",
   "views/plots/load-plot",

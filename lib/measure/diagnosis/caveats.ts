@@ -28,6 +28,8 @@ export const isAboutStalls = ({ code }: Warning): boolean => code === "no-stalls
 /** Whether a warning is a permanent property of a product's costs, and not a problem of one result. */
 export const isCaveat = (warning: Warning): boolean => declared(warning).isCaveat === true;
 
+export const isAdvice = (warning: Warning): boolean => declared(warning).isAdvice === true;
+
 /** Returns a warning without a label in its fewest words. */
 export const tersely = (warning: Warning): Warning => ({
   ...warning,
@@ -57,4 +59,4 @@ export function briefly(warning: Warning): Warning {
 
 /** Whether a warning is so small that a caption states it as a caveat. */
 export const isMinor = (warning: Warning): boolean =>
-  (warning.fraction ?? 1) < Number(declared(warning).minorBelow);
+  isAdvice(warning) || (warning.fraction ?? 1) < Number(declared(warning).minorBelow);

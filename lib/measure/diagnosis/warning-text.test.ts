@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Warning } from "../../core/warning.ts";
+import { warningOf } from "../../core/warning-codes.ts";
 import { mergeWarnings, warningMessages, warningSentences } from "./warning-text.ts";
 
 const loss = (message: string): Warning => ({ kind: "losses", message });
@@ -38,4 +39,25 @@ test("each kind shows two messages by default, and counts the rest", () => {
   ]);
   assert.deepEqual(warningMessages(three), ["a", "b (and 1 more warning of this kind)"]);
   assert.deepEqual(warningSentences(three, 1), ["Warning: a (and 2 more warnings of this kind)."]);
+});
+
+test("each cause gets one sentence with its number of points, and advice is a note", () => {
+  const sentences = warningSentences(
+    mergeWarnings(
+      [1, 2, 3, 4].map((rate) => ({
+        label: `rate ${rate}`,
+        point: { rate },
+        warnings: [
+          ...(rate > 1 ? [warningOf("ideal-transport", "use TCP")] : []),
+          ...(rate > 2 ? [warningOf("too-short", `measure ${rate} more`)] : []),
+          ...(rate > 3 ? [warningOf("unsettled", "wait")] : []),
+        ],
+      })),
+    ),
+  );
+  assert.deepEqual(sentences, [
+    "Warning: at 2 points (such as rate 3), measure 3 more.",
+    "Warning: at rate 4, wait.",
+    "Note: at 3 points, use TCP.",
+  ]);
 });

@@ -1,9 +1,11 @@
 /** Combines the warnings of several points or designs into a few lines. */
 
+import { groupBy } from "../../core/collections/records.ts";
 import type { Warning } from "../../core/warning.ts";
+import { declared } from "../../core/warning-codes.ts";
 import { counted } from "../../core/words.ts";
 import type { PointShape } from "../planning/points.ts";
-import { isCaveat } from "./caveats.ts";
+import { isAdvice, isCaveat } from "./caveats.ts";
 
 /** The warnings of one point or design. */
 export interface Labeled {
@@ -63,16 +65,45 @@ export const warningMessages = (warnings: readonly Warning[], most?: number): st
 export const withCaveats = (finding: string, unfair: readonly Warning[]): string =>
   [finding, ...unfair.map(({ message }, i) => `${i === 0 ? "However" : "Also"}, ${message}.`)].join(" ");
 
-/** Formats the result of `warningMessages` as sentences. Permanent caveats come last, as notes. */
-export function warningSentences(warnings: readonly Warning[], most?: number): string[] {
-  const problems = warningMessages(
-    warnings.filter((warning) => !isCaveat(warning)),
-    most,
+/** Gives the warnings of one cause at several points one message, which counts them and quotes one. */
+function ofAllPoints(group: readonly Warning[]): Warning {
+  const [first] = group;
+  if (group.length === 1) return first;
+  const points = counted(new Set(group.map(({ at }) => at?.label)).size, "point");
+  const isSame = group.every((one) => unlabeled(one) === unlabeled(first));
+  return {
+    ...first,
+    message: isSame
+      ? `at ${points}, ${unlabeled(first)}`
+      : `at ${points} (such as ${first.at?.label}), ${unlabeled(first)}`,
+  };
+}
+
+/** Keeps one message for each cause. A cause whose warnings state different facts keeps the first `most` of them. */
+function byCause(warnings: readonly Warning[], most?: number): string[] {
+  const causeOf = (warning: Warning): unknown =>
+    warning.at?.point === undefined || declared(warning).separate || warning.code === undefined
+      ? (warning.at?.point && unlabeled(warning)) || warning
+      : warning.code;
+  const merged = [...groupBy(warnings, causeOf).values()].map(ofAllPoints);
+  if (most !== undefined) return warningMessages(merged, most);
+  return [...groupBy(merged, ({ code, kind }) => code ?? kind).values()].flatMap((own) =>
+    warningMessages(own),
   );
+}
+
+/** Formats warnings as one sentence for each cause. Advice and permanent caveats come last, as notes. */
+export function warningSentences(warnings: readonly Warning[], most?: number): string[] {
+  const problems = byCause(warnings.filter(isProblem), most);
   // A caveat concerns a product, whatever the point.
   const caveats = warnings.filter(isCaveat).map(unlabeled);
   return [
     ...problems.map((text) => `Warning: ${text}.`),
-    ...[...new Set(caveats)].map((text) => `Note: ${text}.`),
+    ...[...new Set([...byCause(warnings.filter(isAdvice), most), ...caveats])].map(
+      (text) => `Note: ${text}.`,
+    ),
   ];
 }
+
+/** Whether a warning is a reason to distrust a result. */
+export const isProblem = (warning: Warning): boolean => !isCaveat(warning) && !isAdvice(warning);

@@ -205,6 +205,10 @@ export const hasQuantiles = (name: string): boolean =>
 export const isCountedShare = (name: string, protocols: readonly string[]): boolean =>
   metricInfo(name, protocols)?.isShare === true;
 
+/** Whether text for people shows a metric in percent. */
+export const isInPercent = (name: string, protocols: readonly string[]): boolean =>
+  isCountedShare(name, protocols) || metricInfo(name, protocols)?.isUtilization === true;
+
 /** Lists the names of all metrics, with those of user-defined protocols last. */
 export const metricNames = (): string[] => [
   ...new Set([

@@ -17,7 +17,7 @@ import { mayLimit } from "../../measure/diagnosis/resources.ts";
 import { scheduleNotes } from "../../measure/diagnosis/schedule-notes.ts";
 import { percentSpan } from "../../measure/diagnosis/span-text.ts";
 import { warningSentences } from "../../measure/diagnosis/warning-text.ts";
-import { GENERAL_NAMES, isCountedShare, LATENCY_NAMES } from "../../measure/metrics/metrics.ts";
+import { GENERAL_NAMES, isCountedShare, LATENCY_NAMES, metricInfo } from "../../measure/metrics/metrics.ts";
 import { timesOf } from "../../measure/planning/plan.ts";
 import { configurationsOf } from "../../protocols/given-settings.ts";
 import { offeredRateNotes } from "../../results/load-notes.ts";
@@ -26,7 +26,7 @@ import { endpointOfMeasure, isServiceUtilization, NEAR_SATURATION } from "../../
 import { profileOf } from "../../simulation/profile.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import { columnUnit, headed, intervalText, plusMinus } from "../../views/tables/text-table.ts";
+import { columnUnit, headed, intervalText, PERCENT, plusMinus } from "../../views/tables/text-table.ts";
 import type { SimulateInput } from "../input.ts";
 import { briefMetrics, setupLines } from "./brief.ts";
 import { capacityLines, modelLines } from "./model-lines.ts";
@@ -310,7 +310,9 @@ function measureLines(measures: readonly ShownMetric[], protocol: string, isUnst
   const shown = measures.filter(({ name, estimate }) => estimate.mean !== 0 || !GENERAL_NAMES.includes(name));
   const rows = shown.map(({ name, title, dimension, estimate, quantiles, isIsolated }) => {
     const whole = measures.find((other) => other.name === readGroupMetric(name)?.latency);
-    const unit = columnUnit(dimension, [(whole?.estimate ?? estimate).mean]);
+    const unit = metricInfo(name, [protocol])?.isUtilization
+      ? PERCENT
+      : columnUnit(dimension, [(whole?.estimate ?? estimate).mean]);
     const instead = (text: string): string[] => [title, text, ...labels.map(() => ""), String(estimate.n)];
     if (isUnstable && dimension === "time" && !isIsolated) return instead("no steady mean");
     if (isUnstable && estimate.mean === 0 && isServiceUtilization(name))

@@ -3,19 +3,23 @@
  * works offline.
  */
 
+import type { Chart } from "../../charts/chart.ts";
+import { isAsBuilt } from "../../charts/drawing.ts";
 import { figureHtml, htmlPage, inScript } from "../../charts/export/html.ts";
 import { plotlyLibrary } from "../../charts/export/plotly-file.ts";
 import type * as Typesetter from "../../charts/export/typeset.ts";
 import type { Figure } from "../../charts/figure.ts";
+import { DEFAULT_WIDTH } from "../../charts/page-width.ts";
 import { FONT_FAMILY } from "../../charts/text.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { listed } from "../../core/words.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
 import { isTraced } from "../../results/breakdowns.ts";
 import type { ResultData } from "../../results/result-data.ts";
-import { closedFormsHtml } from "../closed-forms.ts";
+import { findingsOf, OVERVIEW_WIDTH, overviewHtml } from "../overview.ts";
 import { parameterTitle, studyTitle } from "../plots/figure-text.ts";
 import { leadingMetric } from "../plots/main-figure.ts";
+import { LOAD_FIGURE } from "../plots/result-figure-set.ts";
 import { varyingIn } from "../plots/source.ts";
 import { studyMetric } from "../plots/study-source.ts";
 import { attributionTable } from "../tables/detail-tables.ts";
@@ -24,7 +28,7 @@ import { resultJson } from "./result-json.ts";
 import { resultProvenance } from "./result-provenance.ts";
 
 const STYLE = `body{margin:24px auto;padding:0 20px;max-width:1200px;color:#1c1c1c;background:#fff;font:15px/1.5 ${FONT_FAMILY}}
-h1{font-size:26px;line-height:1.25}h2{font-size:19px;margin-top:36px}
+h1{font-size:22px;line-height:1.25;margin:0 0 8px}summary{cursor:pointer}h2{font-size:19px;margin-top:36px}
 .scroll{overflow-x:auto}table{border-collapse:collapse;font-size:13px;font-variant-numeric:tabular-nums}
 th,td{padding:3px 10px;border-bottom:1px solid #ddd}td{white-space:nowrap}th{border-bottom:2px solid #888}
 p.note{color:#555;font-size:13px;margin:6px 0}details pre{background:#f6f6f6;padding:10px;overflow-x:auto;font-size:12px}`;
@@ -60,7 +64,7 @@ function titleOf(result: ResultData): string {
 /**
  * Returns the HTML of the report.
  *
- * @param math typesets the closed forms. It is slow to load, so a result without them has none.
+ * @param math typesets the formulas. It is slow to load, so a result without them has none.
  */
 export function reportPage(
   result: ResultData,
@@ -68,9 +72,23 @@ export function reportPage(
   math?: typeof Typesetter,
 ): string {
   const { rows, facts } = result;
-  const forms = math === undefined ? "" : `<section>\n${closedFormsHtml(result, math.typeset)}\n</section>`;
   const title = titleOf(result);
-  const drawn = Object.values(figures).map((figure, i) => figureHtml(figure, { id: `figure-${i + 1}` }));
+  const first = LOAD_FIGURE in figures ? LOAD_FIGURE : Object.keys(figures)[0];
+  const names = [first ?? [], Object.keys(figures).filter((name) => name !== first)].flat();
+  const findings = rows.length === 0 ? [] : findingsOf(result);
+  const isBeside = (figure: Figure): figure is Chart =>
+    isAsBuilt(figure) && figure.layout.width === DEFAULT_WIDTH;
+  const drawn = names.map((name, i) => {
+    const figure = figures[name];
+    const sized = i === 0 && isBeside(figure) ? figure.withLayout({ width: OVERVIEW_WIDTH }) : figure;
+    return figureHtml(sized, { id: `figure-${i + 1}` });
+  });
+  const opening = overviewHtml(
+    result,
+    drawn[0] ?? "",
+    findings,
+    (latex, isDisplay) => math?.typeset(latex, isDisplay) ?? "",
+  );
   const table =
     rows.length === 0
       ? "<p>No points finished.</p>"
@@ -83,7 +101,7 @@ export function reportPage(
   const body = [
     `<h1>${escapeHtml(title)}</h1>`,
     stopped,
-    (drawn[0] ?? "") + forms,
+    opening,
     section("Results", table),
     drawn.length < 2 ? "" : section("More figures", drawn.slice(1).join("\n")),
     traced
@@ -104,5 +122,5 @@ export function reportPage(
       ].join("\n"),
     ),
   ];
-  return htmlPage(title, [`<style>${STYLE}${math?.formulaStyle(forms) ?? ""}</style>`, script], body);
+  return htmlPage(title, [`<style>${STYLE}${math?.formulaStyle(opening) ?? ""}</style>`, script], body);
 }

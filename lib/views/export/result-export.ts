@@ -15,6 +15,7 @@ import { checkNames, DomainError, show } from "../../core/errors.ts";
 import { checksum } from "../../files/written-files.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import { closedFormsLatex } from "../closed-forms.ts";
+import { hasFormulas } from "../overview.ts";
 import { defaultFigures, releasedFigures } from "../plots/result-figure-set.ts";
 import { MEASURED_FILE, measuredCsv } from "../tables/measured-columns.ts";
 import { studyTable } from "../tables/study-table.ts";
@@ -138,7 +139,8 @@ async function writeAll(
     (options.warn ?? console.error)(`export: no chart ${name}: ${firstLineOf(error)}`);
   const isDefault = options.figures === undefined && result.rows.length > 0;
   const figures = isDefault ? defaultFigures(result, onDrawFailure, onOmitted) : (options.figures ?? {});
-  const math = hasForms && wants("html") ? await import("../../charts/export/typeset.ts") : undefined;
+  const math =
+    hasFormulas(result) && wants("html") ? await import("../../charts/export/typeset.ts") : undefined;
   if (wants("html")) await into.write("report.html", () => reportPage(result, figures, math));
   const earlier = isDefault && wanted.length > 0 ? releasedFigures(result, released, onDrawFailure) : {};
   return draw(into, { ...figures, ...earlier }, wanted, options, onDrawFailure);

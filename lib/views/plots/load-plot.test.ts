@@ -24,17 +24,44 @@ test("latency and load are two panels, in which a line means the same", async ()
   const models = traces.filter(({ line }) => ![undefined, "solid"].includes(line.dash));
   assert.deepEqual([...new Set(models.map(({ yaxis }) => yaxis))], ["y", "y2"]);
   const ends = models.flatMap(({ y }) => [y[0], y.at(-1)]) as number[];
-  assertClose(ends, [9, 9, 0.2, 0.4]);
+  assertClose(ends, [9, 9, 20, 40]);
   assert.ok("latency-load" in defaultFigures(result));
   assert.throws(() => result.loadPlot({ yScale: "log" } as object), /loadPlot: unknown option/);
 });
 
-test("loadPlot needs no option of the run, but an export has the figure only if the load was measured", async () => {
+test("the load needs no option of the run, in a figure or in an export", async () => {
   const result = await raft.run(RUN);
-  const loads = viewOf(result.loadPlot()).traces.filter(({ yaxis }) => yaxis === "y2");
-  const measured = result.rows.map(({ measures }) => measures.utilization?.mean);
-  assert.ok(loads.some(({ y }) => String(y) === String(measured)));
-  assert.ok(!("latency-load" in defaultFigures(result)));
+  const [simulated] = viewOf(result.loadPlot()).traces.filter(
+    ({ yaxis, mode }) => yaxis === "y2" && mode.includes("markers"),
+  );
+  assertClose(
+    simulated.y as number[],
+    result.rows.map(({ measures }) => 100 * Number(measures.utilization?.mean)),
+  );
+  assert.ok("latency-load" in defaultFigures(result));
+});
+
+test("each bandwidth has a column, with the latency above a linear load, and each size a color", async () => {
+  const { bandwidth: _, ...links } = LINKS;
+  const axes = { bandwidth: [1e8, 1e10], nodes: [3, 5], rate: [20, 200] };
+  const result = await study(scenario("raft", links))
+    .sweep(axes)
+    .run({ ...RUN, operations: 60 });
+  for (const width of [860, 380]) {
+    const chart = result.loadPlot({ width });
+    const { xaxis, xaxis2, xaxis3, xaxis4, yaxis, yaxis3, yaxis4 } = chart.layout;
+    assert.deepEqual([xaxis3?.domain, xaxis4?.domain], [xaxis?.domain, xaxis2?.domain]);
+    assert.ok(Number(yaxis3?.domain?.[1]) < Number(yaxis?.domain?.[0]));
+    assert.deepEqual([yaxis3?.type, yaxis3?.range?.[0], yaxis4?.matches], ["linear", 0, "y3"]);
+    const drawn = viewOf(chart).traces.filter(({ mode, x }) => mode.includes("markers") && x[0] !== null);
+    const colors = (axis: string): unknown[] => [
+      ...new Set(drawn.filter(({ yaxis }) => yaxis === axis).map(({ legendgroup }) => legendgroup)),
+    ];
+    for (const axis of ["y", "y2", "y3", "y4"]) assert.deepEqual(colors(axis), ["3", "5"]);
+    // Five nodes send four copies of 12.5 kB, which fill 100 Mbit/s for 4 ms.
+    const loads = drawn.filter((one) => one.yaxis === "y3" && one.legendgroup === "5").flatMap(({ y }) => y);
+    assert.ok(Math.abs(Number(loads[0]) / 8 - 1) < 0.3, String(loads));
+  }
 });
 
 test("a sweep of fractions of the capacity is drawn against the rate", async () => {

@@ -1,26 +1,45 @@
-/** Draws a result's main metric and its load as two panels over the same axis. */
+/** Draws a result's main metric above its load, with the same axis, colors, and columns for both. */
 
 import type { Chart } from "../../charts/chart.ts";
 import { type PanelsOptions, panels } from "../../charts/figures/panels.ts";
 import { checkNames, UsageError } from "../../core/errors.ts";
 import { UTILIZATION } from "../../measure/metrics/load-metrics.ts";
 import { type MetricName, metricInfo, referenceText } from "../../measure/metrics/metrics.ts";
-import { statedMetrics } from "../../results/load-models.ts";
+import { statedMetrics, withLoadModels } from "../../results/load-models.ts";
 import type { ResultData } from "../../results/result-data.ts";
+import { downsample } from "./downsample.ts";
 import { WORD_KEYS } from "./figure-text.ts";
-import { studyPlot } from "./main-figure.ts";
-import type { SweepPlotOptions } from "./sweep-options.ts";
+import { hiddenPoints, plotSource, rowsAt, studyPlot } from "./main-figure.ts";
+import { overRates } from "./rate-axis.ts";
+import { isNumeric } from "./source.ts";
+import { sweepLayout } from "./sweep-layout.ts";
+import { defaultX, type SweepPlotOptions } from "./sweep-options.ts";
+import { pairedPlot } from "./sweep-plot.ts";
+
+const WHERE = "study: loadPlot";
 
 /** The options that both panels take. */
-const SHARED = ["x", "series", "at", "xScale", "xRange", "xLabel", "headings", "order", "models"] as const;
+const SHARED = [
+  "x",
+  "series",
+  "panels",
+  "at",
+  "xScale",
+  "xRange",
+  "xLabel",
+  "headings",
+  "order",
+  "models",
+] as const;
+const OF_WHOLE = [...WORD_KEYS.filter((key) => !key.endsWith("Label")), "columns", "titles"];
 
-/** Options of `loadPlot`. Those that it shares with `plot` apply to both panels. */
+/** Options of `loadPlot`. Those that it shares with `plot` apply to both rows. */
 export interface LoadPlotOptions
   extends Omit<PanelsOptions, "xLabel" | "yLabel">,
     Pick<SweepPlotOptions, (typeof SHARED)[number]> {
-  /** The metric of the first panel. Defaults to the first measured one that is no load. */
+  /** The metric of the upper row. Defaults to the first measured one that is no load. */
   readonly y?: MetricName;
-  /** The metric of the second panel. Defaults to the first load in `measure` or in a formula, or else `utilization`. */
+  /** The metric of the lower row. Defaults to the first load in `measure` or in a formula, or else `utilization`. */
   readonly load?: MetricName;
 }
 
@@ -28,30 +47,51 @@ const isOfLoad = (measure: string): boolean =>
   ["resources", "traffic"].includes(String(metricInfo(measure, [])?.watches));
 
 /** Returns the first metric that the study was asked for, among those of the load or among the others. */
-export function firstMeasured({ facts }: ResultData, ofLoad: boolean): string | undefined {
+function firstMeasured({ facts }: ResultData, ofLoad: boolean): string | undefined {
   const found = facts.measures.find(({ measure }) => isOfLoad(measure) === ofLoad);
   return found && referenceText(found);
 }
 
-/** Returns the first load that a user's model states and that the runs have measured. */
-const firstStated = ({ rows }: ResultData): string | undefined =>
-  statedMetrics(rows).find((metric) => isOfLoad(metric) && rows.some(({ measures }) => metric in measures));
+/** Returns the load that a result shows by default, or undefined if its runs have measured none. */
+export function defaultLoad(result: ResultData): string | undefined {
+  const isMeasured = (metric: string): boolean => result.rows.some(({ measures }) => measures[metric]?.mean);
+  return (
+    firstMeasured(result, true) ??
+    [...statedMetrics(result.rows).filter(isOfLoad), UTILIZATION].find(isMeasured)
+  );
+}
+
+/** Whether a result has several points with a load and another metric. */
+export const hasLoadPlot = (result: ResultData): boolean =>
+  result.rows.length > 1 && defaultLoad(result) !== undefined && firstMeasured(result, false) !== undefined;
 
 export function loadPlot(result: ResultData, options: LoadPlotOptions = {}): Chart {
-  const whole = [...WORD_KEYS.filter((key) => !key.endsWith("Label")), "columns", "titles"];
-  checkNames("study: loadPlot", "option", Object.keys(options), [
-    ...new Set([...SHARED, "y", "load", ...whole]),
-  ]);
+  checkNames(WHERE, "option", Object.keys(options), [...new Set([...SHARED, "y", "load", ...OF_WHOLE])]);
   const { y = firstMeasured(result, false) ?? "clientLatency" } = options;
-  const { load = firstMeasured(result, true) ?? firstStated(result) ?? UTILIZATION } = options;
+  const { load = defaultLoad(result) ?? UTILIZATION } = options;
   if (options.load === undefined && !result.rows.some(({ measures }) => load in measures))
-    throw new UsageError('study: loadPlot needs a load; add "utilization" to the option measure');
-  const only = (keys: readonly string[]): object =>
-    Object.fromEntries(Object.entries(options).filter(([key]) => keys.includes(key)));
+    throw new UsageError(`${WHERE} needs a load; add "utilization" to the option measure`);
+  const only = (keys: readonly string[]): SweepPlotOptions =>
+    Object.fromEntries(
+      Object.entries(options).filter(([key, value]) => keys.includes(key) && value !== undefined),
+    );
+  const shown = downsample(withLoadModels(result, [y, load]));
+  const rows = rowsAt(shown, options.at);
+  const sweepsLoad = new Set(rows.map(({ point }) => point["load"])).size > 1;
   // Against a fraction of the capacity, every utilization lies on the same diagonal.
-  const x = new Set(result.rows.map(({ point }) => point["load"])).size > 1 && { x: "rate" };
-  return panels(
-    [y, load].map((metric) => studyPlot(result, { ...x, ...only(SHARED), y: metric })),
-    only(whole),
-  );
+  const { x = sweepsLoad ? "rate" : defaultX(rows, [options.series ?? [], options.panels ?? []].flat()) } =
+    options;
+  const swept = x === "rate" && sweepsLoad ? "load" : x;
+  const given = { ...only(SHARED), ...(x && { x }) };
+  const isLettered = [options.titles, options.columns, options.layout].some((one) => one !== undefined);
+  if (swept === undefined || !isNumeric(rows, swept) || isLettered)
+    return panels(
+      [y, load].map((metric) => studyPlot(result, { ...(sweepsLoad && given), ...only(SHARED), y: metric })),
+      only(OF_WHOLE),
+    );
+  const layout = options.panels === undefined ? sweepLayout(rows, swept, options.series) : { at: {} };
+  const at = { ...options.at, ...layout.at };
+  const source = plotSource(shown, hiddenPoints(rows, rowsAt(shown, at), layout.at));
+  const [both, derived] = overRates(source, { ...only(OF_WHOLE), ...layout, ...given, at });
+  return pairedPlot(WHERE, source, both, [y, load], derived);
 }

@@ -20,12 +20,13 @@ import { defaultColumns } from "../tables/default-columns.ts";
 import { downsample } from "./downsample.ts";
 import { type FixedValues, parameterTitle, studyTitle, WORD_KEYS } from "./figure-text.ts";
 import { loadOrRatePlot } from "./rate-axis.ts";
+import type { PlotSource } from "./source.ts";
 import { countLines, countValues, groupRows, isNumeric, selectRows, valuesOf, varyingIn } from "./source.ts";
 import { studyMetric, studySource } from "./study-source.ts";
+import { sweepLayout } from "./sweep-layout.ts";
 import { chooseMetrics, defaultX, type PlotOptions, type SweepPlotOptions } from "./sweep-options.ts";
 import { NUMERIC_X_KEYS } from "./sweep-plot.ts";
 
-const MAX_PANELS = 4;
 /** Most statistics that the markers of several series can tell apart. */
 const MAX_STATISTICS = 3;
 /** Most values of a numeric setting that get a group of bars each. */
@@ -102,7 +103,7 @@ export function studyPlot(result: ResultData, options: SweepPlotOptions = {}): C
   );
 }
 
-const rowsAt = ({ rows, study }: ResultData, at?: FixedValues): StudyRow[] =>
+export const rowsAt = ({ rows, study }: ResultData, at?: FixedValues): StudyRow[] =>
   selectRows("study: plot", { rows, unitOf: (name) => study.unitOf(name) }, at);
 
 /** Makes the groups rows of dots, or lines along a numeric axis. If other lines are needed, each group gets a panel. */
@@ -116,16 +117,14 @@ function groupLayout(rows: readonly StudyRow[], grouping: string, x: string | un
   return others.length > 1 ? { panels: grouping, ...named } : { series: grouping };
 }
 
-export const plot = (
-  result: ResultData,
-  options: SweepPlotOptions,
-  warnings: readonly Warning[] = [],
-): Chart =>
-  loadOrRatePlot(
-    "study: plot",
-    { ...studySource(result, { everyModel: true }), hasLegendHeading: true, warnings },
-    options,
-  );
+export const plotSource = (result: ResultData, warnings: readonly Warning[] = []): PlotSource => ({
+  ...studySource(result, { everyModel: true }),
+  hasLegendHeading: true,
+  warnings,
+});
+
+export const plot = (result: ResultData, options: SweepPlotOptions, warnings?: readonly Warning[]): Chart =>
+  loadOrRatePlot("study: plot", plotSource(result, warnings), options);
 
 /** Charts the statistics of metrics as dots, for a result without a sweep. Both scales apply to the values. */
 function unsweptFigure(result: ResultData, options: SweepPlotOptions): Chart {
@@ -173,36 +172,36 @@ function wholeSweep(result: ResultData, parts: readonly PlotOptions[], given: Sw
   if (parts.length === 1) return plot(result, first);
   const { rows } = result;
   const { at = {}, x, y = "", quantiles } = first;
-  const panels = given.bars
-    ? undefined
-    : panelLayout(rows, given.y === undefined ? parts : [plain, ...parts.slice(1)]);
+  const panels = given.bars ? undefined : panelLayout(rows, given.y === undefined ? parts[0] : plain);
   if (panels !== undefined) return plot(result, { ...panels, ...given });
   if (fitsPalette(rows, x)) return plot(result, { x, y, ...(quantiles && { quantiles }), ...given });
-  const count = rowsAt(result, at).length;
-  const message = `only ${count} of ${rows.length} points are shown; other values of ${listed(splitBy(rows, at).map(parameterTitle))} are left out`;
-  return plot(result, first, [warningOf("hidden-points", message)]);
+  return plot(result, first, hiddenPoints(rows, rowsAt(result, at), at));
 }
 
-/** Lists the parameters of which `at` leaves out some values. */
-const splitBy = (rows: readonly StudyRow[], at: FixedValues): string[] =>
-  Object.keys(at).filter((name) => [at[name]].flat().length < countValues(rows, name));
+/** Returns a warning if a figure's own choice of values leaves out some rows. */
+export function hiddenPoints(
+  rows: readonly StudyRow[],
+  shown: readonly StudyRow[],
+  at: FixedValues,
+): Warning[] {
+  if (shown.length === rows.length) return [];
+  const names = Object.keys(at).filter((name) => [at[name]].flat().length < countValues(rows, name));
+  const message = `only ${shown.length} of ${rows.length} points are shown; other values of ${listed(names.map(parameterTitle))} are left out`;
+  return [warningOf("hidden-points", message)];
+}
 
-/** Returns the options that draw all parts of a sweep as panels, or undefined if they do not fit. */
-function panelLayout(rows: readonly StudyRow[], parts: readonly PlotOptions[]): SweepPlotOptions | undefined {
-  const [{ at = {}, ...options }] = parts;
-  const { x, series = "" } = options;
-  const [panels, ...more] = splitBy(rows, at);
+/** Returns the options that draw a whole sweep as panels, or undefined if it does not fit. */
+function panelLayout(
+  rows: readonly StudyRow[],
+  { at: _, ...options }: PlotOptions,
+): SweepPlotOptions | undefined {
+  const { x } = options;
+  const { at, ...roles } = sweepLayout(rows, x);
   const hasRates = rows.every(({ rate }) => rate !== undefined);
   const isAxis = isNumeric(rows, x) || (x === "rate" && hasRates);
-  if (!isAxis || more.length > 0 || panels === series || parts.length > MAX_PANELS) return undefined;
+  if (!isAxis || roles.panels.length === 0 || Object.keys(at).length > 0) return undefined;
   // Each line has its own capacity, which only an axis of rates shows.
-  const overRates = x === "load" && hasRates;
-  const swaps = isNumeric(rows, series) && countValues(rows, series) < parts.length;
-  return {
-    ...options,
-    ...(swaps ? { series: panels, panels: series } : { panels }),
-    ...(overRates && { x: "rate" }),
-  };
+  return { ...options, ...roles, ...(x === "load" && hasRates && { x: "rate" }) };
 }
 
 /** Whether every line along `x` can have its own color. */

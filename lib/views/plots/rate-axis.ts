@@ -9,10 +9,14 @@ import { type DerivedAxis, sweepPlot } from "./sweep-plot.ts";
 const NEAR = 0.7;
 
 /** Like `sweepPlot`, but also accepts `x: "rate"` for rows that swept `load`. */
-export function loadOrRatePlot(where: string, source: PlotSource, options: SweepPlotOptions): Chart {
+export const loadOrRatePlot = (where: string, source: PlotSource, options: SweepPlotOptions): Chart =>
+  sweepPlot(where, source, ...overRates(source, options));
+
+/** Turns `x: "rate"` into the swept `load` and an axis of its rates. Other options stay as they are. */
+export function overRates(source: PlotSource, options: SweepPlotOptions): [SweepPlotOptions, DerivedAxis?] {
   const isOfLoad =
     source.rows.length > 0 && source.rows.every(({ point, study }) => "load" in point && study?.row.rate);
-  if (options?.x !== "rate" || !isOfLoad) return sweepPlot(where, source, options);
+  if (options?.x !== "rate" || !isOfLoad) return [options];
   const rates: DerivedAxis = {
     axis: { name: parameterTitle("rate"), dimension: "rate" },
     simulated: ({ study }) => study?.row.rate,
@@ -25,5 +29,5 @@ export function loadOrRatePlot(where: string, source: PlotSource, options: Sweep
     new Set(loads.map(({ capacity }) => capacity)).size === 1 &&
     loads.some(({ fraction }) => fraction >= NEAR);
   const limit = isNear && !options.bars && { knees: [{ x: loads[0].capacity, label: "capacity" }] };
-  return sweepPlot(where, source, { ...limit, ...options, x: "load" }, rates);
+  return [{ ...limit, ...options, x: "load" }, rates];
 }

@@ -13,7 +13,7 @@ import { attributionPlot } from "./breakdown-plot.ts";
 import { comparisonPlot, takeTurns } from "./comparison-figures.ts";
 import { downsample } from "./downsample.ts";
 import { type FigureWords, pointLabel } from "./figure-text.ts";
-import { firstMeasured, loadPlot } from "./load-plot.ts";
+import { hasLoadPlot, loadPlot } from "./load-plot.ts";
 import { outageOptions, plot, studyPlot, sweepParts } from "./main-figure.ts";
 import { cdfPlot } from "./replayed-plots.ts";
 import { countLines, valuesOf } from "./source.ts";
@@ -22,6 +22,9 @@ import { latencyThroughputPlot, mainLatency } from "./standard-plots.ts";
 import { studyMetric, studySource } from "./study-source.ts";
 import type { PlotOptions, SweepPlotOptions } from "./sweep-options.ts";
 import { timelinePlot } from "./timeline-plot.ts";
+
+/** The name of the figure of latency and load, with which a report opens. */
+export const LOAD_FIGURE = "latency-load";
 
 const MAX_FIGURES = 12;
 const MAX_BARS = 12;
@@ -42,7 +45,7 @@ type OnError = (name: string, error: unknown) => void;
  * - The latency of each group and its distribution, if latencies are split.
  * - The throughput of a scenario's closed loop, and the outage and the timeline of its fault.
  * - Latency against throughput, if the users were swept, or if both were measured and the load was swept.
- * - The latency and the load as two panels, if both were asked for.
+ * - The latency and the load as two panels, if the runs have measured both.
  * - The errors of each model in the main metric. The default models of several systems share a chart.
  * - The latency breakdown, if attribution was enabled.
  *
@@ -178,9 +181,7 @@ const throughputs = (result: ResultData): Suggestion[] =>
     : [];
 
 const withLoad = (result: ResultData): Suggestion[] =>
-  result.rows.length > 1 && firstMeasured(result, true) && firstMeasured(result, false)
-    ? [["latency-load", () => loadPlot(result), "optional"]]
-    : [];
+  hasLoadPlot(result) ? [[LOAD_FIGURE, () => loadPlot(result), "optional"]] : [];
 
 function outages(result: ResultData): Suggestion[] {
   const options = outageOptions(result);

@@ -96,6 +96,7 @@ export interface PlotMetric {
   readonly dimension: Dimension;
   /** Whether the metric is a counted fraction, which tables show in percent. */
   readonly isShare?: boolean;
+  readonly isUtilization?: boolean;
   /** The title as the user wrote it. A unit in its brackets becomes that of the axis. */
   readonly label?: string | undefined;
   /** The unit that ends the title, if the values are already in it. */

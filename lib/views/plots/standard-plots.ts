@@ -1,11 +1,13 @@
 /** The standard charts that need only the estimates of a study: latency against throughput, tail, scaling. */
 import type { Chart } from "../../charts/chart.ts";
+import { mapValues } from "../../core/collections/records.ts";
 import { UsageError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import { hasQuantiles, metricIn, quantileLabel, quantileOfLabel } from "../../measure/metrics/metrics.ts";
 import type { StudyRow } from "../../results/row.ts";
 import { parameterNames } from "../tables/estimate-tables.ts";
+import { type Curve, isFormula } from "./curves.ts";
 import {
   groupRows,
   isNumeric,
@@ -244,8 +246,9 @@ export function tailPlot(source: PlotSource, options: TailPlotOptions = {}): Cha
       x: ONE_IN,
       y,
       ...(model === undefined ? {} : { model: (point, metric) => model(withProbability(point), metric) }),
-      curves: Object.fromEntries(
-        Object.entries(curves).map(([name, curve]) => [name, (point) => curve(withProbability(point))]),
+      curves: mapValues(
+        curves,
+        (curve): Curve => (isFormula(curve) ? curve : (point) => curve(withProbability(point))),
       ),
     },
   );

@@ -166,6 +166,7 @@ export function studyMetric(where: string, name: string, rows: readonly StudyRow
     statistic,
     dimension: metricInfo(reference.measure, protocols).dimension,
     isShare: isCountedShare(reference.measure, protocols),
+    isUtilization: metricInfo(reference.measure, protocols).isUtilization === true,
     ...(protocols.some((one) => ownProtocol(one)?.protocol.measures?.[reference.measure]) && {
       label: quantity,
     }),

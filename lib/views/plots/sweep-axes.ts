@@ -81,16 +81,18 @@ export function metricAxis(
   // Over a logarithmic x, a linear y would make a steady rise look explosive.
   const isPowerLaw =
     !options.bars && options.layout === undefined && sorted[0] > 0 && xScale === "log" && rises;
+  // A load grows in proportion to the rate, which a log axis would bend.
+  const isProportional = isFree && xScale === "linear" && metrics.every(({ isUtilization }) => isUtilization);
   const usual =
-    (isWide || isPowerLaw) && !uses.some(({ needsScale }) => needsScale)
+    (isWide || isPowerLaw) && !isProportional && !uses.some(({ needsScale }) => needsScale)
       ? "log"
-      : categories === null && !isBent
+      : categories === null && !isBent && !isProportional
         ? scaleOf(scaled, dimension, prefersLinear)
         : "linear";
   const isPlain = dimension === "one" && !options.transform && !options.baseline;
   const isPercent =
     (!source.isOwn && isFraction(metrics[0].key)) ||
-    (uses.length === 0 && metrics.every(({ isShare }) => isShare));
+    (uses.length === 0 && metrics.every(({ isShare, isUtilization }) => isShare || isUtilization));
   const name = axisTitle(metrics);
   const limits = rangeOf(`${where}: yRange`, options.yRange, dimension, heights);
   const label = labelsMetricAsY(context) ? options.yLabel : options.xLabel;

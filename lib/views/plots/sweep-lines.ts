@@ -6,12 +6,16 @@ import {
   type ModelPoint,
   type SeriesInput,
 } from "../../charts/figures/series-input.ts";
-import { orElse, UnstableError } from "../../core/errors.ts";
+import { orElse, show, UnstableError } from "../../core/errors.ts";
+import type { Dimension } from "../../core/units.ts";
+import { inputAt } from "../../measure/comparison/bound-inputs.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
+import { type Curve, formulaAt, isFormula, outputFor } from "./curves.ts";
 import { pointLabel, valueLabel } from "./figure-text.ts";
 import { curveOf, denseSamples, type Sample } from "./model-curve.ts";
 import { type Rival, rowsFor } from "./rival-models.ts";
 import { groupRows, type ModelValue, type PlotMetric, type PlotRow, varyingIn } from "./source.ts";
+import { CLUSTER_SIZES } from "./sweep-layout.ts";
 import { metricLabel } from "./sweep-legend.ts";
 import type { SweepContext } from "./sweep-plot.ts";
 import { estimatePoint, gapsOf } from "./sweep-points.ts";
@@ -25,9 +29,9 @@ export interface Line {
   readonly titles?: readonly { readonly title: string; readonly category?: string }[];
   /** The model's values at the swept points. The values between them may diverge. */
   readonly swept: readonly number[];
+  /** The name of a caller's curve, and the reason for its first missing value. */
+  readonly curve?: { readonly name: string; readonly failure: string | undefined };
 }
-
-const CLUSTER_SIZES = ["nodes", "n", "replicas", "members"];
 
 /** Returns the parameter that heads the legend, if every series is one of its values. */
 export const legendParameter = ({ source, series, options }: SweepContext): string | undefined =>
@@ -54,14 +58,57 @@ export function linesOf(context: SweepContext, rows: readonly PlotRow[]): Line[]
     context.metrics.flatMap((metric) => metricLines(context, group, metric)),
   );
   const own = context.categories === null ? withSharedModels(each, context.rows[0]) : each;
-  const perValue = groupRows(rows.filter(isSimulated), [context.x]).map(([row]) => row);
-  const curves = Object.entries(context.options.curves ?? {}).map(([series, curve]): Line => {
-    const evaluate = (row: PlotRow, changes: PointShape): ModelValue =>
-      valueOrUnstable(() => curve({ ...row.point, ...changes }));
-    const { swept, ...model } = modelOf(context, perValue, evaluate, true);
-    return { input: { series, measure: own[0].input.measure ?? "", ...model }, swept };
-  });
+  const curves = Object.entries(context.options.curves ?? {}).flatMap(([name, curve]) =>
+    curveLines(context, rows.filter(isSimulated), name, curve, own[0].input.measure ?? ""),
+  );
   return [...own, ...curves];
+}
+
+/** Builds the line of a caller's curve, or a line for each series if it reads their parameter. */
+function curveLines(
+  context: SweepContext,
+  rows: readonly PlotRow[],
+  name: string,
+  curve: Curve,
+  measure: string,
+): Line[] {
+  const where = `plot: the curve ${name}`;
+  const [{ key, dimension }] = context.metrics;
+  const valueAt = ({ point, study }: PlotRow, changes: PointShape): unknown => {
+    const at = { ...point, ...changes };
+    if (!isFormula(curve)) return curve(at);
+    const read = (input: string, unit?: Dimension): unknown => {
+      if (input === "rate" && study?.row.workload.load && "load" in changes)
+        return Number(at["load"]) * study.row.workload.load.capacity;
+      return at[input] ?? (study && unit && inputAt(study.row, input, unit));
+    };
+    return formulaAt(where, curve, outputFor(where, curve, key, dimension), read);
+  };
+  const reads = isFormula(curve) ? Object.keys(curve.inputs) : (curve.reads ?? []);
+  const isOfSeries = context.series.some((one) => reads.includes(one));
+  return groupRows(rows, isOfSeries ? context.series : []).map((group): Line => {
+    let failure: string | undefined;
+    const evaluate = (row: PlotRow, changes: PointShape): ModelValue =>
+      valueOrUnstable(() => {
+        const value = valueAt(row, changes);
+        if (!Number.isFinite(value))
+          failure ??= `it returned ${show(value)} at ${pointLabel(context.source, row.point, [context.x])}`;
+        return value as number;
+      });
+    const perValue = groupRows(group, [context.x]).map(([row]) => row);
+    const { swept, ...model } = modelOf(context, perValue, evaluate, true);
+    const names = isOfSeries
+      ? { series: seriesName(context, group[0].point), measure: `${measure} ${name}`.trim() }
+      : { series: name, measure };
+    return { input: { ...names, ...model }, swept, curve: { name, failure } };
+  });
+}
+
+function seriesName(context: SweepContext, point: PointShape): string {
+  const heading = legendParameter(context);
+  return heading === undefined
+    ? pointLabel(context.source, point, context.series)
+    : valueLabel(context.source, heading, point[heading]);
 }
 
 /** Builds the line of one series and metric. Each model and experiment after the first gets a separate line. */
@@ -88,8 +135,7 @@ function metricLines(context: SweepContext, group: readonly PlotRow[], metric: P
     .filter(({ measured }) => measured.length > 0);
   const [{ point }] = group;
   const label = pointLabel(source, point, context.series);
-  const heading = legendParameter(context);
-  const series = heading === undefined ? label : valueLabel(source, heading, point[heading]);
+  const series = seriesName(context, point);
   const measure = metricLabel(metric, metrics);
   const withModel = (input: SeriesInput, rival?: Rival): Line => {
     const { swept, ...curve } = modelOf(context, rival ? rowsFor(rival, group) : group, evaluate);

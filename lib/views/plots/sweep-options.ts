@@ -9,6 +9,7 @@ import type { MetricName } from "../../measure/metrics/metrics.ts";
 import { metricIn } from "../../measure/metrics/metrics.ts";
 import type { PointShape, PointValue } from "../../measure/planning/points.ts";
 import { parameterNames } from "../tables/estimate-tables.ts";
+import type { Curve } from "./curves.ts";
 import { atExample, type FigureWords, type FixedValues, valueLabel, WORD_KEYS } from "./figure-text.ts";
 import {
   checkParameter,
@@ -43,8 +44,8 @@ export interface SweepPlotOptions extends FigureWords {
   readonly quantiles?: readonly string[];
   /** The parameter that distinguishes the series. Defaults to those needed to tell points apart. */
   readonly series?: string;
-  /** A parameter whose values get one panel each. */
-  readonly panels?: string;
+  /** A parameter whose values get one panel each. With several, each combination gets one. */
+  readonly panels?: string | readonly string[];
   /** Number of panels per row. */
   readonly columns?: number;
   /** Keeps only the points with these parameter values. */
@@ -83,8 +84,11 @@ export interface SweepPlotOptions extends FigureWords {
    * the swept values. Return null where there is no prediction.
    */
   readonly model?: (point: AnyPoint, metric: string) => number | null | undefined;
-  /** Further lines, such as bounds or fits, by legend label. */
-  readonly curves?: Readonly<Record<string, (point: AnyPoint) => number | null | undefined>>;
+  /**
+   * Further lines, such as bounds or fits, by legend label. Each is a `formula`, or a function that takes and returns
+   * the columns' own units. A formula that reads the parameter of the series gets a line for each.
+   */
+  readonly curves?: Readonly<Record<string, Curve>>;
   /**
    * The x values at which to evaluate models and curves. Defaults to a fine grid over the swept range. For a
    * slow model, `"swept"` uses only the swept values.
@@ -164,8 +168,8 @@ export function chooseSweep(where: string, source: PlotSource, options: SweepPlo
   if (along !== undefined && along !== "swept" && !isList)
     throw new UsageError(`${where}: along must be a list of numbers or "swept", got ${show(along)}`);
   const rows = inOrder(where, source, selectRows(where, source, options.at), options.order);
-  const named = (name: string | undefined): string[] =>
-    name === undefined ? [] : [checkParameter(where, rows, name)];
+  const named = (names: string | readonly string[] = []): string[] =>
+    [names].flat().map((name) => checkParameter(where, rows, name));
   const [panels, given] = [named(options.panels), named(options.series)];
   const used = [...panels, ...given];
   const [x = defaultX(rows, used) ?? defaultX(source.rows, used)] = named(options.x);

@@ -3,9 +3,12 @@
 import type { AxisInput } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
 import type { AxisUse } from "../../charts/coordinates.ts";
+import type { FigureText } from "../../charts/figure-text.ts";
 import { BARS_NOTE, LEVEL_NOTE, MISSING_NOTE, NAMES_SERIES } from "../../charts/figure-text.ts";
 import { COLUMN_LABELS, type DotsFigureInput, dotsFigure } from "../../charts/figures/dots.ts";
+import { pairedMultiples } from "../../charts/figures/paired-multiples.ts";
 import { seriesFigure } from "../../charts/figures/series.ts";
+import type { PanelInput } from "../../charts/figures/series-input.ts";
 import { hasPrediction, type ModelPoint, type SeriesInput } from "../../charts/figures/series-input.ts";
 import { smallMultiples } from "../../charts/figures/small-multiples.ts";
 import { refuseRowColors } from "../../charts/series-colors.ts";
@@ -13,6 +16,7 @@ import { UsageError } from "../../core/errors.ts";
 import { asNote, type Note } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
+import { UTILIZATION } from "../../measure/metrics/load-metrics.ts";
 import type { PointShape, PointValue } from "../../measure/planning/points.ts";
 import { parameterNames } from "../tables/estimate-tables.ts";
 import { relativeTo } from "./baseline.ts";
@@ -97,32 +101,47 @@ export const NUMERIC_X_KEYS = ["xScale", "xRange", "knees", "target", "panels", 
 
 const TRANSIENT = "the chart includes points without a steady state, whose values depend on the run length";
 
-/** Draws a line chart, one line chart per panel, or bars if the x parameter is not numeric. */
-export function sweepPlot(
+/** What a chart draws for the metrics of one y axis. */
+interface Drawn {
+  readonly context: SweepContext;
+  /** A point of each panel. */
+  readonly points: readonly PointShape[];
+  readonly titles: readonly string[];
+  readonly panels: readonly PanelInput[];
+  readonly axisFor: (uses?: readonly AxisUse[]) => MetricAxis;
+  readonly x: AxisInput;
+  /** The x axis before it is fitted to the values. */
+  readonly parameter: AxisInput;
+  readonly notes: readonly (Note | string)[];
+}
+
+/** @param above the upper row, if this is the lower one. Only the upper row circles its doubtful points. */
+function drawnOf(
   where: string,
   given: PlotSource,
   options: SweepPlotOptions,
   derived?: DerivedAxis,
-): Chart {
+  above?: SweepContext,
+): Drawn {
   const titled = options?.headings === undefined ? given : withHeadings(where, given, options);
   const source = options?.baseline === undefined ? titled : relativeTo(where, titled, options.baseline);
-  const context = contextOf(where, source, options, derived);
-  const { rows, x, metrics, categories, warned, warnings } = context;
+  const own = contextOf(where, source, options, derived);
+  const context = above ? { ...own, warned: new Set<PlotRow>() } : own;
+  const { rows, x, metrics, categories } = context;
   const groups = groupRows([...rows, ...context.measured], context.panels);
-  const titles = groups.map(([{ point }]) => panelTitle(context, point));
+  const points = groups.map(([{ point }]) => point);
+  const titles = points.map((point) => panelLabels(context, point).join(", "));
   const lines = groups.map((group) => linesOf(context, group));
   const heights = heightsOf(lines.flat());
   if (heights.length === 0 && !hasMarks(context, lines.flat())) throw noValues(where, metrics[0]);
   const axisFor = (uses?: readonly AxisUse[]): MetricAxis =>
     metricAxis(where, context, heights, lines.flat().map(heightsOfLine), uses);
   const y = axisFor();
-  const xAxis = derived?.axis ?? { name: titleOf(context, x), dimension: source.unitOf(x) };
-  const references = referencesOf(where, context, xAxis.dimension ?? "one", y.dimension ?? "one");
+  const parameter = derived?.axis ?? { name: titleOf(context, x), dimension: source.unitOf(x) };
+  const references = referencesOf(where, context, parameter.dimension ?? "one", y.dimension ?? "one");
   const panels = lines.map((own) => ({ series: seriesOf(own, y.scale), ...references }));
   const drawn = panels.flatMap(({ series }) => series);
-  const along = parameterAxis(where, context, xAxis, drawn);
-  const [method, parameter] = [methodNotes(context), legendParameter(context)];
-  const heading = parameter && (headingOf(source, parameter) ?? parameterSymbol(parameter));
+  const along = parameterAxis(where, context, parameter, drawn);
   const stars = context.measured.flatMap((row) => metrics.flatMap(({ key }) => row.estimate(key) ?? []));
   const models = lines.flatMap((own, i) => modelLines(own, titles[i]));
   const notes = [
@@ -130,30 +149,74 @@ export function sweepPlot(
     ...(derived?.notes?.(context.measured) ?? []),
     ...modelNotes(models, along),
     ...(categories === null && panels.length === 1 && !source.tolerance
-      ? overlapNotes(drawn, y.scale, heading)
+      ? overlapNotes(drawn, y.scale, legendHeading(context))
       : []),
     ...(y.scale === "log" ? [] : noneSeenNotes(drawn)),
     ...seriesNotes(context),
     ...outOfRangeNotes(drawn, y.range),
-    ...barNotes(method, drawn, stars),
+    ...barNotes(methodNotes(context), drawn, stars),
   ];
-  const quantity = source.subject ?? subjectOfAxes(context, xAxis.name, y.name);
+  return {
+    context: withCurveWarnings(context, lines.flat()),
+    points,
+    titles,
+    panels,
+    axisFor,
+    x: along,
+    parameter,
+    notes,
+  };
+}
+
+function legendHeading(context: SweepContext): string | undefined {
+  const parameter = legendParameter(context);
+  return parameter && (headingOf(context.source, parameter) ?? parameterSymbol(parameter));
+}
+
+/** Returns the parts of a builder's input that hold the text and the colors of one or two y axes. */
+function wordsOf(where: string, given: PlotSource, parts: readonly Drawn[], subject: string): FigureText {
+  const [{ context, parameter }] = parts;
+  const { source, options, rows, x, categories } = context;
   const named = rows[0].study ? parameterNames(rows) : varyingIn(source.rows);
-  const parameters = named.filter((name) => name !== x && !context.series.includes(name));
-  const plotted = source.about ?? metrics.map(({ key }) => given.metric(where, key));
-  const isCircled = categories === null && warned.size > 0;
-  const shown = { quantity, rows, notes, parameters, plotted, warnings, isCircled };
-  const common = {
+  const notes = parts.flatMap((part) => part.notes);
+  const texts = notes.map((note) => asNote(note).text);
+  const shown = {
+    quantity: source.subject ?? subjectOfAxes(context, parameter.name, subject),
+    rows,
+    notes: parts.length === 1 ? notes : notes.filter((_, i) => texts.indexOf(texts[i]) === i),
+    parameters: named.filter((name) => name !== x && !context.series.includes(name)),
+    plotted:
+      source.about ??
+      parts.flatMap((part) => part.context.metrics.map(({ key }) => given.metric(where, key))),
+    warnings: [...new Set(parts.flatMap((part) => part.context.warnings))],
+    isCircled: categories === null && context.warned.size > 0,
+  };
+  const heading = legendHeading(context);
+  return {
     ...textOf(source, options, shown),
     ...stableColors(where, source, context.series, options),
-    ...intervalWords(context, method),
-    [MISSING_NOTE]: missingCause(context),
-    ...(heading && { seriesName: heading, [NAMES_SERIES]: needsName(context, parameter) }),
+    ...intervalWords(context, methodNotes(context)),
+    ...{ [MISSING_NOTE]: missingCause(context) },
+    ...(heading && { seriesName: heading, [NAMES_SERIES]: needsName(context, context.series[0]) }),
   };
-  if (categories !== null)
+}
+
+/** Draws a line chart, one line chart per panel, or bars if the x parameter is not numeric. */
+export function sweepPlot(
+  where: string,
+  given: PlotSource,
+  options: SweepPlotOptions,
+  derived?: DerivedAxis,
+): Chart {
+  const drawn = drawnOf(where, given, options, derived);
+  const { context, titles, panels, axisFor, x } = drawn;
+  const { source } = context;
+  const y = axisFor();
+  const common = wordsOf(where, given, [drawn], y.name);
+  if (context.categories !== null)
     return categoryFigure(source, { ...common, ...categoryInput(where, context, panels[0].series, axisFor) });
   const plain = plainForCoordinates(["y"], axisFor, (axis) => ({ y: axis }));
-  const axes = { x: along, y, ...plain, ...(source.isMeasured ? { points: "measured" as const } : {}) };
+  const axes = { x, y, ...plain, ...(source.isMeasured ? { points: "measured" as const } : {}) };
   if (context.panels.length === 0) return seriesFigure({ ...common, ...axes, ...panels[0] });
   return smallMultiples({
     ...common,
@@ -163,6 +226,31 @@ export function sweepPlot(
     panels: panels
       .map((panel, i) => ({ title: titles[i], ...panel }))
       .filter(({ series }) => series.length > 0),
+  });
+}
+
+/** Draws a metric above a load, over a numeric parameter. The load's axis is linear, so that ρ = λD is straight. */
+export function pairedPlot(
+  where: string,
+  source: PlotSource,
+  options: SweepPlotOptions,
+  [metric, load]: readonly [string, string],
+  derived?: DerivedAxis,
+): Chart {
+  const upper = drawnOf(where, source, { ...options, y: metric }, derived);
+  const lower = drawnOf(where, source, { ...options, y: load, yScale: "linear" }, derived, upper.context);
+  const ofLoad = lower.axisFor();
+  const isPlain = load === UTILIZATION && headingOf(options, load) === undefined;
+  const y = [upper.axisFor(), isPlain ? { ...ofLoad, name: UTILIZATION } : ofLoad] as const;
+  return pairedMultiples({
+    ...wordsOf(where, source, [upper, lower], `${y[0].name} and ${isPlain ? "load" : ofLoad.name}`),
+    x: upper.x,
+    y,
+    pairs: upper.points.map((point, i) => ({
+      heading: panelLabels(upper.context, point),
+      shortHeading: panelLabels(upper.context, point, true),
+      panels: [upper.panels[i], lower.panels[lower.titles.indexOf(upper.titles[i])] ?? { series: [] }],
+    })),
   });
 }
 
@@ -203,9 +291,25 @@ const lacksName = (context: SweepContext, point: PointShape, name: string): bool
 const titleOf = ({ source }: SweepContext, name: string): string =>
   headingOf(source, name) ?? parameterTitle(name);
 
-function panelTitle(context: SweepContext, point: PointShape): string {
-  const [label, [name]] = [pointLabel(context.source, point, context.panels), context.panels];
-  return label && lacksName(context, point, name) ? `${titleOf(context, name)} = ${label}` : label;
+/** @param isShort whether a value with a unit stands without its name */
+function panelLabels(context: SweepContext, point: PointShape, isShort = false): string[] {
+  const { source } = context;
+  return context.panels.flatMap((name) => {
+    if (isShort && source.unitOf(name) !== "one") return valueLabel(source, name, point[name]);
+    const label = pointLabel(source, point, [name]);
+    return label && lacksName(context, point, name) ? `${titleOf(context, name)} = ${label}` : label || [];
+  });
+}
+
+/** Says why a curve has no point in any panel, in the caption and on the console. */
+function withCurveWarnings(context: SweepContext, lines: readonly Line[]): SweepContext {
+  const warnings = Object.keys(context.options.curves ?? {}).flatMap((name) => {
+    const own = lines.filter(({ curve }) => curve?.name === name);
+    if (own.some(({ input }) => input.model?.length)) return [];
+    return `the curve ${name} is not drawn, because ${own[0]?.curve?.failure ?? "it has a value at only one point"}`;
+  });
+  for (const warning of warnings) console.error(`plot: Warning: ${warning}`);
+  return { ...context, warnings: [...context.warnings, ...warnings] };
 }
 
 /** Names the settings of the series, if their labels do not. */

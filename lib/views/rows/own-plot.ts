@@ -10,6 +10,7 @@ import type { SweepPlotOptions } from "../plots/sweep-options.ts";
 import { type DerivedAxis, sweepPlot } from "../plots/sweep-plot.ts";
 import { inOneUnit, inSeveralUnits, limitOn, type ReadAxis, readAxis } from "./axis-units.ts";
 import { isQuantity, isTimestamp, namesOf, numberIn, type Row, withElapsedTime } from "./columns.ts";
+import { curvesOnAxes } from "./own-curves.ts";
 import { MAX_PANELS, panelsFor } from "./panels.ts";
 import { Roles } from "./roles.ts";
 import { rowSource } from "./row-source.ts";
@@ -121,6 +122,9 @@ export function plotOwn(
   if (isScatter && !isNumeric)
     throw new UsageError(`${WHERE}: scatter needs a column of numbers for x, got ${x}`);
   const placed = timed.filter((row) => !isNumeric || numberIn(row, x) !== undefined);
+  // A curve connects the points of a scatter plot in the order of the rows.
+  if (isScatter && (asked.curves || asked.model))
+    placed.sort((a, b) => Number(numberIn(a, x)) - Number(numberIn(b, x)));
   const roles = new Roles(placed, y, named);
   const along = isScatter ? ROW : (splits && !asked.bars && roles.driverOf(x)) || x;
   const hasSeries = asked.series !== undefined;
@@ -131,8 +135,10 @@ export function plotOwn(
       : roles.splitting(along, hasSeries, Object.keys(asked.at ?? {}));
   const { rows, meanings, notes, options } = withUnits(placed, x, y, asked);
   const lacking = timed.length - placed.length;
+  const keys = namesOf(rows).filter((name) => [along, ...named, ...lines].includes(name));
+  const curves = curvesOnAxes(WHERE, asked, { given: placed, rows, meanings, keys, y: y[0] });
   const source = rowSource(rows, {
-    keys: namesOf(rows).filter((name) => [along, ...named, ...lines].includes(name)),
+    keys,
     ...{ y, meanings: { ...meanings, ...elapsed } },
     others: roles.varying.filter((name) => name !== x),
     notes: [
@@ -142,7 +148,7 @@ export function plotOwn(
     ],
   });
   const isCategory = along === "node" && source.rows.length <= MAX_PANELS && options.panels === undefined;
-  const chosen = { ...(isCategory && { bars: true }), ...options, x: along, y };
+  const chosen = { ...(isCategory && { bars: true }), ...options, ...curves, x: along, y };
   const layout = { ...panelsFor(source, chosen), ...chosen };
   const isUnknown = (name: string): boolean => (elapsed[name] ?? meanings[name])?.dimension === undefined;
   const isLiteral = { x: isUnknown(x), y: y.every(isUnknown) && options.yDimension === undefined };

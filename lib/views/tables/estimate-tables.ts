@@ -7,8 +7,10 @@ import { modelLabel } from "../../measure/comparison/model-names.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
 import { pickEstimate } from "../../measure/estimation/estimates.ts";
 import { simulatedMetrics } from "../../measure/metrics/computed-metrics.ts";
+import { UTILIZATION } from "../../measure/metrics/load-metrics.ts";
 import {
   isCountedShare,
+  isInPercent,
   LATENCY_NAMES,
   type MeasureReference,
   meanTitle,
@@ -31,6 +33,7 @@ import { defaultColumns, limitColumn, rateColumn } from "./default-columns.ts";
 import { loadColumns, unjudgedNotes } from "./load-columns.ts";
 import { type Comparisons, measuredColumns, percentileNotes, predictionCells } from "./measured-columns.ts";
 import { screenNotes } from "./screen-notes.ts";
+import { type FittedColumn, fittedColumns } from "./table-fit.ts";
 import { type Line, recordsOf } from "./table-lines.ts";
 import { shownNotes, tableNotes } from "./table-notes.ts";
 import {
@@ -43,14 +46,12 @@ import {
   plusMinus,
   reachOf,
   signedPercent,
-  type TableColumn,
   TextTable,
 } from "./text-table.ts";
 import { SHARE_HEADINGS, unseenIn, unseenNotes } from "./unseen-shares.ts";
 
 /** A column with one cell per row. */
-export interface Column extends TableColumn {
-  readonly cells: readonly string[];
+export interface Column extends FittedColumn {
   /** Returns the cell of a point that was only measured. */
   readonly unsimulated?: (line: Line) => string;
 }
@@ -140,16 +141,24 @@ export function resultTable(
   ];
   const last = [
     limitColumn(result, rows),
-    stateColumn(rows) ?? [],
-    { heading: "runs", cells: rows.map((row) => String(row.replications)) },
+    stateColumn(rows, references[0]) ?? [],
+    { heading: "runs", cells: rows.map((row) => String(row.replications)), spared: "runs" as const },
   ]
     .flat()
     .map((column) => spread(column));
-  const load = measures === undefined ? loadColumns(result, rows, references, [...first, ...last]) : [];
-  const columns = [...first, ...load.map((column) => spread(column)), ...last];
+  const load = measures === undefined ? loadColumns(result, rows, references) : [];
+  const all = [...first, ...load.map((column) => spread(column)), ...last];
+  const columns = verbose ? all : fittedColumns(all);
+  const imprecise = rows.filter(
+    ({ state, precisionReached }) => state === "steady" && !precisionReached,
+  ).length;
+  const hidesState = imprecise > 0 && !columns.some(({ spared }) => spared === "repeated state");
   const more = [
     ...percentileNotes(result, references),
     ...(firstLatency === undefined ? [] : unseenNotes(rows)),
+    ...(hidesState && all.some(({ spared }) => spared === "repeated state")
+      ? [`The precision was not reached at ${imprecise} of ${rows.length} points`]
+      : []),
   ];
   const busiest = load.length === 0 ? [] : loadNotes(rows).filter(({ code }) => code === "busiest");
   const unjudged = unjudgedNotes(result);
@@ -160,14 +169,19 @@ export function resultTable(
   return new TextTable(columns, transposed(columns), recordsOf(lines), notes, { forPrint, screen });
 }
 
-/** Chooses one display unit for some statistics of a metric, from their simulated, predicted, and measured values. */
+/**
+ * Chooses one display unit for some statistics of a metric, from their simulated, predicted, and measured values.
+ *
+ * @param isForCsv whether a utilization stays a fraction
+ */
 export function unitOfMeasure(
   result: ResultData,
   lines: readonly Line[],
   references: readonly MeasureReference[],
+  isForCsv = false,
 ): ColumnUnit {
   const [[{ measure }], protocols] = [references, protocolsOf(result.rows)];
-  if (isCountedShare(measure, protocols)) return PERCENT;
+  if ((isForCsv ? isCountedShare : isInPercent)(measure, protocols)) return PERCENT;
   const texts = references.map(referenceText);
   const values = lines.flatMap(({ row, measured }) => [
     ...references.map((reference) => (row && simulatedAt(row, reference))?.mean ?? 0),
@@ -184,7 +198,7 @@ export function transposed(columns: readonly Column[]): string[][] {
 function titleOf({ measure, statistic }: MeasureReference, rows: readonly StudyRow[]): string {
   const group = readGroupMetric(measure);
   const whole = (statistic === "mean" ? meanTitle : metricTitle)(measure, protocolsOf(rows));
-  const title = group?.latency === "clientLatency" ? group.label : whole;
+  const title = group?.latency === "clientLatency" ? group.label : measure === UTILIZATION ? measure : whole;
   return statistic === "mean" ? title : `${title} ${statistic}`;
 }
 
@@ -243,10 +257,25 @@ function measureColumns(
     ),
   };
   const compared = models.filter((model) => rows.some((row) => found(row, model) !== undefined));
+  const isLoadShare = metricInfo(reference.measure, protocols).isUtilization === true;
   const columnsOf = (heading: string, list: Comparisons, none: string, id?: string): Column[] => [
-    { heading: headed(heading, unit), ...predictionCells(list, unit, text, id) },
-    { heading: "error", cells: list.map((c) => (c?.error == null ? EMPTY : signedPercent(c.error))) },
-    { heading: "verdict", align: "left", cells: list.map((c) => c?.verdict ?? none) },
+    {
+      heading: headed(heading, unit),
+      shortHeading: heading,
+      spared: "unit of a model",
+      ...predictionCells(list, unit, text, id),
+    },
+    {
+      heading: "error",
+      cells: list.map((c) => (c?.error == null ? EMPTY : signedPercent(c.error))),
+      ...(isLoadShare && { spared: "error of a load" }),
+    },
+    {
+      heading: "verdict",
+      align: "left",
+      cells: list.map((c) => c?.verdict ?? none),
+      ...(isLoadShare && list.every((c) => c?.verdict !== "differs") && { spared: "verdict on a load" }),
+    },
   ];
   const applying = rows.map((row) => row.comparisons.filter((c) => c.measure === text && c.verdict !== null));
   // If at most one model applies to each row, all models share one set of columns. They are named in a column only
@@ -260,6 +289,7 @@ function measureColumns(
       ? [
           {
             heading: "model name",
+            spared: "name of a model",
             align: "left",
             cells: applying.map(([c]) => (c ? labelOf(c.model) : EMPTY)),
           },
@@ -301,10 +331,15 @@ export const estimateCell = (
     : plusMinus(estimate, unit);
 
 /** Returns the state column, or null if every point is steady and reached its precision. */
-function stateColumn(rows: readonly StudyRow[]): Column | null {
+function stateColumn(rows: readonly StudyRow[], first: MeasureReference): Column | null {
   const cells = rows.map((row) => {
     if (row.state !== "steady") return row.state;
     return row.precisionReached ? EMPTY : "precision not reached";
   });
-  return cells.every((cell) => cell === EMPTY) ? null : { heading: "state", align: "left", cells };
+  // A cell without an estimate shows the state in its place.
+  const isRepeated = rows.every(
+    (row) => row.state === "steady" || (!hasMeans(row.state) && !simulatedAt(row, first)),
+  );
+  if (cells.every((cell) => cell === EMPTY)) return null;
+  return { heading: "state", align: "left", cells, ...(isRepeated && { spared: "repeated state" }) };
 }

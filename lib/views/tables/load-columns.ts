@@ -5,6 +5,7 @@ import { modelLabel } from "../../measure/comparison/model-names.ts";
 import { IMPLIED_LOAD } from "../../measure/comparison/predicted-metrics.ts";
 import { UTILIZATION } from "../../measure/metrics/load-metrics.ts";
 import {
+  isInPercent,
   loadAmong,
   type MeasureReference,
   metricInfo,
@@ -16,27 +17,8 @@ import { statedMetrics, withLoadModels } from "../../results/load-models.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import type { StudyRow } from "../../results/row.ts";
 import { simulatedAt } from "../../results/row-estimates.ts";
-import {
-  columnUnit,
-  digits,
-  headed,
-  intervalText,
-  PERCENT,
-  signedPercent,
-  type TableColumn,
-} from "./text-table.ts";
-
-/** Widest table that gets the load too, in characters. */
-const MAX_WIDTH = 110;
-
-type Column = TableColumn & { readonly cells: readonly string[] };
-
-const widthOf = (columns: readonly Column[]): number =>
-  columns.reduce(
-    (all, { heading, cells }) =>
-      all + 2 + cells.reduce((most, { length }) => Math.max(most, length), heading.length),
-    -2,
-  );
+import type { FittedColumn } from "./table-fit.ts";
+import { columnUnit, digits, headed, intervalText, PERCENT, signedPercent } from "./text-table.ts";
 
 /** The predictions of a load by one model, or by whichever default model applies to each row. */
 interface Predicted {
@@ -45,11 +27,11 @@ interface Predicted {
 }
 
 /** Returns a load's simulated values and its predictions. It returns nothing if the runs found no such load. */
-function columnsOf(rows: readonly StudyRow[], metric: string, models: readonly Predicted[]): Column[] {
+function columnsOf(rows: readonly StudyRow[], metric: string, models: readonly Predicted[]): FittedColumn[] {
   const reference = readMetric("study: table", metric);
   const simulated = rows.map((row) => simulatedAt(row, reference));
   if (!simulated.some((one) => one?.mean)) return [];
-  const isShare = metric === UTILIZATION;
+  const isShare = isInPercent(reference.measure, protocolsOf(rows));
   const { dimension } = metricInfo(reference.measure, protocolsOf(rows));
   const unit = isShare
     ? PERCENT
@@ -64,12 +46,14 @@ function columnsOf(rows: readonly StudyRow[], metric: string, models: readonly P
     },
     ...models.map(({ heading, values }) => ({
       heading: headed(heading, unit),
+      shortHeading: heading,
+      spared: "unit of a model" as const,
       cells: values.map((one) => (one === undefined ? "" : digits(one / unit.factor, 3))),
     })),
   ].filter(({ cells }) => cells.some(Boolean));
 }
 
-function statedColumns({ study }: ResultData, rows: readonly StudyRow[], metric: string): Column[] {
+function statedColumns({ study }: ResultData, rows: readonly StudyRow[], metric: string): FittedColumn[] {
   const models = study.compared.map(({ model }) => ({
     heading: study.compared.length === 1 ? "model" : modelLabel(model),
     values: rows.map(({ predictions }) => predictions.find((one) => one.model === model.id)?.loads?.[metric]),
@@ -77,18 +61,18 @@ function statedColumns({ study }: ResultData, rows: readonly StudyRow[], metric:
   return columnsOf(rows, metric, models);
 }
 
-function usualColumns({ facts: { setup, settings } }: ResultData, rows: readonly StudyRow[]): Column[] {
+function usualColumns({ facts: { settings } }: ResultData, rows: readonly StudyRow[]): FittedColumn[] {
   const isGeneral = rows.every(
     ({ system }) => loadAmong([{ measure: UTILIZATION, statistic: "mean" }], system.protocol).length > 0,
   );
-  if (setup === undefined || settings.measures !== null || !isGeneral) return [];
+  if (settings.measures !== null || !isGeneral) return [];
   const implied = ({ outputs }: Prediction): number[] | number => outputs?.[IMPLIED_LOAD] ?? [];
   const values = rows.map(({ predictions }) => predictions.flatMap(implied).at(0));
   return columnsOf(rows, UTILIZATION, [{ heading: "model", values }]);
 }
 
 /**
- * Returns the loads that a user's models state. The utilization is added if the user has named no metric, and if it fits.
+ * Returns the loads that a user's models state. The utilization is added if the user has named no metric.
  *
  * @param shown the metrics of the other columns
  */
@@ -96,13 +80,12 @@ export function loadColumns(
   result: ResultData,
   rows: readonly StudyRow[],
   shown: readonly MeasureReference[],
-  others: readonly Column[],
-): Column[] {
+): FittedColumn[] {
   const metrics = statedMetrics(rows).filter((metric) => !shown.map(referenceText).includes(metric));
   const stated = metrics.flatMap((metric) => statedColumns(result, rows, metric));
   const hasUtilization = [...metrics, ...shown.map(referenceText)].includes(UTILIZATION);
   const usual = hasUtilization ? [] : usualColumns(result, rows);
-  return widthOf([...others, ...usual, ...stated]) <= MAX_WIDTH ? [...usual, ...stated] : stated;
+  return [...usual, ...stated];
 }
 
 function missText(name: string, metric: string, found: readonly Comparison[]): string[] {

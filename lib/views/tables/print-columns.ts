@@ -183,7 +183,7 @@ export function metricBlock(context: PrintContext, reference: MeasureReference):
   const all = sources.flatMap(valuesOf);
   // One unit for all statistics lets a reader compare a mean with a percentile.
   const statistics = context.references.filter(({ measure }) => measure === reference.measure);
-  const unit = unitOfMeasure(result, lines, statistics);
+  const unit = unitOfMeasure(result, lines, statistics, context.names === "ids");
   const scaled = (value: PrintValue): PrintValue => dividedBy(value, unit.factor);
   const models = modelColumns(context, metric);
   const predicted = lines.flatMap((line) =>

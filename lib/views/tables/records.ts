@@ -13,7 +13,7 @@ import { sampleOf, valueIn } from "../../measure/estimation/estimates.ts";
 import type { RunSummary } from "../../measure/estimation/task.ts";
 import { computedMetric } from "../../measure/metrics/computed-metrics.ts";
 import {
-  isCountedShare,
+  isInPercent,
   type MeasureReference,
   type MetricName,
   metricInfo,
@@ -157,7 +157,7 @@ export function recordOf(
     ...(isUnknown && { isUnknown }),
     ...ofRun,
   };
-  const isShare = isCountedShare(reference.measure, [row.system.protocol]);
+  const isShare = isInPercent(reference.measure, [row.system.protocol]);
   const record: ResultRecord = withMethods(withSettings(settingsOf(result, row), fields), () =>
     estimateText(fields, dimension, isShare),
   );

@@ -1,8 +1,7 @@
 /** Arranges the notes below a study's table, so that warnings come first and routine notes take few lines. */
 import { sentences } from "../../charts/caption.ts";
 import type { Note } from "../../core/warning.ts";
-import { isCaveat } from "../../measure/diagnosis/caveats.ts";
-import { warningSentences } from "../../measure/diagnosis/warning-text.ts";
+import { isProblem, warningSentences } from "../../measure/diagnosis/warning-text.ts";
 import { hasQuantiles, type MeasureReference } from "../../measure/metrics/metrics.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import { rowsBeside, warningsOf } from "../../results/row-warnings.ts";
@@ -36,7 +35,7 @@ export function screenNotes(
   const about = (...codes: string[]): string[] =>
     [...method, ...notes].flatMap(({ code, text }) => (codes.includes(code) ? text : []));
   const relevant = warningsOf(result, rowsBeside(result.rows, metrics));
-  const problems = warningSentences(relevant.filter((warning) => !isCaveat(warning)));
+  const problems = warningSentences(relevant.filter(isProblem));
   const warnings = [...problems, ...about(...ALARMING)];
   const rest = all.filter((text) => !warnings.includes(text));
   if (verbose) return { warnings, shown: rest, folded: [] };

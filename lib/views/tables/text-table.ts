@@ -59,6 +59,9 @@ interface PrintLayout {
   readonly isTight?: boolean;
 }
 
+/** Longest text in a cell that HTML keeps on one line, such as `100 Mbit/s`. A number always stays on one. */
+const MAX_UNBROKEN = 24;
+
 const WARNING_STYLE = "border-left:3px solid #b3001b;padding-left:8px;max-width:46rem";
 
 /** Points per CSS pixel, reduced by 5% because the columns of USENIX and ACM are narrower than `"column"`. */
@@ -166,8 +169,12 @@ export class TextTable {
 
   /** Returns the table as HTML. */
   html(): string {
-    const cell = (tag: "th" | "td", text: string, i: number): string =>
-      `<${tag} style="text-align:${this.columns[i].align ?? "right"}">${escapeHtml(text)}</${tag}>`;
+    const cell = (tag: "th" | "td", text: string, i: number): string => {
+      const { align = "right" } = this.columns[i];
+      const isWhole =
+        tag === "td" && text.includes(" ") && (align === "right" || text.length <= MAX_UNBROKEN);
+      return `<${tag} style="text-align:${align}${isWhole ? ";white-space:nowrap" : ""}">${escapeHtml(text)}</${tag}>`;
+    };
     const row = (tag: "th" | "td", texts: readonly string[]): string =>
       `<tr>${texts.map((text, i) => cell(tag, text, i)).join("")}</tr>`;
     const head = headingRows(this.columns)

@@ -1,0 +1,77 @@
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import type { Chart } from "../../charts/chart.ts";
+import { viewOf } from "../../charts/svg/view.ts";
+import { formula, plot } from "../../index.ts";
+import { assertClose } from "../plots/plots.fixture.ts";
+
+const law = formula("Law", "commitLatency = nodes * 1 ms");
+const rowsIn = (name: string, unit: number) =>
+  [7, 3, 5].map((nodes) => ({ nodes, [name]: nodes / 1000 / unit }));
+
+/** Returns the first and the last height of each model's line. */
+const endsOf = (chart: Chart): number[] =>
+  viewOf(chart)
+    .traces.filter(({ name, y }) => /model$/.test(name) && y[0] !== null)
+    .flatMap(({ y }) => [y[0], y.at(-1)] as number[]);
+
+function printedBy(context: TestContext): () => string {
+  const { mock } = context.mock.method(console, "error", () => undefined);
+  return () => mock.calls.map((call) => call.arguments[0]).join("\n");
+}
+
+test("a formula, a function, and a model lie on the rows in every unit, also in a scatter plot", (context) => {
+  const printed = printedBy(context);
+  const columns = { latency: 1, "latency (s)": 1, "latency (ms)": 1e-3, "latency (us)": 1e-6 };
+  for (const [name, unit] of Object.entries(columns))
+    for (const scatter of [false, true]) {
+      const own = (point: Readonly<Record<string, number>>): number => point["nodes"] / 1000 / unit;
+      for (const lines of [{ curves: { Law: law } }, { curves: { Law: own } }, { model: own }])
+        assertClose(endsOf(plot(rowsIn(name, unit), { ...lines, scatter, yUnit: "ms" })), [3, 7]);
+    }
+  assert.equal(printed(), "");
+});
+
+test("the unit of the x axis does not change what a curve receives", () => {
+  const rows = [1, 2, 4].map((rtt) => ({ "rtt (ms)": rtt, "latency (ms)": 2 * rtt }));
+  const curves = {
+    Own: (point: Readonly<Record<string, number>>) => 2 * point["rtt (ms)"],
+    Law: formula("commitLatency = 2 * rtt"),
+  };
+  assertClose(endsOf(plot(rows, { curves, xLabel: "rtt (us)" })), [2, 8, 2, 8]);
+});
+
+test("a formula reads the other columns, and follows each series", () => {
+  const rows = [3, 5].flatMap((nodes) =>
+    [1, 2].map((size) => ({
+      nodes,
+      "payload (kB)": size,
+      "bandwidth (Mbit/s)": 8,
+      "latency (ms)": nodes * size,
+    })),
+  );
+  const curves = { Law: formula("utilization = 1\ncommitLatency = nodes * payload / bandwidth") };
+  const chart = plot(rows, { x: "payload (kB)", y: "latency (ms)", series: "nodes", curves });
+  assertClose(endsOf(chart), [3, 6, 5, 10]);
+});
+
+test("a function that still converts to the axis's unit gets a warning", (context) => {
+  const printed = printedBy(context);
+  plot(rowsIn("latency (s)", 1), { yUnit: "ms", curves: { Old: (point) => point["nodes"] } });
+  assert.match(printed(), /the curve Old misses the rows by the conversion of an axis/);
+});
+
+test("a curve that cannot be drawn says why", (context) => {
+  printedBy(context);
+  const rows = rowsIn("latency (s)", 1);
+  const chart = plot(rows, { curves: { Typo: (point) => point["node"] * 2 } });
+  assert.match(chart.caption, /the curve Typo is not drawn, because it returned NaN/);
+  assert.throws(
+    () => plot(rows, { curves: { Law: formula("commitLatency = rtt") } }),
+    /needs a value of rtt/,
+  );
+  assert.throws(
+    () => plot(rows, { curves: { Law: formula("utilization = nodes / 9") } }),
+    /result in the unit of latency/,
+  );
+});
