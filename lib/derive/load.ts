@@ -298,7 +298,9 @@ const BATCHING_GAIN = 0.9;
 export function batches(screened: Screened, reads: number): boolean {
   const point = { ...screened.typical, reads };
   const alone = measure(screened, point, oneAtATime(screened, point, 1));
-  return saturated(screened, point, 1).demand < BATCHING_GAIN * alone.demand;
+  const together = saturated(screened, point, 1);
+  const savesMessages = together.messages.value < BATCHING_GAIN * alone.messages.value;
+  return together.demand < BATCHING_GAIN * alone.demand || (screened.hasBatchTimer === true && savesMessages);
 }
 
 /**

@@ -37,6 +37,8 @@ export interface Screened {
   readonly dependsOnKeys: boolean;
   /** Whether the load must be averaged over many requests, although most of them are alike. */
   readonly hasRareWork: boolean;
+  /** Whether a timer is known to gather requests. Batches then matter to the latency, even if they spare the bottleneck nothing. */
+  readonly hasBatchTimer?: boolean;
   /** Messages per request at the operating point. */
   readonly messages: number;
   /** Integer settings that change the latency or the load. */

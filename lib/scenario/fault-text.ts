@@ -116,6 +116,15 @@ export const KINDS: Readonly<Record<string, Kind>> = {
   },
 };
 
+/** Joins the words of a site's name, as in `site=zone b`, and removes any quotes around it. */
+function withWholeSites(words: readonly string[]): string[] {
+  const joined: string[] = [];
+  for (const word of words)
+    if (!word.includes("=") && joined.at(-1)?.startsWith("site=")) joined[joined.length - 1] += ` ${word}`;
+    else joined.push(word);
+  return joined.map((word) => word.replace(/^site=(["'])(.*)\1$/, "site=$2"));
+}
+
 /**
  * Parses faults, each written as a kind followed by `option=value` pairs.
  *
@@ -125,7 +134,8 @@ export const KINDS: Readonly<Record<string, Kind>> = {
 export function readFaults(texts: readonly string[]): FaultSpec[] {
   return texts.map((line) => {
     // A time may have a space before its unit.
-    const [name, ...rest] = line.trim().split(/(?<!\d)\s+|\s+(?!(?:[mnuµ]?s|min|h)(?:\s|$))/);
+    const [name, ...parts] = line.trim().split(/(?<!\d)\s+|\s+(?!(?:[mnuµ]?s|min|h)(?:\s|$))/);
+    const rest = withWholeSites(parts);
     const kind = Object.hasOwn(KINDS, name) ? KINDS[name] : undefined;
     if (kind === undefined) throw unknownName("--fault", "fault", name, Object.keys(KINDS));
     const words: Record<string, string> = {};

@@ -259,3 +259,40 @@ test("no count is negative in a small cluster", async () => {
   assert.match(assertHolds(result, 0.06), /clientLatency [=≈] rtt \+ /);
   assert.doesNotMatch(String(result.table()), /factor of 8/);
 });
+
+test("a timer's batches count even if they spare the busiest link nothing", async () => {
+  const settings = { payload: "2 kB", batchDelay: "2 ms", batchMax: 4 };
+  const result = await derived("raft", settings, { rate: [500, 10_000] });
+  assert.match(assertHolds(result, 0.1), /meanBatch/);
+});
+
+test("the users' lower bound holds although the sweep never reaches it", async () => {
+  const result = await derived("raft", { payload: 200, rtt: "0.5 ms" }, { users: [64, 128] });
+  const law = formula(result.closedForms[0].text);
+  const given = {
+    users: 1,
+    think: 0,
+    nodes: 3,
+    rtt: 5e-4,
+    cpuSend: 5e-6,
+    cpuReceive: 5e-6,
+    payload: 200,
+    bandwidth: 1e9,
+  };
+  const inputs = Object.entries(given).filter(([name]) => name in law.inputs);
+  assert.ok(Math.abs(law(Object.fromEntries(inputs)).commitLatency / 538e-6 - 1) < 0.08);
+});
+
+test("even arrivals have their own formulas, and a jitter of 0 shares those of the others", async () => {
+  const even = await derived(
+    "raft",
+    { payload: "8 kB", rate: 5000 },
+    { arrivals: ["poisson", "deterministic"] },
+  );
+  assert.deepEqual(
+    even.closedForms.map(({ text }) => /\bW\b/.test(text)),
+    [true, false],
+  );
+  const jitter = await derived("raft", { rtt: "10 ms", rate: 10, nodes: 5 }, { jitter: [0, 0.3] });
+  assert.match(assertHolds(jitter, 0.05), /commitLatency = pathDelay/);
+});

@@ -3,9 +3,10 @@ import { inspect, RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { withPrintUnits } from "../charts/text.ts";
 import { escapeHtml } from "../core/html-text.ts";
 import { latexText } from "../core/latex-text.ts";
-import { counted, percent } from "../core/words.ts";
+import { counted } from "../core/words.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
 import type { ResultData } from "../results/result-data.ts";
+import { largestErrorText } from "./largest-error.ts";
 
 const ORIGIN =
   "Derived from separate probes of the simulator, and not fitted to this sweep. Agreement is no independent evidence.";
@@ -23,8 +24,8 @@ function verdictOf({ rows }: ResultData, { model }: ClosedForm, metric: string):
   if (judged.length === 0)
     return { text: `The sweep does not measure ${metric}, so that formula is not judged.`, isRefuted: false };
   const count = (verdict: string): number => judged.filter((one) => one.verdict === verdict).length;
-  const worst = judged.reduce((most, { error }) => Math.max(most, Math.abs(error ?? 0)), 0);
-  const by = worst > 0 ? `, and the largest error is ${percent(Number(worst.toPrecision(2)))}` : "";
+  const largest = largestErrorText(judged);
+  const by = largest ? `, and the ${largest}` : "";
   const of = `of ${counted(judged.length, "point")}`;
   const open = count("undecided") > 0 ? ` and is undecided at ${count("undecided")}` : "";
   const isRefuted = count("differs") > 0;

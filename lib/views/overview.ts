@@ -6,7 +6,7 @@ import { staticSvg } from "../charts/svg/svg.ts";
 import { groupBy } from "../core/collections/records.ts";
 import { isRejection } from "../core/errors.ts";
 import { escapeHtml } from "../core/html-text.ts";
-import { counted, percent } from "../core/words.ts";
+import { counted } from "../core/words.ts";
 import type { Comparison } from "../measure/comparison/comparison.ts";
 import { modelLabel } from "../measure/comparison/model-names.ts";
 import { UTILIZATION } from "../measure/metrics/load-metrics.ts";
@@ -15,6 +15,7 @@ import { busiestText } from "../results/load-notes.ts";
 import type { ResultData } from "../results/result-data.ts";
 import { withShownModels } from "../results/shown-models.ts";
 import { closedFormsHtml, closedFormsText, type Typeset } from "./closed-forms.ts";
+import { largestErrorText } from "./largest-error.ts";
 import { capitalized } from "./plots/figure-text.ts";
 import { defaultLoad, hasLoadPlot, type LoadPlotOptions, loadPlot } from "./plots/load-plot.ts";
 import { leadingMetric, studyPlot } from "./plots/main-figure.ts";
@@ -33,10 +34,9 @@ export interface Overview {
 /** Says how one model fared at some points. */
 function judgment(name: string, found: readonly Comparison[], points: number): string {
   const count = (verdict: string): number => found.filter((one) => one.verdict === verdict).length;
-  const worst = Math.max(...found.flatMap(({ error }) => (error === null ? [] : Math.abs(error))));
-  const error = percent(Number(worst.toPrecision(2)));
   const of = `of ${counted(points, "point")}`;
-  const largest = worst >= 0 ? `; its largest error is ${error}` : "";
+  const error = largestErrorText(found);
+  const largest = error ? `; its ${error}` : "";
   if (count("differs") > 0) return `${name} differs at ${count("differs")} ${of}${largest}`;
   const undecided = count("undecided") > 0 ? `, and is undecided at ${count("undecided")}` : "";
   return `${name} agrees at ${count("agrees")} ${of}${undecided}${largest}`;

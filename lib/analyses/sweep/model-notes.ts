@@ -29,7 +29,7 @@ import { type Compared, requirePointsToFit, withFit } from "./fitted-constants.t
 type Explanation = (row: StudyRow, metric: string) => string;
 
 /** Matches a conversion to bits that the user may have written out, such as `8 * payload`. */
-const FACTOR_8 = /(?<![\w.])8\s*\*|[*/]\s*8(?![\w.]|\s+[a-z])/i;
+const FACTOR_8 = /(?<![\w.]|\/\s*)8\s*\*|(?:\*|(?:bandwidth|gress)\s*\/)\s*8(?![\w.]|\s+[a-z])/i;
 
 function equationNotes({ model }: CompareSpec): Note[] {
   const { id, text, latex } = model;

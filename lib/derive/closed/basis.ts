@@ -27,7 +27,7 @@ import { type Demands, demandsOf, withWindow } from "./demands.ts";
 import { type Idle, idleOf } from "./idle.ts";
 import { IdleGaps } from "./idle-gaps.ts";
 import { type System, solved } from "./shorten.ts";
-import type { Situation } from "./situation.ts";
+import { type Situation, withFields } from "./situation.ts";
 import { FACTORS } from "./symbols.ts";
 
 export interface Basis {
@@ -48,7 +48,7 @@ export interface Basis {
   readonly idleGaps: IdleGaps;
   /** Whether the wait is that of the client's latency, which includes the queue in front of the server. */
   readonly isAtClient: boolean;
-  /** Adds the packets' headers to the times on links. */
+  /** Adds the packets' headers to the times on links, and tells a message's fields from its header. */
   onWire(term: Term): Term;
 }
 
@@ -156,7 +156,10 @@ export async function basisOf(
   const structure = withMarks(given);
   const hasPackets = situations.some(({ inputs }) => inputs["setupPackets"] > 1);
   const onWire = (term: Term): Term =>
-    substituted(term, hasPackets ? { bandwidth: termOf("bandwidth / setupPackets") } : {});
+    substituted(
+      withFields(term, given.screened.subject.header),
+      hasPackets ? { bandwidth: termOf("bandwidth / setupPackets") } : {},
+    );
   const counted = withWindow(
     demandsOf(structure, batching, situations[0].inputs),
     situations.map(({ inputs }) => inputs),

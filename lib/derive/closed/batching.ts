@@ -63,10 +63,12 @@ function sharesTimer({ subject, typical }: Screened, timer: string, reads: numbe
 export function batchingOf(screened: Screened): Batching | null {
   const { subject, behavior, hasRareWork } = screened;
   const reads = subject.workload.semantics === undefined ? 0 : subject.at.reads;
-  if (behavior === "timed" || hasRareWork || ifAllowed(() => batches(screened, reads)) !== true) return null;
+  if (behavior === "timed" || hasRareWork) return null;
   const timer = subject.costs.find(
     ({ name, setting }) => setting && sharesTimer(screened, name, reads),
   )?.name;
+  const hasBatchTimer = timer !== undefined && subject.at.costs[timer] > 0;
+  if (ifAllowed(() => batches({ ...screened, hasBatchTimer }, reads)) !== true) return null;
   const hasReads = timer !== undefined && subject.at.reads > 0 && sharesTimer(screened, timer, 1);
   return { limit: limitOf(screened), timer, hasReads };
 }

@@ -59,7 +59,9 @@ function probedAt({ screened }: Structure, subject: Subject, point: Point): stri
       dimension === "time" ? [[name, system.settings[name] !== 0]] : [],
     );
     const settings = { ...system.settings, ...Object.fromEntries(times) };
-    return canonicalJson([{ ...system, settings }, workload, screened.dependsOnKeys ? keys : 0]);
+    const { arrivals } = subject.workload;
+    const spread = arrivals.process === "closed" ? arrivals.think.distribution : arrivals.process;
+    return canonicalJson([{ ...system, settings }, workload, spread, screened.dependsOnKeys ? keys : 0]);
   });
 }
 

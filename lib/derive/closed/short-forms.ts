@@ -92,7 +92,8 @@ export async function shortForms(
   const { subject: own, point: at } = covered.find(({ point }) => point.reads > 0) ?? covered[0];
   const subject = { ...trimmed.screened.subject, at, workload: own.workload };
   const structure = { ...trimmed, screened: { ...trimmed.screened, subject } };
-  const situations = covered.map((one) => situationOf(one, mayNeedDelays(one)));
+  const needsDelays = covered.some(mayNeedDelays);
+  const situations = covered.map((one) => situationOf(one, needsDelays));
   const basis = await basisOf(structure, batching, situations, latencies);
   const { system: whole, symbols: ofWaits } = await (isClosed(covered[0])
     ? closedLoopOf(basis)
@@ -106,7 +107,10 @@ export async function shortForms(
     const [before, after] = [inputs, { ...inputs, ...shape }].map((one) => solved(whole, one)["capacity"]);
     return { ...inputs, ...shape, rate: inputs["rate"] * (Math.min(1, after / before) || 1) };
   });
+  // The lower bound on the users' latency must hold even if they saturate the system at every swept point.
+  const alone = isClosed(covered[0]) ? spaced(situations.map(({ inputs }) => inputs)) : [];
   const targets = [
+    ...alone.map((one) => targetAt(whole, ["aloneLatency"], { ...one, userCount: 1 }, NEGLIGIBLE_BEYOND)),
     ...spaced(situations.map(({ inputs }) => inputs)).map((one) => targetAt(whole, results, one, NEGLIGIBLE)),
     ...(beyond.length === 0 ? [] : spaced(beyond)).map((one) =>
       targetAt(whole, results, one, NEGLIGIBLE_BEYOND),

@@ -50,6 +50,11 @@ export const CLOSED_SYMBOLS: Symbols = symbolsFrom({
   setupClient: renamed("R_client", FIELD.clientDelay),
   setupPackets: FIELD.packetFactor,
   setupWindow: renamed("R_window", FIELD.windowDelay),
+  fieldSize: [
+    ...sub("s", "id"),
+    "size",
+    "size of an identifier or a counter in a message, such as a dependency",
+  ],
   tcpWindow: ["w", "w", "size", "TCP window"],
   windowDemand: [...sub("D", "window"), "time", "time for which a request occupies the busiest TCP window"],
   readDelay: [...sub("t", "clientRead"), "time", "extra delay per client round trip of a read"],
@@ -83,6 +88,9 @@ export const CLOSED_SYMBOLS: Symbols = symbolsFrom({
     "time by which one request of every user at the bottleneck outlasts a user's idle cycle",
   ],
   ...Object.fromEntries(
-    FACTORS.map((name, i) => [name, [`a_${i + 1}`, `a_{${i + 1}}`, "one", "factor of a wait"] as const]),
+    FACTORS.map((name, i) => [
+      name,
+      [`a_${i + 1}`, `a_{${i + 1}}`, "one", "factor by which a wait differs from its simple form"] as const,
+    ]),
   ),
 });

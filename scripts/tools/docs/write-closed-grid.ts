@@ -105,12 +105,16 @@ const recorded = (): Cells[] => (existsSync(CLOSED_FILE) ? readCells(CLOSED_FILE
 const [wanted, grid] = [process.argv.slice(2), closedGrid()];
 for (const [name, axes] of grid) {
   if (wanted.length > 0 ? !wanted.includes(name) : recorded().some(({ system }) => system === name)) continue;
-  const onLan = await judged(name, "lan", axesOnLan(axes)).catch((error: unknown) => {
-    if (!isRejection(error)) throw error;
-    console.log(error.message);
-    return [];
-  });
-  const own = [...(await judged(name, "none", axes)), ...onLan];
+  const plain = await judged(name, "none", axes);
+  // A system without any formula counts as a miss on the LAN too, where the search for its capacity can take an hour.
+  const onLan = plain.some(({ derived }) => derived)
+    ? await judged(name, "lan", axesOnLan(axes)).catch((error: unknown) => {
+        if (!isRejection(error)) throw error;
+        console.log(error.message);
+        return [];
+      })
+    : [];
+  const own = [...plain, ...onLan];
   const others = recorded();
   const points = [...grid.keys()].flatMap((one) =>
     one === name ? own : others.filter(({ system }) => system === one),

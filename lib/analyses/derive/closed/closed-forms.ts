@@ -66,7 +66,7 @@ async function nextGroup(
     const batching = batchingOf(screened);
     const subject = withoutLimit(screened.subject, { limit: batching?.limit });
     const structure = await structureOf(
-      { ...screened, subject },
+      { ...screened, subject, hasBatchTimer: batching?.timer !== undefined },
       alike.map(({ at }) => at.shape.nodes),
     );
     const covered = alike.flatMap((one): Covered[] => {

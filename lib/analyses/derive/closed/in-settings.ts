@@ -190,6 +190,11 @@ export function inSettings(
     ),
     meanings: {
       ...Object.fromEntries(Object.keys(needed).map((name) => [labels[name], forms.symbols[name].meaning])),
+      ...("batchRequests" in needed &&
+        textOf(needed["batchRequests"]).includes("exp(") && {
+          [labels["batchRequests"]]:
+            `${forms.symbols["batchRequests"].meaning}: those that arrive during the previous one, or a single one if none does, whose chance is the exponential`,
+        }),
       ...(hasOneWait && { [labels["wait"]]: waitMeaning(forms, needed["wait"]) }),
       ...Object.fromEntries(
         bound.flatMap(([name, { constant }]) =>

@@ -99,7 +99,11 @@ function narrowed(written: InSettings, known: Readonly<Record<string, string>>):
       part = partToName(termsIn(term).find((one) => !fitsColumn(one, notation)) as Term, notation);
       if (part === undefined) break;
       const [label, text] = [`A_${++count}`, textOf(part)];
-      [system[label], notation[label], meanings[label]] = [part, `A_{${count}}`, `part of ${name}`];
+      [system[label], notation[label], meanings[label]] = [
+        part,
+        `A_{${count}}`,
+        `a part of ${name}, which has a name only so that the equation fits a column`,
+      ];
       term = replaced(term, (one) => (textOf(one) === text ? symbol(label) : undefined));
     }
     system[name] = term;
