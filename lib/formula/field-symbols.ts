@@ -50,6 +50,7 @@ export const FIELD = {
     "time",
     "round trip of the busiest TCP connection, times its copies of a payload per request",
   ],
+  tcpWindow: ["w", "w", "size", "TCP window"],
   packetFactor: ["k", "k", "one", "bytes on the wire per byte of a message, with the packets' headers"],
   meanBatch: ["B", "B", "one", "mean number of requests in a batch"],
   cores: ["c", "c", "one", "CPU cores per node"],

@@ -11,7 +11,7 @@ import type { StudyRow } from "./row.ts";
 import { estimatesOf } from "./row-estimates.ts";
 
 /** Returns the loads that a model predicts without being judged on them, by metric. */
-const loadsOf = ({ loads, outputs }: Prediction): Readonly<Record<string, number>> =>
+export const loadsOf = ({ loads, outputs }: Prediction): Readonly<Record<string, number>> =>
   loads ?? (outputs?.[IMPLIED_LOAD] === undefined ? {} : { [UTILIZATION]: outputs[IMPLIED_LOAD] });
 
 const predictionOf = ({ predictions }: StudyRow, { model }: CompareSpec): Prediction | undefined =>

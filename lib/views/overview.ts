@@ -93,7 +93,7 @@ export function overviewHtml(
   const beside = [...lines, ...stated, closedFormsHtml(result, typeset)].filter(Boolean);
   return [
     '<div class="overview" style="display:flex;flex-wrap:wrap;gap:0 2rem;align-items:flex-start">',
-    `<div style="flex:2 1 34rem;min-width:0">${figure}</div>`,
+    `<div style="flex:9 1 32rem;min-width:0;max-width:46rem">${figure}</div>`,
     beside.length > 0 ? `<div style="flex:1 1 21rem;min-width:0">\n${beside.join("\n")}\n</div>` : "",
     "</div>",
   ].join("\n");

@@ -1,4 +1,6 @@
 /** Writes the latency of a request that meets no other, and the time between the client and the servers. */
+
+import { average } from "../../core/math/sum.ts";
 import { hasJitter } from "../../core/spec/one-way-delay.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import { type Count, ZERO } from "../counts.ts";
@@ -19,8 +21,32 @@ import { QUEUE_TITLES } from "./symbols.ts";
 /** A path is spare if another is always within this fraction of the longest, at the swept points and in a larger cluster. */
 const SPARE_PATH = 0.001;
 const SPARE_BEYOND = 0.08;
+/** A count without an exact form becomes a whole number if that changes its path by at most this fraction. */
+const PLAIN_COUNT = 0.02;
 /** Random delays get their own symbol once they move the path by this fraction of its counted delays. */
 const NOTABLE_JITTER = 0.02;
+
+/** Replaces each fitted curve in a path by a whole number, if the path hardly changes. */
+function withPlainCounts(
+  { screened, finder }: Structure,
+  path: Form,
+  swept: readonly Point[],
+  larger: readonly Point[],
+): Form {
+  let form = path;
+  for (const [atom, count] of Object.entries(path)) {
+    if (count.isExact) continue;
+    const factor = Math.max(1, Math.round(average(swept.map(({ shape }) => finder.at(count, shape)))));
+    const plain = { ...form, [atom]: { parts: [{ factor, term: "1" }], isExact: false } };
+    const holdsIn = (points: readonly Point[], margin: number): boolean =>
+      points.every((point) => {
+        const [own, other] = [path, plain].map((one) => formAt(screened.subject, finder, one, point));
+        return Math.abs(other / own - 1) <= margin;
+      });
+    if (holdsIn(swept, PLAIN_COUNT) && holdsIn(larger, 2 * PLAIN_COUNT)) form = plain;
+  }
+  return form;
+}
 
 /**
  * Drops the paths that are critical at no swept point, so that the others are written as one sum. An approximate path
@@ -60,7 +86,7 @@ export function withCriticalPaths(
         leadsIn(larger, SPARE_BEYOND, path, others);
       return isNeeded ? kept : others;
     }, kind.paths);
-    return { ...kind, paths };
+    return { ...kind, paths: paths.map((path) => withPlainCounts(structure, path, swept, larger)) };
   };
   const isPlain = subject.workload.semantics === undefined;
   return {

@@ -5,12 +5,21 @@
 
 import type { Chart } from "../../charts/chart.ts";
 import { isAsBuilt } from "../../charts/drawing.ts";
-import { figureHtml, htmlPage, inScript } from "../../charts/export/html.ts";
+import {
+  captionHtml,
+  figureHtml,
+  figureTitle,
+  htmlPage,
+  inScript,
+  svgImage,
+} from "../../charts/export/html.ts";
 import { plotlyLibrary } from "../../charts/export/plotly-file.ts";
 import type * as Typesetter from "../../charts/export/typeset.ts";
 import type { Figure } from "../../charts/figure.ts";
 import { DEFAULT_WIDTH } from "../../charts/page-width.ts";
+import { staticSvg } from "../../charts/svg/svg.ts";
 import { FONT_FAMILY } from "../../charts/text.ts";
+import { DomainError, orElse } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { listed } from "../../core/words.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
@@ -29,6 +38,7 @@ import { resultProvenance } from "./result-provenance.ts";
 
 const STYLE = `body{margin:24px auto;padding:0 20px;max-width:1200px;color:#1c1c1c;background:#fff;font:15px/1.5 ${FONT_FAMILY}}
 h1{font-size:22px;line-height:1.25;margin:0 0 8px}summary{cursor:pointer}h2{font-size:19px;margin-top:36px}
+.narrow{display:none}@media(max-width:640px){.wide{display:none}.narrow{display:block}}
 .scroll{overflow-x:auto}table{border-collapse:collapse;font-size:13px;font-variant-numeric:tabular-nums}
 th,td{padding:3px 10px;border-bottom:1px solid #ddd}td{white-space:nowrap}th{border-bottom:2px solid #888}
 p.note{color:#555;font-size:13px;margin:6px 0}details pre{background:#f6f6f6;padding:10px;overflow-x:auto;font-size:12px}`;
@@ -53,6 +63,22 @@ function modelList(result: ResultData): string {
   return items.length === 0 ? "" : section("Models compared", `<ul>\n${items.join("\n")}\n</ul>`);
 }
 
+/** The width of the first figure on a phone, in pixels. */
+const PHONE_WIDTH = 380;
+
+/** Adds a still picture for phones to a figure's HTML. Plotly draws before the page is whole, so it must resize then. */
+function withNarrowLayout(html: string, figure: Figure): string {
+  const resize = '<script>addEventListener("load", () => dispatchEvent(new Event("resize")))</script>';
+  if (!hasUsualWidth(figure)) return html + resize;
+  const narrow = orElse([DomainError], undefined, () => figure.withLayout({ width: PHONE_WIDTH }));
+  if (narrow === undefined) return html + resize;
+  const still = svgImage(staticSvg(narrow), figureTitle(figure)) + captionHtml(narrow, "p");
+  return `<div class="wide">${html}</div><div class="narrow">${still}</div>${resize}`;
+}
+
+const hasUsualWidth = (figure: Figure): figure is Chart =>
+  isAsBuilt(figure) && figure.layout.width === DEFAULT_WIDTH;
+
 /** Says what was measured and swept, as in `Raft: mean commit latency by nodes and rate`. */
 function titleOf(result: ResultData): string {
   if (result.rows.length === 0) return result.study.title;
@@ -76,16 +102,14 @@ export function reportPage(
   const first = LOAD_FIGURE in figures ? LOAD_FIGURE : Object.keys(figures)[0];
   const names = [first ?? [], Object.keys(figures).filter((name) => name !== first)].flat();
   const findings = rows.length === 0 ? [] : findingsOf(result);
-  const isBeside = (figure: Figure): figure is Chart =>
-    isAsBuilt(figure) && figure.layout.width === DEFAULT_WIDTH;
   const drawn = names.map((name, i) => {
     const figure = figures[name];
-    const sized = i === 0 && isBeside(figure) ? figure.withLayout({ width: OVERVIEW_WIDTH }) : figure;
+    const sized = i === 0 && hasUsualWidth(figure) ? figure.withLayout({ width: OVERVIEW_WIDTH }) : figure;
     return figureHtml(sized, { id: `figure-${i + 1}` });
   });
   const opening = overviewHtml(
     result,
-    drawn[0] ?? "",
+    drawn.length === 0 ? "" : withNarrowLayout(drawn[0], figures[first]),
     findings,
     (latex, isDisplay) => math?.typeset(latex, isDisplay) ?? "",
   );

@@ -41,6 +41,16 @@ test("the load needs no option of the run, in a figure or in an export", async (
   assert.ok("latency-load" in defaultFigures(result));
 });
 
+test("the default model's load is drawn up to its saturation", async () => {
+  const result = await study(scenario("raft", LINKS))
+    .sweep({ rate: [100, 200, 600] })
+    .run(RUN);
+  const [model] = viewOf(result.loadPlot()).traces.filter(
+    ({ yaxis, name, y }) => yaxis === "y2" && /model$/.test(name) && y.length > 2,
+  );
+  assert.ok(Math.abs(Number(model.y[0]) - 20) < 1, String(model.y));
+});
+
 test("each bandwidth has a column, with the latency above a linear load, and each size a color", async () => {
   const { bandwidth: _, ...links } = LINKS;
   const axes = { bandwidth: [1e8, 1e10], nodes: [3, 5], rate: [20, 200] };

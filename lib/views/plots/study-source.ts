@@ -36,6 +36,7 @@ import { type PointShape, pointKey } from "../../measure/planning/points.ts";
 import { ownProtocol } from "../../protocols/registry.ts";
 import { calibrationNotes } from "../../results/calibration.ts";
 import { unsafeNotes } from "../../results/fault-text.ts";
+import { loadsOf } from "../../results/load-models.ts";
 import { originNotes } from "../../results/origin-notes.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import type { StudyRow } from "../../results/row.ts";
@@ -310,7 +311,7 @@ function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evalu
       continue;
     }
     if (prediction.outputs === null) return `unstable: ${causeOf(prediction.unstable ?? "")}`;
-    if (probability === undefined) return prediction.outputs[output];
+    if (probability === undefined) return prediction.outputs[output] ?? loadsOf(prediction)[output];
     // The model's own variables may have changed since the study.
     if (isSwept && evaluate(spec, point) === undefined) return undefined;
     try {

@@ -11,6 +11,7 @@ import {
 } from "../../../derive/closed/algebra.ts";
 import type { System } from "../../../derive/closed/shorten.ts";
 import { paperLatex } from "../../../formula/equation.ts";
+import { BUILT_IN } from "../../../formula/expression.ts";
 
 /** The LaTeX of each name. */
 type Notation = Readonly<Record<string, string>>;
@@ -80,7 +81,7 @@ export function linesOf(system: System, notation: Notation): Record<string, stri
   const latex = (terms: readonly Term[]): string =>
     paperLatex(textOf(sum(terms)), {
       symbol: (name) => notation[name],
-      call: (name) => `\\operatorname{${name}}`,
+      call: (name) => (Object.hasOwn(BUILT_IN, name) ? "" : `\\operatorname{${name}}`),
     });
   const entries = Object.entries(system).map(([name, term]) => {
     const lines: Term[][] = [[]];
