@@ -16,6 +16,7 @@ import { changedSettings } from "../protocols/idle-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { factsOf } from "../protocols/system.ts";
 import { type AnyProtocol, requireHandlers } from "../simulation/protocol.ts";
+import type { RunResult } from "../simulation/timed/run.ts";
 import { type Cost, type CostValues, machineCosts, machineCostsOf } from "./costs.ts";
 import { type HandlerCost, withHandlerTimes } from "./handler-time.ts";
 import { clientsAt, sitesAt } from "./layout.ts";
@@ -62,6 +63,8 @@ export interface Subject {
   readonly seed: number;
   /** Number of events simulated so far. Searches are limited by events, so that their results are repeatable. */
   readonly spent: { events: number };
+  /** Returns the utilization of the resources that a run does not sample, such as locks and pipelines. */
+  readonly unsampledUse?: (system: SystemSpec, workload: WorkloadSpec, run: RunResult) => number;
   /** Reports progress and lets the event loop run. It throws if the derivation was canceled. */
   readonly pause: () => Promise<void>;
 }
@@ -170,7 +173,7 @@ export function leftOutOf({ system: { network, cpu, faults = [] }, workload }: S
     packetLoss: network.packetLoss,
     tcpSlowStart: network.tcpSlowStart,
     "the round trips of a payload that exceeds the TCP window": meanOf(workload.payload) > windowOf(network),
-    pacing: network.pacing === "bbr",
+    pacing: network.pacing === "bbr" && meanOf(workload.payload) > unsplitBytes(network),
     "the bursts of the arrivals": !["poisson", "deterministic", "closed"].includes(workload.arrivals.process),
     faults: faults.length > 0,
     "the CPU's stalls": cpu.stalls,

@@ -1,7 +1,7 @@
 /** Measures the mean latency and the capacity of a point by simulation. */
 import { linearRegression, mean, sampleVariance, shuffle } from "simple-statistics";
 import { randomStreams } from "../core/random/random.ts";
-import type { ArrivalSpec } from "../core/spec/system.ts";
+import type { ArrivalSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { OK } from "../simulation/timed/history.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { DEFAULT_LEVEL, type Interval, studentInterval } from "../statistics/interval.ts";
@@ -258,12 +258,17 @@ export function capacityOf(
 const LOAD_REQUESTS = 1000;
 
 /** Measures the utilization of the busiest resource at a rate. It is undefined if the run failed. */
-export const utilizationAt = (subject: Subject, point: Point, rate: number): number | undefined =>
-  ifAllowed(() =>
-    simulateRun(
-      protocolAt(subject, point),
-      systemAt(subject, point),
-      { ...workloadAt(subject, point), arrivals: { process: "poisson", rate } },
-      { seed: subject.seed, warmUp: LOAD_REQUESTS / 5, operations: LOAD_REQUESTS, history: "off" },
-    ),
-  )?.load?.busiest;
+export function utilizationAt(subject: Subject, point: Point, rate: number): number | undefined {
+  const found = ifAllowed(() => {
+    const system = systemAt(subject, point);
+    const workload: WorkloadSpec = { ...workloadAt(subject, point), arrivals: { process: "poisson", rate } };
+    const run = simulateRun(protocolAt(subject, point), system, workload, {
+      seed: subject.seed,
+      warmUp: LOAD_REQUESTS / 5,
+      operations: LOAD_REQUESTS,
+      history: "off",
+    });
+    return Math.max(run.load?.busiest ?? Number.NaN, subject.unsampledUse?.(system, workload, run) ?? 0);
+  });
+  return found === null || Number.isNaN(found) ? undefined : found;
+}

@@ -29,7 +29,8 @@ export function busiestText(rows: readonly StudyRow[]): string | undefined {
   const named = groups
     .slice(0, MAX_NAMED)
     .map(([name, { length }]) => `the ${name} at ${counted(length, "point")}`);
-  return `The busiest resource is ${listed(named)}`;
+  const others = groups.slice(MAX_NAMED).flatMap(([, own]) => own).length;
+  return `The busiest resource is ${listed([...named, ...(others > 0 ? [`others at ${counted(others, "point")}`] : [])])}`;
 }
 
 export function loadNotes(rows: readonly StudyRow[]): Note[] {

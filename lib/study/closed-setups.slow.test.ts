@@ -296,3 +296,8 @@ test("even arrivals have their own formulas, and a jitter of 0 shares those of t
   const jitter = await derived("raft", { rtt: "10 ms", rate: 10, nodes: 5 }, { jitter: [0, 0.3] });
   assert.match(assertHolds(jitter, 0.05), /commitLatency = pathDelay/);
 });
+
+test("a lock that limits the capacity is the busiest resource", async () => {
+  const result = await derived("mutex", {}, { load: [0.2, 0.6] }, { measure: "utilization" });
+  assertPredicts(result, "utilization", [0.2, 0.6], 0.12);
+});

@@ -11,6 +11,9 @@ import { largestErrorText } from "./largest-error.ts";
 const ORIGIN =
   "Derived from separate probes of the simulator, and not fitted to this sweep. Agreement is no independent evidence.";
 
+const COUNTS =
+  "The factor of a cost counts how often it occurs: in a latency, on the critical path from the request's arrival until its reply has left, and in a demand, per request at the busiest node.";
+
 /** How one formula fared at the points of the sweep. */
 interface Verdict {
   readonly text: string;
@@ -155,6 +158,7 @@ export function closedFormsHtml(result: ResultData, typeset: Typeset): string {
     const symbols = symbolsText(form, (tex, name) => typeset(tex, false, name), escapeHtml);
     const folded = [
       note(symbols),
+      note(escapeHtml(COUNTS)),
       ...after.map((text) => note(escapeHtml(text))),
       `<pre>${escapeHtml(form.text)}</pre>`,
     ];
@@ -178,7 +182,7 @@ export function closedFormsHtml(result: ResultData, typeset: Typeset): string {
 const commentedOut = (text: string): string => text.replace(/^(?=.)/gm, "% ");
 
 /** Writes the equations, their symbols, and their range for a paper. No setting appears by its name. */
-function forPaper({ latex, symbols, approximate = [] }: ClosedForm): string {
+function forPaper({ title, latex, symbols, approximate = [] }: ClosedForm, isOneOfMany: boolean): string {
   const plain = (text: string): string => latexText(withPrintUnits(text));
   const meanings = symbols.map(
     ({ tex, meaning, values }) =>
@@ -188,8 +192,10 @@ function forPaper({ latex, symbols, approximate = [] }: ClosedForm): string {
     range === "" || values ? [] : `${inDollars(tex)} = ${plain(range)}`,
   );
   return [
+    ...(isOneOfMany ? [`\\paragraph{${plain(title)}}`] : []),
     `\\begin{equation}\n${latex}\n\\end{equation}`,
     `{\\raggedright\n${meanings.join(";\n")}.`,
+    latexText(COUNTS),
     ...(approximate.length > 0 ? ["An equation with $\\approx$ has a fitted count."] : []),
     `Range: ${ranges.join(", ")}.\\par}`,
   ].join("\n");
@@ -197,11 +203,13 @@ function forPaper({ latex, symbols, approximate = [] }: ClosedForm): string {
 
 /** Returns the contents of `equations.tex`. Equations that the sweep refutes are comments, so that no paper prints them by accident. */
 export function closedFormsLatex(result: ResultData): string {
+  const isOneOfMany = Number(result.facts.closedForms?.length) > 1;
   const body = each(
     result,
     (form, { before, after, refuted }) => [
       commentedOut([headingOf(form), before, form.text, ...after].filter(Boolean).join("\n")),
-      form.latex && (refuted.length > 0 ? commentedOut(forPaper(form)) : forPaper(form)),
+      form.latex &&
+        (refuted.length > 0 ? commentedOut(forPaper(form, isOneOfMany)) : forPaper(form, isOneOfMany)),
     ],
     "\n",
   );

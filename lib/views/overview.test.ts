@@ -42,3 +42,7 @@ test("a utilization is in percent for people, and a fraction in CSV", () => {
   assert.match(String(result.record({ rate: 100 }, "utilization")), /^20(\.\d+)?%$/);
   assert.match(table.html(), /white-space:nowrap">20\.\d+ ± /);
 });
+
+test("the findings cover the points that the figure shows", () => {
+  assert.match(result.overview({ at: { rate: [100] }, x: "rate" }).findings[0], /differs at 1 of 1 point;/);
+});

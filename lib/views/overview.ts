@@ -10,15 +10,17 @@ import { counted } from "../core/words.ts";
 import type { Comparison } from "../measure/comparison/comparison.ts";
 import { modelLabel } from "../measure/comparison/model-names.ts";
 import { UTILIZATION } from "../measure/metrics/load-metrics.ts";
+import { referenceText } from "../measure/metrics/metrics.ts";
 import { withLoadModels } from "../results/load-models.ts";
 import { busiestText } from "../results/load-notes.ts";
 import type { ResultData } from "../results/result-data.ts";
+import type { StudyRow } from "../results/row.ts";
 import { withShownModels } from "../results/shown-models.ts";
 import { closedFormsHtml, closedFormsText, type Typeset } from "./closed-forms.ts";
 import { largestErrorText } from "./largest-error.ts";
 import { capitalized } from "./plots/figure-text.ts";
 import { defaultLoad, hasLoadPlot, type LoadPlotOptions, loadPlot } from "./plots/load-plot.ts";
-import { leadingMetric, studyPlot } from "./plots/main-figure.ts";
+import { leadingMetric, rowsAt, studyPlot } from "./plots/main-figure.ts";
 import { studyMetric } from "./plots/study-source.ts";
 
 /** What `StudyResult.overview` returns. A cell that ends with it shows all parts side by side. */
@@ -42,8 +44,8 @@ function judgment(name: string, found: readonly Comparison[], points: number): s
   return `${name} agrees at ${count("agrees")} ${of}${undecided}${largest}`;
 }
 
-function findingOn(result: ResultData, metric: string): string[] {
-  const { rows, study, facts } = result;
+function findingOn(result: ResultData, rows: readonly StudyRow[], metric: string): string[] {
+  const { study, facts } = result;
   const nameOf = ({ model: id }: Comparison): string => {
     if (facts.closedForms?.some(({ model }) => model === id)) return "the derived formula";
     const spec = study.compared.find(({ model }) => model.id === id);
@@ -59,12 +61,16 @@ function findingOn(result: ResultData, metric: string): string[] {
 
 export function findingsOf(
   given: ResultData,
-  { y, load = defaultLoad(given) }: LoadPlotOptions = {},
+  { y, load = defaultLoad(given), at }: LoadPlotOptions = {},
 ): string[] {
   const metrics = [...new Set([y ?? leadingMetric(given), load ?? []].flat())];
   const result = withShownModels(withLoadModels(given, metrics));
-  const busiest = busiestText(result.rows);
-  return [...metrics.flatMap((metric) => findingOn(result, metric)), ...(busiest ? [`${busiest}.`] : [])];
+  const rows = rowsAt(result, at);
+  const busiest = busiestText(rows);
+  return [
+    ...metrics.flatMap((metric) => findingOn(result, rows, metric)),
+    ...(busiest ? [`${busiest}.`] : []),
+  ];
 }
 
 /** Lists the user's own formulas. */
@@ -106,9 +112,13 @@ export const OVERVIEW_WIDTH = 700;
 const marked: Typeset = (latex, isDisplay, text) =>
   `<span class="tex${isDisplay ? "" : " inline"}" title="${escapeHtml(latex)}">${escapeHtml(text)}</span>`;
 
+/** Whether the figure of latency and load comes first. A sweep with a fault leads with its outage. */
+export const opensWithLoad = (result: ResultData): boolean =>
+  hasLoadPlot(result) && leadingMetric(result) === referenceText(result.mainMeasure);
+
 function figureOf(result: ResultData, options: LoadPlotOptions): Chart {
   const { load, titles, columns, ...shared } = options;
-  if (load !== undefined || hasLoadPlot(result))
+  if (load !== undefined || opensWithLoad(result))
     try {
       return loadPlot(result, options);
     } catch (error) {

@@ -45,6 +45,7 @@ function limitOf({ subject, typical, latency }: Screened): string | undefined {
       integer &&
       dimension === "one" &&
       value > 1 &&
+      messagesOf(withoutLimit(subject, { limit: name })) !== null &&
       Number(messagesOf(withSetting(subject, name, 1))) > MORE_MESSAGES * usual,
   )?.[0];
 }
@@ -56,7 +57,8 @@ function sharesTimer({ subject, typical }: Screened, timer: string, reads: numbe
   const point = { ...small, costs: { ...small.costs, [timer]: time } };
   const plan = { gaps: [4 * time, 4 * time, 4 * time, time / 2], latency: time };
   const [, , first, second] = ifAllowed(() => probe(subject, point, plan).latencies) ?? [];
-  return Math.abs((first - second) / time - 0.5) < 0.2;
+  // A time that a request meets more than once is work, and no timer.
+  return Math.abs((first - second) / time - 0.5) < 0.2 && first < 1.5 * time;
 }
 
 /** Returns null if requests that arrive together need as much work each as single ones. */

@@ -56,7 +56,7 @@ test("each cause gets one sentence with its number of points, and advice is a no
     ),
   );
   assert.deepEqual(sentences, [
-    "Warning: at 2 points (such as rate 3), measure 3 more.",
+    "Warning: at rate 3, measure 3 more (2 points have such a warning).",
     "Warning: at rate 4, wait.",
     "Note: at 3 points, use TCP.",
   ]);

@@ -75,7 +75,7 @@ function ofAllPoints(group: readonly Warning[]): Warning {
     ...first,
     message: isSame
       ? `at ${points}, ${unlabeled(first)}`
-      : `at ${points} (such as ${first.at?.label}), ${unlabeled(first)}`,
+      : `${first.message} (${points} have such a warning)`,
   };
 }
 

@@ -25,7 +25,7 @@ import { listed } from "../../core/words.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
 import { isTraced } from "../../results/breakdowns.ts";
 import type { ResultData } from "../../results/result-data.ts";
-import { findingsOf, OVERVIEW_WIDTH, overviewHtml } from "../overview.ts";
+import { findingsOf, OVERVIEW_WIDTH, opensWithLoad, overviewHtml } from "../overview.ts";
 import { parameterTitle, studyTitle } from "../plots/figure-text.ts";
 import { leadingMetric } from "../plots/main-figure.ts";
 import { LOAD_FIGURE } from "../plots/result-figure-set.ts";
@@ -99,7 +99,7 @@ export function reportPage(
 ): string {
   const { rows, facts } = result;
   const title = titleOf(result);
-  const first = LOAD_FIGURE in figures ? LOAD_FIGURE : Object.keys(figures)[0];
+  const first = LOAD_FIGURE in figures && opensWithLoad(result) ? LOAD_FIGURE : Object.keys(figures)[0];
   const names = [first ?? [], Object.keys(figures).filter((name) => name !== first)].flat();
   const findings = rows.length === 0 ? [] : findingsOf(result);
   const drawn = names.map((name, i) => {

@@ -16,7 +16,7 @@ import { checksum } from "../../files/written-files.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import { closedFormsLatex } from "../closed-forms.ts";
 import { hasFormulas } from "../overview.ts";
-import { defaultFigures, releasedFigures } from "../plots/result-figure-set.ts";
+import { defaultFigures, LOAD_FIGURE, releasedFigures } from "../plots/result-figure-set.ts";
 import { MEASURED_FILE, measuredCsv } from "../tables/measured-columns.ts";
 import { studyTable } from "../tables/study-table.ts";
 import { TextTable } from "../tables/text-table.ts";
@@ -186,6 +186,10 @@ function readOptions(folder: string, options: ExportOptions): readonly ResultFor
   return formats;
 }
 
+/** Three pairs of latency and load, which have six axes, are too many for a column. */
+const usualWidthOf = (name: string, { layout }: Figure): FigureWidth =>
+  name === LOAD_FIGURE && "xaxis6" in layout ? "two columns" : "column";
+
 /** Returns the width at which a user's chart is printed, or undefined if it has its own. */
 function printWidthOf(figure: Figure): FigureWidth | undefined {
   if (!isAsBuilt(figure) || figure.layout.width !== DEFAULT_WIDTH) return undefined;
@@ -203,7 +207,9 @@ async function draw(
   const jobs: ExportJob[] = [];
   for (const [name, given] of Object.entries(figures)) {
     const path = `figures/${name}`;
-    const width = options.figureWidth ?? (options.figures === undefined ? "column" : printWidthOf(given));
+    const width =
+      options.figureWidth ??
+      (options.figures === undefined ? usualWidthOf(name, given) : printWidthOf(given));
     try {
       const { figure, image } =
         width === undefined ? { figure: given, image: given } : printed("export", given, { width });

@@ -2,13 +2,16 @@
 import { UnstableError, UsageError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import { listed } from "../../core/words.ts";
+import { readDimension, sameDimension } from "../../formula/dimension.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
 import type { AnyPoint } from "./sweep-options.ts";
 
 export interface PointCurve {
   (point: AnyPoint): number | null | undefined;
-  /** The parameters that it is known to read. If those of the series are among them, each series gets a line. */
-  readonly reads?: readonly string[];
+  /** Whether each series needs its own line. Without it, the curve's values decide. */
+  readonly variesBySeries?: boolean;
+  /** True if it predicts the metric, so that a baseline or a transform applies to it. */
+  readonly isOfMetric?: boolean;
 }
 
 /** It lacks the call of a formula, so that the parameter of a plain function beside it gets its type. */
@@ -29,7 +32,11 @@ export const plainName = (name: string): string => name.replace(/[\s_]/g, "").to
  */
 export function outputFor(where: string, formula: FormulaCurve, name: string, dimension?: Dimension): string {
   const all = Object.keys(formula.outputs);
-  const alike = all.filter((one) => dimension === undefined || formula.outputs[one].dimension === dimension);
+  const alike = all.filter(
+    (one) =>
+      dimension === undefined ||
+      sameDimension(readDimension(where, formula.outputs[one].dimension), readDimension(where, dimension)),
+  );
   const choices = [
     alike.filter((one) => plainName(one) === plainName(name)),
     alike.filter((one) => plainName(one).includes(plainName(name))),

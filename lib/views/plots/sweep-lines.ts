@@ -14,7 +14,14 @@ import { type Curve, formulaAt, isFormula, outputFor } from "./curves.ts";
 import { pointLabel, valueLabel } from "./figure-text.ts";
 import { curveOf, denseSamples, type Sample } from "./model-curve.ts";
 import { type Rival, rowsFor } from "./rival-models.ts";
-import { groupRows, type ModelValue, type PlotMetric, type PlotRow, varyingIn } from "./source.ts";
+import {
+  groupRows,
+  type ModelValue,
+  type PlotMetric,
+  type PlotRow,
+  selectRows,
+  varyingIn,
+} from "./source.ts";
 import { CLUSTER_SIZES } from "./sweep-layout.ts";
 import { metricLabel } from "./sweep-legend.ts";
 import type { SweepContext } from "./sweep-plot.ts";
@@ -64,7 +71,7 @@ export function linesOf(context: SweepContext, rows: readonly PlotRow[]): Line[]
   return [...own, ...curves];
 }
 
-/** Builds the line of a caller's curve, or a line for each series if it reads their parameter. */
+/** Builds the line of a caller's curve, or a line for each series if its values differ between them. */
 function curveLines(
   context: SweepContext,
   rows: readonly PlotRow[],
@@ -74,7 +81,8 @@ function curveLines(
 ): Line[] {
   const where = `plot: the curve ${name}`;
   const [{ key, dimension }] = context.metrics;
-  const valueAt = ({ point, study }: PlotRow, changes: PointShape): unknown => {
+  const { baseline, transform } = context.options;
+  const plainAt = ({ point, study }: PlotRow, changes: PointShape): unknown => {
     const at = { ...point, ...changes };
     if (!isFormula(curve)) return curve(at);
     const read = (input: string, unit?: Dimension): unknown => {
@@ -82,10 +90,21 @@ function curveLines(
         return Number(at["load"]) * study.row.workload.load.capacity;
       return at[input] ?? (study && unit && inputAt(study.row, input, unit));
     };
-    return formulaAt(where, curve, outputFor(where, curve, key, dimension), read);
+    return formulaAt(where, curve, outputFor(where, curve, key, baseline ? undefined : dimension), read);
   };
-  const reads = isFormula(curve) ? Object.keys(curve.inputs) : (curve.reads ?? []);
-  const isOfSeries = context.series.some((one) => reads.includes(one));
+  const [base] = baseline ? selectRows(where, context.source, baseline, "baseline") : [];
+  const ofBase = Object.fromEntries(Object.keys(baseline ?? {}).map((one) => [one, base.point[one]]));
+  const valueAt = (row: PlotRow, changes: PointShape): unknown => {
+    const value = plainAt(row, changes);
+    if (typeof value !== "number" || !(isFormula(curve) || curve.isOfMetric)) return value;
+    const relative = base ? value / Number(plainAt(row, { ...changes, ...ofBase })) : value;
+    return transform ? transform(relative, { ...row.point, ...changes }) : relative;
+  };
+  const atFirstX = groupRows(rows, context.series).map(([row]) =>
+    valueOrUnstable(() => valueAt(row, { [context.x]: rows[0].point[context.x] }) as number),
+  );
+  const varies = (isFormula(curve) ? undefined : curve.variesBySeries) ?? new Set(atFirstX).size > 1;
+  const isOfSeries = context.series.length > 0 && varies;
   return groupRows(rows, isOfSeries ? context.series : []).map((group): Line => {
     let failure: string | undefined;
     const evaluate = (row: PlotRow, changes: PointShape): ModelValue =>

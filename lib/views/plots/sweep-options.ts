@@ -86,7 +86,7 @@ export interface SweepPlotOptions extends FigureWords {
   readonly model?: (point: AnyPoint, metric: string) => number | null | undefined;
   /**
    * Further lines, such as bounds or fits, by legend label. Each is a `formula`, or a function that takes and returns
-   * the columns' own units. A formula that reads the parameter of the series gets a line for each.
+   * the columns' own units. One whose values differ between the series gets a line for each.
    */
   readonly curves?: Readonly<Record<string, Curve>>;
   /**

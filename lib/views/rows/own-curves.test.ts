@@ -75,3 +75,39 @@ test("a curve that cannot be drawn says why", (context) => {
     /result in the unit of latency/,
   );
 });
+
+test("a formula's result may have any name, and a share may be in percent", () => {
+  const rows = [1, 2].map((nodes) => ({ nodes, "delay (ms)": nodes, "utilization (%)": 10 * nodes }));
+  const curves = (text: string) => ({ Law: formula(text) });
+  assertClose(
+    endsOf(
+      plot(rows, { x: "nodes", y: "delay (ms)", series: false, curves: curves("delay = nodes * 1 ms") }),
+    ),
+    [1, 2],
+  );
+  const load = {
+    x: "nodes",
+    y: "utilization (%)",
+    series: false,
+    curves: curves("utilization = nodes / 10"),
+  } as const;
+  assertClose(endsOf(plot(rows, load)), [10, 20]);
+});
+
+const bySize = ["small", "large"].flatMap((size, i) =>
+  [1, 2].map((nodes) => ({ size, copies: 1 + 2 * i, nodes, "latency (ms)": (1 + 2 * i) * nodes })),
+);
+const OF_SIZES = { x: "nodes", y: "latency (ms)", series: "size" };
+
+test("a function that differs between the series has a line for each, also in a scatter plot", () => {
+  const curves = { Own: (point: Readonly<Record<string, number>>) => point["copies"] * point["nodes"] };
+  for (const scatter of [false, true])
+    assertClose(endsOf(plot(bySize, { ...OF_SIZES, curves, scatter })), [1, 2, 3, 6]);
+  assertClose(endsOf(plot(bySize, { ...OF_SIZES, curves: { Same: (point) => point["nodes"] } })), [1, 2]);
+});
+
+test("a baseline and a transform apply to a formula", () => {
+  const rows = rowsIn("latency (ms)", 1e-3);
+  assertClose(endsOf(plot(rows, { curves: { Law: law }, baseline: { nodes: 3 } })), [1, 7 / 3]);
+  assertClose(endsOf(plot(rows, { curves: { Law: law }, transform: (value) => 2 * value })), [6, 14]);
+});

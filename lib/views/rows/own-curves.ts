@@ -17,6 +17,7 @@ export interface ConvertedRows {
   readonly meanings: Readonly<Record<string, Meaning>>;
   /** The columns that tell points apart. */
   readonly keys: readonly string[];
+  readonly x: string;
   readonly y: string;
 }
 
@@ -76,9 +77,7 @@ function ofFormula(where: string, formula: FormulaCurve, chart: ConvertedRows): 
     };
     return formulaAt(where, formula, output, read) / Number(factors.get(y));
   };
-  return Object.assign(curve, {
-    reads: Object.keys(formula.inputs).flatMap((name) => columns.get(plainName(name)) ?? []),
-  });
+  return curve;
 }
 
 /** Returns the typical factor by which a curve misses the rows, which is at least 1. */
@@ -92,6 +91,23 @@ function missOf(
     return Math.abs(Math.log(Number(value) / Number(numberIn(row, y))));
   });
   return Math.exp(misses.filter(Number.isFinite).sort((a, b) => a - b)[misses.length >> 1]);
+}
+
+/** Most rows at which a curve is tried. */
+const MAX_TRIED = 50;
+
+/** Whether a curve's value at one x depends on the other cells of a row. */
+function readsOthers(curve: PointCurve, { rows, x }: ConvertedRows): boolean {
+  const stride = Math.ceil(rows.length / MAX_TRIED);
+  const values = rows
+    .filter((_, i) => i % stride === 0 || i === rows.length - 1)
+    .map((row) => {
+      const cells = Object.fromEntries(
+        namesOf([row]).map((name) => [name, numberIn(row, name) ?? row[name]]),
+      );
+      return orElse([DomainError], undefined, () => curve({ ...cells, [x]: numberIn(rows[0], x) }));
+    });
+  return new Set(values.filter(Number.isFinite)).size > 1;
 }
 
 /** Returns the options `curves` and `model`, as functions of a point in the units of the axes. */
@@ -126,9 +142,11 @@ export function curvesOnAxes(
   };
   const onAxes = (curve: NonNullable<typeof curves>[string], label: string): typeof curve => {
     if (typeof curve !== "function") return curve;
-    if (!isFormula(curve)) return checked(`the curve ${label}`, curve);
-    const own = ofFormula(`${where}: the curve ${label}`, curve, chart);
-    return Object.assign((point: AnyPoint) => own(complete(point)), { reads: own.reads ?? [] });
+    const ofLaw = isFormula(curve) && ofFormula(`${where}: the curve ${label}`, curve, chart);
+    const drawn: PointCurve = ofLaw
+      ? (point) => ofLaw(complete(point))
+      : checked(`the curve ${label}`, curve as PointCurve);
+    return Object.assign(drawn, { variesBySeries: readsOthers(drawn, chart), isOfMetric: Boolean(ofLaw) });
   };
   return {
     ...(curves && { curves: mapValues(curves, onAxes) }),

@@ -136,7 +136,7 @@ export function plotOwn(
   const { rows, meanings, notes, options } = withUnits(placed, x, y, asked);
   const lacking = timed.length - placed.length;
   const keys = namesOf(rows).filter((name) => [along, ...named, ...lines].includes(name));
-  const curves = curvesOnAxes(WHERE, asked, { given: placed, rows, meanings, keys, y: y[0] });
+  const curves = curvesOnAxes(WHERE, asked, { given: placed, rows, meanings, keys, x, y: y[0] });
   const source = rowSource(rows, {
     keys,
     ...{ y, meanings: { ...meanings, ...elapsed } },

@@ -83,7 +83,14 @@ function valuesOf(program: ts.Program, path: string): Map<string, ts.Type> {
   for (const exported of checker.getExportsOfModule(entryPoint)) {
     const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
     if (!(symbol.flags & ts.SymbolFlags.Value)) continue;
-    const type = checker.getTypeOfSymbol(symbol);
+    // Nobody can call the constructor of a class that is exported as a type, so only its instances count.
+    // Those of a generic class can be compared only through the constructor.
+    const instance = checker.getDeclaredTypeOfSymbol(symbol);
+    const isInstance =
+      exported.declarations?.some(ts.isTypeOnlyImportOrExportDeclaration) &&
+      instance.isClassOrInterface() &&
+      instance.typeParameters === undefined;
+    const type = isInstance ? instance : checker.getTypeOfSymbol(symbol);
     values.set(exported.name, type);
     if (!isGroup(checker, type)) continue;
     for (const member of type.getProperties())
@@ -124,7 +131,10 @@ export function compareDeclarations(root: string, released: Declarations, curren
     .sort((a, b) => (a < b ? -1 : 1));
   const lines = libraryLines(program, entryPoints[1]);
   if (names.length === 0) return { lines, breaks: [] };
-  const reasons = reasonsOf(names, { host, options, texts }, root, program);
+  const instances = new Set(
+    names.filter((name) => before.get(name)?.symbol?.name === name && before.get(name)?.isClassOrInterface()),
+  );
+  const reasons = reasonsOf(names, { host, options, texts }, root, program, instances);
   const breaks = names.map((name, i) => ({ name, reason: after.has(name) ? reasons[i] : GONE }));
   return { lines, breaks };
 }
@@ -138,11 +148,14 @@ function reasonsOf(
   { host, options, texts }: Host,
   root: string,
   old: ts.Program,
+  instances: ReadonlySet<string>,
 ): string[] {
   const access = (area: string, name: string): string =>
     name.split(".").reduce((object, member) => `${object}[${JSON.stringify(member)}]`, area);
-  const lines = names.map(
-    (name, i) => `export const c${i}: typeof ${access(VERSIONS[0], name)} = ${access(VERSIONS[1], name)};`,
+  const lines = names.map((name, i) =>
+    instances.has(name)
+      ? `export const c${i}: ${VERSIONS[0]}.${name} = {} as ${VERSIONS[1]}.${name};`
+      : `export const c${i}: typeof ${access(VERSIONS[0], name)} = ${access(VERSIONS[1], name)};`,
   );
   const head = VERSIONS.map((area) => `import * as ${area} from "./${area}/index.ts";`);
   const path = `${root}/checks.ts`;

@@ -11,6 +11,7 @@ import { type Subject, subjectOf } from "../../../derive/subject.ts";
 import type { EquationModel } from "../../../formula/short-equations.ts";
 import type { Case } from "../../../measure/comparison/bound-inputs.ts";
 import { UTILIZATION } from "../../../measure/metrics/load-metrics.ts";
+import { unsampledDemands, unsampledUse } from "../../../measure/planning/offered-load.ts";
 import { gapsOf } from "./gaps.ts";
 import { type Naming, type WrittenForm, writtenForm } from "./written-form.ts";
 
@@ -91,6 +92,12 @@ async function nextGroup(
   }
 }
 
+const busiestUnsampled: NonNullable<Subject["unsampledUse"]> = (system, workload, { throughput, load }) =>
+  Math.max(
+    0,
+    ...unsampledDemands(system, workload).map((demand) => unsampledUse(demand, throughput, load) || 0),
+  );
+
 /** @throws DomainError, before any work, if no point can have closed forms */
 export async function closedForms(cases: readonly Case[], request: Request): Promise<Group[]> {
   const stated = new Map<Subject, Case>();
@@ -98,7 +105,7 @@ export async function closedForms(cases: readonly Case[], request: Request): Pro
   for (const one of cases) {
     const subject = subjectAt(one, request.pause);
     if (typeof subject === "string") excluded.set(subject, [...(excluded.get(subject) ?? []), one]);
-    else stated.set(subject, one);
+    else stated.set({ ...subject, unsampledUse: busiestUnsampled }, one);
   }
   const derivable = [...stated.values()];
   const open = new Map(withOneSharing([...stated.keys()]).map((subject, i) => [subject, derivable[i]]));

@@ -73,7 +73,9 @@ export const fitsColumn = (term: Term, notation: Notation): boolean =>
 export function partToName(term: Term, notation: Notation): Term | undefined {
   const [widest] = [...partsOf(term)].sort((a, b) => widthOf(b, notation) - widthOf(a, notation));
   if (widest === undefined || widest.kind === "symbol") return undefined;
-  return fitsColumn(widest, notation) ? widest : partToName(widest, notation);
+  // The name of a fitted count keeps its mark.
+  const whole = widest.kind === "call" && widest.name === APPROXIMATE ? widest.args[0] : widest;
+  return fitsColumn(whole, notation) ? widest : partToName(widest, notation);
 }
 
 /** Returns the lines of an `aligned` environment for each equation. A long sum continues on further lines. */
