@@ -14,6 +14,8 @@ export interface MetricInfo {
   readonly better?: Direction;
   /** True for a fraction of the time, whose confidence interval ends at 1. */
   readonly isUtilization?: true;
+  /** True for any other fraction that text and charts show in percent. */
+  readonly inPercent?: boolean;
   /** True if it rises with the rate of requests, whatever their latency. */
   readonly followsRate?: true;
   /** True for a fraction of requests that were rejected. A target on it permits rejections. */

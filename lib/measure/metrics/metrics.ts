@@ -12,7 +12,12 @@ import type { SystemSpec } from "../../core/spec/system.ts";
 import { findProtocol, protocolIndex } from "../../protocols/index.ts";
 import { ownProtocols } from "../../protocols/registry.ts";
 import type { MetricSuffixes } from "../../protocols/settings/names.ts";
-import { deploymentInfo, endpointLatency, endpointOfMeasure } from "../../simulation/deployment.ts";
+import {
+  deploymentInfo,
+  endpointLatency,
+  endpointOfMeasure,
+  isServiceUtilization,
+} from "../../simulation/deployment.ts";
 import { QUANTITY_SUFFIXES } from "../../simulation/processes/model.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
@@ -205,9 +210,15 @@ export const hasQuantiles = (name: string): boolean =>
 export const isCountedShare = (name: string, protocols: readonly string[]): boolean =>
   metricInfo(name, protocols)?.isShare === true;
 
+/** Whether a metric is a utilization, or another fraction that is shown like one. */
+export function isBusyShare(name: string, protocols: readonly string[]): boolean {
+  const info = metricInfo(name, protocols);
+  return Boolean(info?.isUtilization || info?.inPercent) || isServiceUtilization(name);
+}
+
 /** Whether text for people shows a metric in percent. */
 export const isInPercent = (name: string, protocols: readonly string[]): boolean =>
-  isCountedShare(name, protocols) || metricInfo(name, protocols)?.isUtilization === true;
+  isCountedShare(name, protocols) || isBusyShare(name, protocols);
 
 /** Lists the names of all metrics, with those of user-defined protocols last. */
 export const metricNames = (): string[] => [

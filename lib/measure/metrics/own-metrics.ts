@@ -15,6 +15,7 @@ export function ownMetric(name: string, measure: OwnMeasure, quantity?: Quantity
   const isOnce = moment !== undefined || isPerRun || quantity?.kind === "result";
   return {
     ...(isCost && { better: "lower" }),
+    ...(quantity?.isAutomatic && name.includes(".utilization") && { inPercent: true }),
     ...declared,
     source: isObserved ? "samples" : isOnce ? "run" : "counters",
     canGrow: quantity ? canGrow(name, quantity) : isObserved && measure.dimension === "time",

@@ -297,6 +297,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
     busiestWorkers: {
       dimension: "one",
       title: "worker utilization, busiest server",
+      inPercent: true,
       better: "lower",
       meaning:
         "mean fraction of the busiest server's workers that are in use, including those blocked on calls",

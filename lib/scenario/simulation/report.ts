@@ -17,7 +17,7 @@ import { mayLimit } from "../../measure/diagnosis/resources.ts";
 import { scheduleNotes } from "../../measure/diagnosis/schedule-notes.ts";
 import { percentSpan } from "../../measure/diagnosis/span-text.ts";
 import { warningSentences } from "../../measure/diagnosis/warning-text.ts";
-import { GENERAL_NAMES, isCountedShare, LATENCY_NAMES, metricInfo } from "../../measure/metrics/metrics.ts";
+import { GENERAL_NAMES, isBusyShare, isCountedShare, LATENCY_NAMES } from "../../measure/metrics/metrics.ts";
 import { timesOf } from "../../measure/planning/plan.ts";
 import { configurationsOf } from "../../protocols/given-settings.ts";
 import { offeredRateNotes } from "../../results/load-notes.ts";
@@ -310,7 +310,7 @@ function measureLines(measures: readonly ShownMetric[], protocol: string, isUnst
   const shown = measures.filter(({ name, estimate }) => estimate.mean !== 0 || !GENERAL_NAMES.includes(name));
   const rows = shown.map(({ name, title, dimension, estimate, quantiles, isIsolated }) => {
     const whole = measures.find((other) => other.name === readGroupMetric(name)?.latency);
-    const unit = metricInfo(name, [protocol])?.isUtilization
+    const unit = isBusyShare(name, [protocol])
       ? PERCENT
       : columnUnit(dimension, [(whole?.estimate ?? estimate).mean]);
     const instead = (text: string): string[] => [title, text, ...labels.map(() => ""), String(estimate.n)];

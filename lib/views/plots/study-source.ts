@@ -20,6 +20,7 @@ import { sharesText } from "../../measure/estimation/requests.ts";
 import { withKnownCapacities } from "../../measure/execution/capacities.ts";
 import {
   hasQuantiles,
+  isBusyShare,
   isCountedShare,
   LATENCY_NAMES,
   type MeasureReference,
@@ -167,7 +168,7 @@ export function studyMetric(where: string, name: string, rows: readonly StudyRow
     statistic,
     dimension: metricInfo(reference.measure, protocols).dimension,
     isShare: isCountedShare(reference.measure, protocols),
-    isUtilization: metricInfo(reference.measure, protocols).isUtilization === true,
+    isUtilization: isBusyShare(reference.measure, protocols),
     ...(protocols.some((one) => ownProtocol(one)?.protocol.measures?.[reference.measure]) && {
       label: quantity,
     }),

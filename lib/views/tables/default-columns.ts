@@ -18,7 +18,7 @@ import { digits, type TableColumn } from "./text-table.ts";
 const isLatency = ({ measure }: MeasureReference): boolean => (LATENCY_NAMES as string[]).includes(measure);
 
 /** Whether the client latency was put before the commit latency, which then adds little to a wide table. */
-const leadsAtClient = ({ facts: { measures, settings } }: ResultData): boolean =>
+export const leadsAtClient = ({ facts: { measures, settings } }: ResultData): boolean =>
   settings.measures === null &&
   measures.slice(0, 2).map(referenceText).join() === "clientLatency,commitLatency";
 

@@ -29,7 +29,7 @@ import { simulatedAt } from "../../results/row-estimates.ts";
 import { neverName, readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import { defaultColumns, limitColumn, rateColumn } from "./default-columns.ts";
+import { defaultColumns, leadsAtClient, limitColumn, rateColumn } from "./default-columns.ts";
 import { loadColumns, unjudgedNotes } from "./load-columns.ts";
 import { type Comparisons, measuredColumns, percentileNotes, predictionCells } from "./measured-columns.ts";
 import { screenNotes } from "./screen-notes.ts";
@@ -102,6 +102,11 @@ export function shownMeasures(
   return [...new Set(names)].map((text) => readMetric("study: table", text));
 }
 
+const differsIn =
+  (reference: MeasureReference) =>
+  ({ comparisons }: StudyRow): boolean =>
+    comparisons.some(({ measure, verdict }) => measure === referenceText(reference) && verdict === "differs");
+
 /** Builds the main table: each point's estimates, with each model's prediction, error, and verdict. */
 export function resultTable(
   result: ResultData,
@@ -132,11 +137,25 @@ export function resultTable(
         reference === firstLatency,
         result.study.compared,
       );
-      return [
+      const measured = measuredColumns(lines, referenceText(reference), unit);
+      const own = [
         spread(simulated, "not simulated"),
         ...others.map((column) => spread(column)),
-        ...measuredColumns(lines, referenceText(reference), unit),
+        ...measured,
       ];
+      const isSecond =
+        measures === undefined && referenceText(reference) === "commitLatency" && leadsAtClient(result);
+      const isSpare = isSecond && measured.length === 0 && !rows.some(differsIn(reference));
+      return isSpare
+        ? own.map(
+            ({ heading, align, cells }): Column => ({
+              heading,
+              ...(align && { align }),
+              cells,
+              spared: "second latency",
+            }),
+          )
+        : own;
     }),
   ];
   const last = [

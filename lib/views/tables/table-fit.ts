@@ -9,6 +9,7 @@ const SPARED = [
   "runs",
   "name of a model",
   "repeated state",
+  "second latency",
   "unit of a model",
   "error of a load",
   "verdict on a load",

@@ -348,6 +348,7 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
     busyShare: {
       dimension: "one",
       title: "GPU utilization",
+      inPercent: true,
       better: "lower",
       meaning: "fraction of time that a server's GPU is running a step, averaged over the servers",
       of: (nodes, seconds) => countOf(nodes, "busy") / (nodes.length - 1) / seconds,
