@@ -7,12 +7,14 @@ import { createHash } from "node:crypto";
 import {
   closeSync,
   existsSync,
+  fchmodSync,
   fsyncSync,
   mkdirSync,
   openSync,
   readFileSync,
   renameSync,
   rmSync,
+  statSync,
   writeSync,
 } from "node:fs";
 import { dirname } from "node:path";
@@ -309,13 +311,18 @@ export function writeNotebook(path: string, notebook: Notebook): void {
   publishFile(path, notebookText(notebook));
 }
 
-/** Writes a file atomically and synchronously: writes a temporary file, fsyncs it, and renames it. */
+const PERMISSIONS = 0o777;
+
+/** Writes a file atomically and synchronously: writes a temporary file, fsyncs it, and renames it. It keeps its permissions. */
 export function publishFile(path: string, content: string): void {
   const temporary = `${path}.${process.pid}.tmp`;
   try {
     mkdirSync(dirname(path), { recursive: true });
-    const file = openSync(temporary, "w");
+    const mode = statSync(path, { throwIfNoEntry: false })?.mode;
+    // A private file must not be readable even while it is written.
+    const file = openSync(temporary, "w", mode === undefined ? undefined : mode & PERMISSIONS);
     try {
+      if (mode !== undefined) fchmodSync(file, mode & PERMISSIONS);
       const bytes = Buffer.from(content, "utf8");
       for (let at = 0; at < bytes.length; ) at += writeSync(file, bytes, at);
       fsyncSync(file);

@@ -9,6 +9,7 @@ import { DataError, UsageError } from "../../lib/core/errors.ts";
 import { useKillable } from "../../lib/runs/killable.ts";
 import type { ModelQuery } from "../../lib/scenario/model-query.ts";
 import { protolabVersion } from "../../lib/views/export/version.ts";
+import { groupItems, groupOf } from "./command-groups.ts";
 import type { CheckFlags } from "./commands/check.ts";
 import { toUsageError } from "./commands/command-errors.ts";
 import type { CoverageFlags } from "./commands/coverage.ts";
@@ -112,11 +113,9 @@ const EXIT_CODES =
 
 const FIRST_EXAMPLES = [
   "lab",
+  "sweep raft --over nodes=3,5,9 --over rate=1000/s,5000/s --model derived",
   "simulate raft nodes=5 rtt=10ms",
-  "sweep raft --over nodes=3,5,7 measure=capacity",
 ];
-
-const MAINTAINER_COMMANDS = ["policies", "coverage", "bench"];
 
 /** Builds the command tree. Parsing a command line passes the selected action to `choose`. */
 export function buildProgram(terminal: Terminal, choose: Choose): Command {
@@ -133,7 +132,7 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
     return program
       .command(usage)
       .description(summary)
-      .helpGroup(MAINTAINER_COMMANDS.includes(name) ? "Commands for maintainers:" : "Commands:")
+      .helpGroup(groupOf(name))
       .helpOption("--help", "print this help")
       .addHelpText("before", examplesHelp(examples))
       .addHelpText("after", Object.hasOwn(JSON_SHAPES, name) ? fields : "");
@@ -159,7 +158,7 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
       throw toUsageError(command, error);
     });
     command.configureOutput({ writeOut: terminal.out, writeErr: terminal.err, outputError: () => {} });
-    command.configureHelp({ optionDescription });
+    command.configureHelp({ optionDescription, ...(command === program && { groupItems }) });
   }
   return program;
 }

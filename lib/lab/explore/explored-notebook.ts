@@ -183,6 +183,27 @@ const code = (id: string, source: string, tags?: readonly string[]): Cell => ({
   outputs: [],
 });
 
+const FIRST_SWEEP = `import { scenario, study } from "protolab";
+
+// Describe the system once. "npx protolab protocols raft" lists its settings.
+const raft = scenario("raft", { transport: "tcp", rtt: "2 ms", payload: "16 kB" });
+
+// Simulate every combination, and derive closed forms for the latency and the load.
+const result = await study(raft)
+  .sweep({ nodes: [3, 5, 9], bandwidth: ["400 Mbit/s", "1 Gbit/s"], rate: [30, 120, 200] })
+  .compareWith("derived")
+  .run({ seed: 1 });
+
+// A cell shows its last value: here the figure, the formulas, and how far they are off.
+result.overview();`;
+
+/** Creates a notebook with a sweep, its closed forms, and their figure. */
+export const sweepNotebook = (): Notebook =>
+  newNotebook([
+    code("sweep", FIRST_SWEEP),
+    code("table", "// The numbers, with their confidence intervals\nresult;"),
+  ]);
+
 /** Creates a notebook that only imports Protolab. */
 export const emptyNotebook = (): Notebook =>
   newNotebook([code("import", 'import { scenario, study } from "protolab";'), code("first", "")]);

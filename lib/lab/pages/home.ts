@@ -124,7 +124,11 @@ const card = ({ question, query, picture: src }: StoryCard): HTMLElement =>
     {},
     element("a", { class: "card", href: `/explore?${query}` }, element("strong", {}, question), picture(src)),
   );
-const create = (): void => void openCreated("new", {}).catch(complain);
+
+function newButton(text: string, isBlank: boolean): HTMLElement {
+  const click = (): void => void openCreated("new", { isBlank }).catch(complain);
+  return element("button", { type: "button", on: { click } }, text);
+}
 
 document.title = "Protolab";
 document.body.append(
@@ -141,7 +145,8 @@ document.body.append(
       { class: "filter" },
       element("label", { for: "filter" }, "Search notebooks"),
       filter,
-      element("button", { type: "button", on: { click: create } }, "New notebook"),
+      newButton("New notebook", false),
+      newButton("Blank notebook", true),
     ),
     questions,
     element("h2", {}, "Stories"),

@@ -390,7 +390,18 @@ container.addEventListener("click", (event) => {
   event.preventDefault();
   followLink(notebookPath(), href).catch(complain);
 });
-const main = element("main", {}, bar, element("div", { class: "notebook" }, file.box, container));
+function append(type: CellView["type"]): void {
+  const last = list.cells.at(-1);
+  if (last !== undefined) list.select(last);
+  list.add(make({ type }));
+}
+const adders = element(
+  "div",
+  { class: "adders" },
+  button("Add code", () => append("code")),
+  button("Add text", () => append("markdown")),
+);
+const main = element("main", {}, bar, element("div", { class: "notebook" }, file.box, container, adders));
 document.body.append(navigationBar("notebook"), main);
 listenForKeys(list, commands, save);
 notebook

@@ -1,6 +1,6 @@
 /** Reads and saves a notebook's file, and detects edits that were made outside the page. */
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { accessSync, constants, existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, relative } from "node:path";
 import { DataError } from "../../core/errors.ts";
 import { OutputFolder } from "../../files/output-folder.ts";
@@ -31,11 +31,17 @@ export const readBased = (file: string): BasedNotebook => ({
 export const fileHolds = (file: string, notebook: Notebook): boolean =>
   attempt(() => notebookText(readNotebook(file))) === notebookText(notebook);
 
+/** Whether nobody may write a file, or this user may not. A rename would replace it all the same. */
+function isReadOnly(file: string): boolean {
+  const isWritable = attempt(() => accessSync(file, constants.W_OK) === undefined) === true;
+  return !isWritable || (statSync(file).mode & 0o222) === 0;
+}
+
 /**
  * Saves a notebook, unless the file already has it.
  *
  * @param seen the hash of the file as the page last saw it. If it is null, the file is backed up and replaced.
- * @throws HttpError if the file has changed since then
+ * @throws HttpError if the file has changed since then, or is read-only
  * @throws DataError if the file cannot be written
  */
 export function saveNotebook(file: string, notebook: Notebook, seen: string | null): SavedNotebook {
@@ -46,6 +52,7 @@ export function saveNotebook(file: string, notebook: Notebook, seen: string | nu
       409,
       `the file ${exists ? "has changed since this page read it" : "no longer exists"}`,
     );
+  if (seen !== null && exists && isReadOnly(file)) throw new HttpError(409, "the file is read-only");
   const [folder, name] = [dirname(file), basename(file)];
   try {
     const backup = seen === null && exists ? new OutputFolder(folder).keepCopy(name) : undefined;

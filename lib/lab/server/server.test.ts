@@ -299,6 +299,13 @@ test("each new notebook gets its own file, and opens", async () => {
   assert.match((await ask(`/api/notebook?path=${second}`)).text, /import { scenario, study }/);
 });
 
+test("a new notebook has a sweep, unless it is to be blank", async () => {
+  for (const isBlank of [false, true]) {
+    const { path } = JSON.parse((await ask("/api/new", { method: "POST", body: { isBlank } })).text);
+    assert.equal(readFileSync(join(folder, path), "utf8").includes("result.overview()"), !isBlank);
+  }
+});
+
 test("a rename keeps the notebook's folder, and rejects a taken or unusable name", async () => {
   for (const name of ["old", "taken"]) writeNotebook(join(folder, "sub", `${name}.ipynb`), notebook);
   const rename = (name: unknown): Promise<Reply> =>

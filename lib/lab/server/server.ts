@@ -267,7 +267,7 @@ class Routes {
       case "POST /api/rename":
         return json(this.#rename(path, await bodyOf(request)));
       case "POST /api/new":
-        return json(await this.#create());
+        return json(await this.#create(await bodyOf(request)));
       case "GET /plotly.js":
         return { type: TYPES.js, content: plotlyFile("plotly-strict.min.js") };
       case "POST /api/copy":
@@ -359,11 +359,12 @@ class Routes {
     return { path: this.#folder.nameOf(file) };
   }
 
-  /** Creates a notebook that only imports Protolab. */
-  async #create(): Promise<object> {
-    const { emptyNotebook } = await import("../explore/explored-notebook.ts");
+  /** Creates a notebook with a first sweep, or a blank one. */
+  async #create(body: unknown): Promise<object> {
+    const { emptyNotebook, sweepNotebook } = await import("../explore/explored-notebook.ts");
+    const { isBlank = false } = (body ?? {}) as { readonly isBlank?: boolean };
     const file = this.#folder.unusedPath("untitled", ".ipynb");
-    writeNotebook(file, emptyNotebook());
+    writeNotebook(file, isBlank ? emptyNotebook() : sweepNotebook());
     return { path: this.#folder.nameOf(file) };
   }
 

@@ -8,7 +8,7 @@ import { LONG, skip, withLab } from "./lab.fixture.ts";
 test("a new notebook in the workbench draws any Plotly figure", { skip }, () =>
   withLab(async (lab) => {
     const page = await lab.open(lab.address);
-    await page.click("text=New notebook", { timeout: LONG });
+    await page.click("text=Blank notebook", { timeout: LONG });
     await page.locator(".cm-content").last().click({ timeout: LONG });
     await page.keyboard.insertText('({ data: [{ type: "pie", values: [1, 3] }], layout: {} })');
     await page.keyboard.press("Control+Enter");

@@ -116,7 +116,7 @@ export async function fromBlankPageToApp(t: TestContext, folder: string): Promis
   ];
   writeFileSync(rates, "rate\n100\n200\n300\n");
   await editor.goto(address);
-  await editor.getByText("New notebook").click();
+  await editor.getByText("Blank notebook").click();
   await editor.waitForSelector(".cell");
   await rename(editor, folder);
   await write(editor);
