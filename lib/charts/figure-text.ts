@@ -53,6 +53,9 @@ export const MISSING_NOTE: unique symbol = Symbol.for("protolab.missingNote");
 /** The key that says whether the series need the name of their parameter even if their own names are words. */
 export const NAMES_SERIES: unique symbol = Symbol.for("protolab.namesSeries");
 
+/** The key that says that the points are a user's own rows, which may be simulated or measured. */
+export const OF_ANY_ORIGIN: unique symbol = Symbol.for("protolab.ofAnyOrigin");
+
 /** The key of the short forms of an input's statements, for a caption that would be too long. */
 export const SHORT_FORMS: unique symbol = Symbol.for("protolab.shortForms");
 
@@ -121,6 +124,7 @@ export interface FrameText {
   readonly [MISSING_NOTE]?: string;
   readonly [SHORT_FORMS]?: readonly ShortForm[];
   readonly [NAMES_SERIES]?: boolean;
+  readonly [OF_ANY_ORIGIN]?: boolean;
   readonly [LEVEL_NOTE]?: string;
   readonly [BARS_NOTE]?: (marks: string) => string;
   readonly [CAVEATS]?: readonly string[];

@@ -48,7 +48,7 @@ export const FIELD = {
   windowDelay: [
     ...sub("R", "window"),
     "time",
-    "round trip of the busiest TCP connection, times its copies of a payload per request",
+    "time for which a payload stays unacknowledged on the busiest TCP connection, averaged over all requests",
   ],
   tcpWindow: ["w", "w", "size", "TCP window"],
   packetFactor: ["k", "k", "one", "bytes on the wire per byte of a message, with the packets' headers"],

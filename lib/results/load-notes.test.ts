@@ -8,7 +8,12 @@ test("the busiest resources account for every point, the most frequent first", (
     busiestText(
       [...names].map(
         (busiest) =>
-          ({ busiest, measures: { utilization: {} }, system: { protocol: "raft" } }) as unknown as StudyRow,
+          ({
+            point: {},
+            busiest,
+            measures: { utilization: {} },
+            system: { protocol: "raft" },
+          }) as unknown as StudyRow,
       ),
     );
   assert.equal(textOf("aa"), "The busiest resource is the a");

@@ -16,19 +16,27 @@ const FAR = 5e-3;
 /** Most resources that a note names. */
 const MAX_NAMED = 3;
 
-/** Names the busiest resource. If the rows differ in it, the most frequent ones come with their numbers of points. */
-export function busiestText(rows: readonly StudyRow[]): string | undefined {
-  const resources = rows.flatMap(({ measures, system, busiest, bottleneck }) =>
-    measures[UTILIZATION] &&
-    loadAmong([{ measure: UTILIZATION, statistic: "mean" }], system.protocol).length > 0
-      ? (busiest ?? bottleneck?.resource ?? [])
-      : [],
-  );
-  const groups = [...groupBy(resources, (one) => one)].sort(([, a], [, b]) => b.length - a.length);
+const busiestIn = ({ measures, system, busiest, bottleneck }: StudyRow): string | undefined =>
+  measures[UTILIZATION] &&
+  loadAmong([{ measure: UTILIZATION, statistic: "mean" }], system.protocol).length > 0
+    ? (busiest ?? bottleneck?.resource)
+    : undefined;
+
+/** Names the busiest resource. If the rows differ in it, it names each system's, or else counts the points of each. */
+export function busiestText(all: readonly StudyRow[]): string | undefined {
+  const rows = all.filter(busiestIn);
+  const groups = [...groupBy(rows, busiestIn)].sort(([, a], [, b]) => b.length - a.length);
   if (groups.length < 2) return groups[0] && `The busiest resource is the ${groups[0][0]}`;
+  const systemsIn = (own: readonly StudyRow[]): string[] => [
+    ...new Set(own.map(({ point }) => String(point["system"]))),
+  ];
+  const isBySystem = groups.flatMap(([, own]) => systemsIn(own)).length === systemsIn(rows).length;
   const named = groups
     .slice(0, MAX_NAMED)
-    .map(([name, { length }]) => `the ${name} at ${counted(length, "point")}`);
+    .map(
+      ([name, own]) =>
+        `the ${name} ${isBySystem ? `in ${listed(systemsIn(own))}` : `at ${counted(own.length, "point")}`}`,
+    );
   const others = groups.slice(MAX_NAMED).flatMap(([, own]) => own).length;
   return `The busiest resource is ${listed([...named, ...(others > 0 ? [`others at ${counted(others, "point")}`] : [])])}`;
 }
@@ -48,7 +56,13 @@ export function loadNotes(rows: readonly StudyRow[]): Note[] {
       text: "Load is a fraction of each point's own measured capacity, so equal loads are different rates",
     });
   const busiest = busiestText(rows);
-  if (busiest !== undefined) notes.push({ code: "busiest", text: busiest, brief: busiest });
+  const isLong = new Set(rows.map(busiestIn).filter(Boolean)).size > 2;
+  if (busiest !== undefined)
+    notes.push({
+      code: "busiest",
+      text: busiest,
+      brief: isLong ? "The busiest resource differs between the points" : busiest,
+    });
   if (
     rows.some(({ measures }) =>
       Object.keys(measures).some((name) => isLoad(name) && loadInfo(name)?.meanWord),

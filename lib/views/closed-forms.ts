@@ -11,8 +11,24 @@ import { largestErrorText } from "./largest-error.ts";
 const ORIGIN =
   "Derived from separate probes of the simulator, and not fitted to this sweep. Agreement is no independent evidence.";
 
-const COUNTS =
-  "The factor of a cost counts how often it occurs: in a latency, on the critical path from the request's arrival until its reply has left, and in a demand, per request at the busiest node.";
+/** Says how to read the counts of every formula, and of those with a certain symbol. */
+const COUNTS: readonly (readonly [symbol: string | null, text: string])[] = [
+  [
+    null,
+    "The factor of a cost counts how often it occurs: in a latency, on the critical path from the request's arrival until its reply has left, and in a demand, per request at the busiest node.",
+  ],
+  [null, "Replies that arrive together wait for each other, so a path can count several of them."],
+  [
+    "packetFactor",
+    "Over TCP, copies of a few packets leave in turn. Larger ones share the link and finish together, so even a majority waits for all of them.",
+  ],
+  ["clientDelay", "A client's own request is one more message and one more copy."],
+];
+
+const countsText = ({ symbols }: ClosedForm): string =>
+  COUNTS.flatMap(([symbol, text]) =>
+    symbol === null || symbols.some(({ name }) => name === symbol) ? text : [],
+  ).join(" ");
 
 /** How one formula fared at the points of the sweep. */
 interface Verdict {
@@ -158,9 +174,9 @@ export function closedFormsHtml(result: ResultData, typeset: Typeset): string {
     const symbols = symbolsText(form, (tex, name) => typeset(tex, false, name), escapeHtml);
     const folded = [
       note(symbols),
-      note(escapeHtml(COUNTS)),
+      note(escapeHtml(countsText(form))),
       ...after.map((text) => note(escapeHtml(text))),
-      `<pre>${escapeHtml(form.text)}</pre>`,
+      `<pre style="white-space:pre-wrap">${escapeHtml(form.text)}</pre>`,
     ];
     return [
       `<p style="margin:0.8em 0 0"><b>${escapeHtml(headingOf(form))}</b></p>`,
@@ -182,7 +198,8 @@ export function closedFormsHtml(result: ResultData, typeset: Typeset): string {
 const commentedOut = (text: string): string => text.replace(/^(?=.)/gm, "% ");
 
 /** Writes the equations, their symbols, and their range for a paper. No setting appears by its name. */
-function forPaper({ title, latex, symbols, approximate = [] }: ClosedForm, isOneOfMany: boolean): string {
+function forPaper(form: ClosedForm, isOneOfMany: boolean): string {
+  const { title, latex, symbols, approximate = [] } = form;
   const plain = (text: string): string => latexText(withPrintUnits(text));
   const meanings = symbols.map(
     ({ tex, meaning, values }) =>
@@ -195,7 +212,7 @@ function forPaper({ title, latex, symbols, approximate = [] }: ClosedForm, isOne
     ...(isOneOfMany ? [`\\paragraph{${plain(title)}}`] : []),
     `\\begin{equation}\n${latex}\n\\end{equation}`,
     `{\\raggedright\n${meanings.join(";\n")}.`,
-    latexText(COUNTS),
+    latexText(countsText(form)),
     ...(approximate.length > 0 ? ["An equation with $\\approx$ has a fitted count."] : []),
     `Range: ${ranges.join(", ")}.\\par}`,
   ].join("\n");

@@ -100,7 +100,9 @@ export function overviewHtml(
   return [
     '<div class="overview" style="display:flex;flex-wrap:wrap;gap:0 2rem;align-items:flex-start">',
     `<div style="flex:9 1 32rem;min-width:0;max-width:46rem">${figure}</div>`,
-    beside.length > 0 ? `<div style="flex:1 1 21rem;min-width:0">\n${beside.join("\n")}\n</div>` : "",
+    beside.length > 0
+      ? `<div style="flex:1 1 min-content;min-width:min(21rem,100%);max-width:100%">\n${beside.join("\n")}\n</div>`
+      : "",
     "</div>",
   ].join("\n");
 }

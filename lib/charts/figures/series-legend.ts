@@ -3,7 +3,14 @@
 import type { Dash, Data } from "plotly.js";
 import type { ShortForm } from "../caption.ts";
 import { legendName } from "../figure.ts";
-import { BARS_NOTE, type FrameText, LEVEL_NOTE, MISSING_NOTE, SHORT_FORMS } from "../figure-text.ts";
+import {
+  BARS_NOTE,
+  type FrameText,
+  LEVEL_NOTE,
+  MISSING_NOTE,
+  OF_ANY_ORIGIN,
+  SHORT_FORMS,
+} from "../figure-text.ts";
 import { INK } from "../palette.ts";
 import { hasPrediction, limitsOf, type SeriesLine } from "./series-input.ts";
 import { hasPoints, hasSeveralSeries, labelOf, type Styling, styleOf } from "./series-style.ts";
@@ -165,7 +172,7 @@ export function withMarks<Text extends FrameText>(
   const bars = estimated.every(({ isBanded }) => isBanded) ? "Bands" : "Error bars";
   const hasLimits = hasSeveralSeries(styling) && some((line) => limitsOf(line.model).length > 0);
   const hasBounds = some(({ bounds }) => bounds.length > 0);
-  const origin = points === "simulated" ? "simulation" : "measured";
+  const origin = text[OF_ANY_ORIGIN] ? "data" : points === "simulated" ? "simulation" : "measured";
   const ofPoints = `${form === "bars" ? "Bars" : isDashed ? "Solid lines" : "Points"}: ${origin}`;
   const marks = [
     simulated.length > 0 && (hasStars || some(hasPrediction)) && ofPoints,

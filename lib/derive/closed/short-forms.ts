@@ -118,7 +118,12 @@ export async function shortForms(
   ];
   // The size of a batch stays whole, so that the utilization reaches 1 only at the capacity. So do both bounds
   // on the users' latency, even if the sweep reaches only one.
-  const kept = ["batchRequests", "slots", ...FACTORS, ...(isClosed(covered[0]) ? ["clientLatency"] : [])];
+  const kept = [
+    "batchRequests",
+    "slots",
+    ...FACTORS,
+    ...(isClosed(covered[0]) ? ["clientLatency", "throughput"] : []),
+  ];
   return {
     system: pruned(whole, results, targets, (name) => symbols[name].dimension === "one", kept),
     symbols,

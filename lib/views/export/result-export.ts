@@ -210,9 +210,13 @@ async function draw(
     const width =
       options.figureWidth ??
       (options.figures === undefined ? usualWidthOf(name, given) : printWidthOf(given));
+    // A default figure for a paper has its title in its caption, as it has at the width of a column.
+    const isCaptioned = name === LOAD_FIGURE && options.figures === undefined && width === "two columns";
     try {
       const { figure, image } =
-        width === undefined ? { figure: given, image: given } : printed("export", given, { width });
+        width === undefined
+          ? { figure: given, image: given }
+          : printed("export", given, { width, ...(isCaptioned && { title: false }) });
       jobs.push({
         figure: image,
         path,

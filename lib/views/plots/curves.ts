@@ -10,6 +10,8 @@ export interface PointCurve {
   (point: AnyPoint): number | null | undefined;
   /** Whether each series needs its own line. Without it, the curve's values decide. */
   readonly variesBySeries?: boolean;
+  /** The reason why it cannot be drawn, if that is known beforehand. */
+  readonly refusal?: string;
   /** True if it predicts the metric, so that a baseline or a transform applies to it. */
   readonly isOfMetric?: boolean;
 }

@@ -80,3 +80,10 @@ test("a sweep of fractions of the capacity is drawn against the rate", async () 
   const highest = Math.max(...traces.flatMap(({ x }) => x as number[]));
   assert.ok(highest > 45 && highest < 55, String(highest));
 });
+
+test("measured latencies are not called hidden because they lack a load", async () => {
+  const result = (await raft.run(RUN)).withMeasurements([{ rate: 100, commitLatency: 0.003 }]);
+  const { caption } = result.loadPlot();
+  assert.doesNotMatch(caption, /not shown/);
+  assert.equal(caption.match(/confidence intervals/g)?.length, 1, caption);
+});

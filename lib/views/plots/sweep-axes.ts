@@ -1,5 +1,5 @@
 /** Chooses the scales and units of a sweep's axes. */
-import type { AxisInput } from "../../charts/axis.ts";
+import { type AxisInput, nameAndUnit } from "../../charts/axis.ts";
 import { type AxisUse, type Coordinated, FOR_COORDINATES } from "../../charts/coordinates.ts";
 import type { SeriesInput } from "../../charts/figures/series-input.ts";
 import { extent } from "../../charts/ticks.ts";
@@ -152,7 +152,8 @@ export function parameterAxis(
     [...simulated, ...model].map((one) => one.x),
   );
   return {
-    name: headingOf(source, x) === name ? name : axisName(name, dimension),
+    name:
+      headingOf(source, x) === name || (derived && nameAndUnit(name)[1]) ? name : axisName(name, dimension),
     scale: xScale,
     ...axisUnit(dimension, xScale, drawn, swept),
     ...(!derived && !source.isOwn && isFraction(x) && inPercent(swept, options, "x")),

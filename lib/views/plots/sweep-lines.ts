@@ -81,6 +81,8 @@ function curveLines(
 ): Line[] {
   const where = `plot: the curve ${name}`;
   const [{ key, dimension }] = context.metrics;
+  if (!isFormula(curve) && curve.refusal)
+    return [{ input: { series: name, measure }, swept: [], curve: { name, failure: curve.refusal } }];
   const { baseline, transform } = context.options;
   const plainAt = ({ point, study }: PlotRow, changes: PointShape): unknown => {
     const at = { ...point, ...changes };

@@ -4,7 +4,13 @@ import type { AxisInput } from "../../charts/axis.ts";
 import type { Chart } from "../../charts/chart.ts";
 import type { AxisUse } from "../../charts/coordinates.ts";
 import type { FigureText } from "../../charts/figure-text.ts";
-import { BARS_NOTE, LEVEL_NOTE, MISSING_NOTE, NAMES_SERIES } from "../../charts/figure-text.ts";
+import {
+  BARS_NOTE,
+  LEVEL_NOTE,
+  MISSING_NOTE,
+  NAMES_SERIES,
+  OF_ANY_ORIGIN,
+} from "../../charts/figure-text.ts";
 import { COLUMN_LABELS, type DotsFigureInput, dotsFigure } from "../../charts/figures/dots.ts";
 import { pairedMultiples } from "../../charts/figures/paired-multiples.ts";
 import { seriesFigure } from "../../charts/figures/series.ts";
@@ -179,7 +185,10 @@ function wordsOf(where: string, given: PlotSource, parts: readonly Drawn[], subj
   const { source, options, rows, x, categories } = context;
   const named = rows[0].study ? parameterNames(rows) : varyingIn(source.rows);
   const notes = parts.flatMap((part) => part.notes);
-  const texts = notes.map((note) => asNote(note).text);
+  // Both rows come from the same runs, so one sentence explains their error bars.
+  const texts = notes.map(asNote).map(({ code, text }) => (code === "intervals" ? code : text));
+  // Measurements that one row shows are not missing, although the other row has none.
+  const measured = parts.filter((part) => part.context.measured.length > 0);
   const shown = {
     quantity: source.subject ?? subjectOfAxes(context, parameter.name, subject),
     rows,
@@ -188,7 +197,9 @@ function wordsOf(where: string, given: PlotSource, parts: readonly Drawn[], subj
     plotted:
       source.about ??
       parts.flatMap((part) => part.context.metrics.map(({ key }) => given.metric(where, key))),
-    warnings: [...new Set(parts.flatMap((part) => part.context.warnings))],
+    warnings: [
+      ...new Set((measured.length > 0 ? measured : [parts[0]]).flatMap((part) => part.context.warnings)),
+    ],
     isCircled: categories === null && context.warned.size > 0,
   };
   const heading = legendHeading(context);
@@ -196,7 +207,7 @@ function wordsOf(where: string, given: PlotSource, parts: readonly Drawn[], subj
     ...textOf(source, options, shown),
     ...stableColors(where, source, context.series, options),
     ...intervalWords(context, methodNotes(context)),
-    ...{ [MISSING_NOTE]: missingCause(context) },
+    ...{ [MISSING_NOTE]: missingCause(context), [OF_ANY_ORIGIN]: source.isOwn && !source.isMeasured },
     ...(heading && { seriesName: heading, [NAMES_SERIES]: needsName(context, context.series[0]) }),
   };
 }

@@ -111,3 +111,17 @@ test("a baseline and a transform apply to a formula", () => {
   assertClose(endsOf(plot(rows, { curves: { Law: law }, baseline: { nodes: 3 } })), [1, 7 / 3]);
   assertClose(endsOf(plot(rows, { curves: { Law: law }, transform: (value) => 2 * value })), [6, 14]);
 });
+
+test("a curve that would zigzag through a scatter plot asks for a series, and the rows keep their unit", (context) => {
+  printedBy(context);
+  const rows = [3, 5].flatMap((nodes) =>
+    [1, 2].map((size) => ({ nodes, "payload (kB)": size, "latency (ms)": nodes })),
+  );
+  const options = { x: "payload (kB)", y: "latency (ms)", scatter: true, curves: { Law: law } };
+  const chart = plot(rows, options);
+  assert.match(chart.caption, /the curve Law is not drawn, because it reads another column/);
+  assert.match(JSON.stringify(chart.layout.xaxis?.title), /payload .kB/);
+  const split = plot(rows, { ...options, series: "nodes" });
+  assertClose(endsOf(split), [3, 3, 5, 5]);
+  assert.doesNotMatch(JSON.stringify(split.layout), /simulation/);
+});

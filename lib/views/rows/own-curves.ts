@@ -17,6 +17,8 @@ export interface ConvertedRows {
   readonly meanings: Readonly<Record<string, Meaning>>;
   /** The columns that tell points apart. */
   readonly keys: readonly string[];
+  /** The rows of each series, in a scatter plot. A curve joins them, so it may depend only on x there. */
+  readonly scattered?: readonly (readonly Row[])[];
   readonly x: string;
   readonly y: string;
 }
@@ -146,7 +148,14 @@ export function curvesOnAxes(
     const drawn: PointCurve = ofLaw
       ? (point) => ofLaw(complete(point))
       : checked(`the curve ${label}`, curve as PointCurve);
-    return Object.assign(drawn, { variesBySeries: readsOthers(drawn, chart), isOfMetric: Boolean(ofLaw) });
+    const zigzags = chart.scattered?.some((rows) => readsOthers(drawn, { ...chart, rows }));
+    return Object.assign(drawn, {
+      variesBySeries: readsOthers(drawn, chart),
+      isOfMetric: Boolean(ofLaw),
+      ...(zigzags && {
+        refusal: "it reads another column that differs between the rows; name that column as series",
+      }),
+    });
   };
   return {
     ...(curves && { curves: mapValues(curves, onAxes) }),

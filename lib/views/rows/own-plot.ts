@@ -2,7 +2,7 @@
 
 import type { Chart } from "../../charts/chart.ts";
 import { withUnitTexts } from "../../core/cell-units.ts";
-import { isFields, mapValues } from "../../core/collections/records.ts";
+import { groupBy, isFields, mapValues } from "../../core/collections/records.ts";
 import { UsageError } from "../../core/errors.ts";
 import { withOriginOf } from "../../results/record-origin.ts";
 import type { PlotRow, PlotSource } from "../plots/source.ts";
@@ -136,7 +136,17 @@ export function plotOwn(
   const { rows, meanings, notes, options } = withUnits(placed, x, y, asked);
   const lacking = timed.length - placed.length;
   const keys = namesOf(rows).filter((name) => [along, ...named, ...lines].includes(name));
-  const curves = curvesOnAxes(WHERE, asked, { given: placed, rows, meanings, keys, x, y: y[0] });
+  const seriesOf = (row: Row): string => JSON.stringify(keys.map((name) => name !== ROW && row[name]));
+  const scattered = isScatter && { scattered: [...groupBy(rows, seriesOf).values()] };
+  const curves = curvesOnAxes(WHERE, asked, {
+    given: placed,
+    rows,
+    meanings,
+    keys,
+    x,
+    y: y[0],
+    ...scattered,
+  });
   const source = rowSource(rows, {
     keys,
     ...{ y, meanings: { ...meanings, ...elapsed } },
