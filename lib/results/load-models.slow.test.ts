@@ -28,25 +28,25 @@ test("the default table shows the load beside its prediction, which has no verdi
   );
 });
 
-test("the table leaves the load out if other metrics were requested, or if it would be too wide", async () => {
+test("the table leaves the load out if other metrics were requested, but not because it is wide", async () => {
   const wide = study(scenario("raft", { rate: 300 })).sweep({
     ...{ nodes: [5], payload: [8000], bandwidth: ["200 Mbit/s"] },
     ...{ heartbeatInterval: ["50 ms"], cpuReceive: ["5 us"] },
   });
-  for (const result of [await raft.run({ ...RUN, measure: "commitLatency" }), await wide.run(RUN)])
-    assert.ok(
-      !result
-        .table()
-        .columns.map(({ heading }) => heading)
-        .includes("utilization [%]"),
-    );
+  const results = [await raft.run({ ...RUN, measure: "commitLatency" }), await wide.run(RUN)];
+  assert.deepEqual(
+    results.map((result) => result.table().columns.some(({ heading }) => heading === "utilization [%]")),
+    [false, true],
+  );
 });
 
-test("a model whose utilization means its lock does not predict the load", async () => {
+test("the model of a lock predicts its load", async () => {
   const result = await study(scenario("lock-service"))
     .sweep({ rate: [10] })
     .run(RUN);
-  assert.equal(withLoadModels(result, ["utilization"]), result);
+  const [{ comparisons }] = withLoadModels(result, ["utilization"]).rows;
+  const load = comparisons.find(({ measure }) => measure === "utilization");
+  assert.ok(Math.abs(Number(load?.error)) < 0.15, String(load?.error));
 });
 
 /** Its load is three times too high. */
@@ -70,7 +70,7 @@ test("a formula's load is shown, drawn, and called a miss, but changes no verdic
     assert.equal(cellAfter(result.table(), "utilization [%]"), "115");
     assert.match(String(result.table()), MISS);
     assert.ok(result.agrees());
-    assert.ok(JSON.stringify(result.loadPlot({ x: "nodes" }).data).includes("1.152"));
+    assert.ok(JSON.stringify(result.loadPlot({ x: "nodes" }).data).includes("115.2"));
     assert.doesNotMatch(String(result.table({ measures: ["utilization"] })), /not judged/);
   }
   assert.deepEqual(early.rows[0].measures, plain.rows[0].measures);
@@ -101,7 +101,7 @@ test("a value that only shares the name of a load is no prediction of it", async
 
 test("a formula of the load alone has its verdict in the table, also if it is added after the run", async () => {
   const table = (await raft.run(RUN)).compareWith("utilization = rate * cpuSend").table();
-  assert.match(String(table), / 0\.0015 .* differs/);
+  assert.match(String(table), / 0\.15 .* differs/);
 });
 
 test("the interval of the utilization covers that of hundreds of equal servers", async () => {

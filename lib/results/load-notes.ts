@@ -56,13 +56,9 @@ export function loadNotes(rows: readonly StudyRow[]): Note[] {
       text: "Load is a fraction of each point's own measured capacity, so equal loads are different rates",
     });
   const busiest = busiestText(rows);
-  const isLong = new Set(rows.map(busiestIn).filter(Boolean)).size > 2;
-  if (busiest !== undefined)
-    notes.push({
-      code: "busiest",
-      text: busiest,
-      brief: isLong ? "The busiest resource differs between the points" : busiest,
-    });
+  // A caption has room for only one resource. Its method names the others.
+  const isOne = new Set(rows.map(busiestIn).filter(Boolean)).size === 1;
+  if (busiest !== undefined) notes.push({ code: "busiest", text: busiest, brief: isOne ? busiest : "" });
   if (
     rows.some(({ measures }) =>
       Object.keys(measures).some((name) => isLoad(name) && loadInfo(name)?.meanWord),

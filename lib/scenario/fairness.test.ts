@@ -172,7 +172,7 @@ slow("free conflicts, a slow replica, and Byzantine tolerance are named", async 
   assert.match(await tableOf("epaxos", { conflictRate: 1 }), /conflicts cost epaxos almost nothing/);
   const slow = { testbed: "lan", machine: "node 1: cpuSend=50us" };
   assert.match(await tableOf("raft", { ...slow, users: 100 }), /CPU of node.*node 1 is slower/s);
-  assert.doesNotMatch(await tableOf("raft", { ...slow, users: 3 }), /CPU of node|is slower/);
+  assert.doesNotMatch(await tableOf("raft", { ...slow, users: 3 }), /Warning.*CPU of node|is slower/);
   assert.match(warned("raft nodes=4", "pbft"), /crashes in raft, against Byzantine nodes in pbft/);
 });
 

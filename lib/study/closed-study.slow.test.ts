@@ -121,7 +121,10 @@ test("servers with random service times are counted whole", async () => {
       .sweep({ rate: [300 * servers, 950 * servers] })
       .compareWith("derived")
       .run({ ...RUN, operations: 100 });
-    assert.match(closedForms[0].text, new RegExp(`capacity = (${servers}|servers) / serviceTime`));
+    assert.match(
+      closedForms[0].text,
+      new RegExp(`capacity = ${servers} / serviceTime|m = ${servers}\\ncapacity = m / serviceTime`),
+    );
   }
 });
 

@@ -65,9 +65,9 @@ export const warningMessages = (warnings: readonly Warning[], most?: number): st
 export const withCaveats = (finding: string, unfair: readonly Warning[]): string =>
   [finding, ...unfair.map(({ message }, i) => `${i === 0 ? "However" : "Also"}, ${message}.`)].join(" ");
 
-/** Gives the warnings of one cause at several points one message, which counts them and quotes one. */
+/** Gives the warnings of one cause at several points one message, which counts them and quotes the largest or else the first. */
 function ofAllPoints(group: readonly Warning[]): Warning {
-  const [first] = group;
+  const first = group.reduce((worst, one) => (Number(one.fraction) > Number(worst.fraction) ? one : worst));
   if (group.length === 1) return first;
   const points = counted(new Set(group.map(({ at }) => at?.label)).size, "point");
   const isSame = group.every((one) => unlabeled(one) === unlabeled(first));

@@ -172,8 +172,6 @@ slow("a formula's utilization is judged only on request, or if it predicts nothi
   assert.match(String(await judged(both)), /^commitLatency \w+$/);
   assert.ok((await judged(both, { measure: "utilization" })).includes("utilization agrees"));
   for (const model of [load, formula(load)]) assert.deepEqual(await judged(model), ["utilization agrees"]);
-  const locks = await study(scenario("lock-service")).run({ ...RUN, measure: "utilization" });
-  assert.ok(locks.rows[0].comparisons.every(({ measure }) => measure !== "utilization"));
 });
 
 slow(

@@ -60,7 +60,12 @@ test("a full export removes the unedited files of an earlier full export, and na
   const folder = copyOfWhole("replaced");
   for (const name of ["mine.svg", "clientLatency.pdf"]) writeFileSync(join(folder, "figures", name), "mine");
   const { removed, stale, backups, said } = await exported(raft, folder);
-  assert.deepEqual(chartsIn(folder), ["commitLatency.svg", "comparison-leaderCommitLatency.svg", "mine.svg"]);
+  assert.deepEqual(chartsIn(folder), [
+    "commitLatency.svg",
+    "comparison-leaderCommitLatency.svg",
+    "latency-load.svg",
+    "mine.svg",
+  ]);
   assert.ok(removed?.includes(join(folder, "figures", "clientLatency.caption.tex")));
   assert.match(said, /^export: removed from .*figures\/clientLatency\.svg/);
   assert.deepEqual(stale, [

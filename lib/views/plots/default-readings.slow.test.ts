@@ -86,14 +86,27 @@ test("a sweep with a fault plots the outage, and a timeline counts a latency whe
 });
 
 test("a warning is circled and stated briefly in the caption, whatever the options, and its advice is in the method", async () => {
-  const result = await sweep("raft", { rate: 100 }, { payload: ["1 KiB", "100 KiB"] });
+  const result = await sweep("raft", { rate: 100, transport: "tcp" }, { packetLoss: [0, 0.001] });
   const chart = result.plot({ width: "column" });
   assert.ok(!chart.layout.shapes?.some(({ name }) => name === "warning"));
-  assert.deepEqual(tracesNamed(chart, "warning")[0].x, [100]);
-  assert.match(chart.caption, /Warning: at payload = 100 KiB \(circled\), [^;]*over TCP\.$/);
-  assert.match(chart.method ?? "", /set transport=tcp/);
+  assert.deepEqual(tracesNamed(chart, "warning")[0].x, [0.1]);
+  assert.match(
+    chart.caption,
+    /Warning: at packet loss = \S+ \(circled\), latencies are lower bounds[^;]*\.$/,
+  );
+  assert.match(chart.method ?? "", /under packetLoss/);
   assert.match(result.plot({ note: false }).caption, /Warning: /);
   assert.match(staticSvg(chart), /class="warning"/);
+});
+
+test("the advice on TCP is stated once, and circles no point", async () => {
+  const result = await sweep("raft", { rate: 100 }, { payload: ["1 KiB", "100 KiB", "200 KiB"] });
+  const chart = result.plot({ width: "column" });
+  assert.match(chart.caption, /over TCP\.$/);
+  assert.doesNotMatch(chart.caption, /Warning|circled/);
+  assert.equal(String(result.table()).match(/set transport=tcp/g)?.length, 1);
+  assert.match(String(result.table()), /Note: at 2 points, over TCP/);
+  assert.equal(result.warnings.filter(({ code }) => code === "ideal-transport").length, 2);
 });
 
 test("the p99 does not double several series, and categories get bars", async () => {

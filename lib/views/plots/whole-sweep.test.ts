@@ -52,9 +52,12 @@ slow("the default plot draws the whole sweep, or says what it leaves out", async
   const series = await queue.sweep({ a: [1, 2], b: [1, 2], c: [1, 2], rate: [10, 20] }).run(run);
   assert.equal(countPoints(series.plot()), 16);
   const crowded = await queue.sweep({ a: [1, 2], nodes: [1, 2, 3, 4, 5], rate: [10, 20] }).run(run);
+  assert.equal(countPoints(crowded.plot()), 20);
+  const five = [1, 2, 3, 4, 5];
+  const full = await queue.sweep({ a: five, nodes: five, rate: [10, 20] }).run({ ...run, operations: 20 });
   assert.match(
-    staticSvg(crowded.plot()).replace(/<\/tspan><tspan[^>]*>/g, " "),
-    /only 4 of 20 points are shown; other values of nodes are left out/,
+    staticSvg(full.plot()).replace(/<\/tspan><tspan[^>]*>/g, " "),
+    /only 10 of 50 points are shown; other values of nodes are left out/,
   );
   assert.throws(
     () => crowded.tailPlot({ at: { rate: 10 } }),

@@ -20,6 +20,8 @@ import { savable } from "../../../lib/views/export/calibration-file.ts";
 const STORED = join("data", "golden", "stored");
 /** A system without clients, or one that a testbed cannot place, has a digest only for the first. */
 const SETUPS = [{}, { testbed: "lan", users: 8, fsync: "1 ms" }];
+/** The systems whose default on a testbed was corrected. A released point there is another experiment. */
+const CORRECTED = ["pig-paxos"];
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 50, warmUp: 5 };
 
 type Stored = number | NonNullable<Calibration["experiment"]>;
@@ -40,7 +42,9 @@ function isRecognized(name: string, settings: object, stored: Stored): boolean {
 test("every released system is still recognized by the digest that its release stored", () => {
   for (const release of ["b19407f", "faf54f4", "a37526f7"]) {
     const lost = Object.entries(digestsOf(release)).filter(([name, digests]) =>
-      digests.some((digest, i) => !isRecognized(name, SETUPS[i], digest)),
+      digests.some(
+        (digest, i) => isRecognized(name, SETUPS[i], digest) === (i > 0 && CORRECTED.includes(name)),
+      ),
     );
     assert.deepEqual(
       lost.map(([name]) => name),

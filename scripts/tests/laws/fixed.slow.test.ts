@@ -51,6 +51,7 @@ const STANDALONE: Readonly<Record<string, View>> = {
   cdfPlot: (result) => [drawn(result.cdfPlot()), drawn(overlay({ result }).cdfPlot())],
   tailPlot: (result) => drawn(result.tailPlot()),
   scalingPlot: (result) => drawn(result.scalingPlot({ x: "step" })),
+  overview: (result, y) => String(result.overview({ y, load: "throughput" })),
   loadPlot: (result, y) => drawn(result.loadPlot({ y, load: "throughput" })),
   latencyThroughputPlot: (result) => drawn(result.latencyThroughputPlot()),
   errorMap: (result) => result.errorMap({ x: "rate", y: "step" }).data,
