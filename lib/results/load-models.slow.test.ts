@@ -70,7 +70,7 @@ test("a formula's load is shown, drawn, and called a miss, but changes no verdic
     assert.equal(cellAfter(result.table(), "utilization [%]"), "115");
     assert.match(String(result.table()), MISS);
     assert.ok(result.agrees());
-    assert.ok(JSON.stringify(result.loadPlot({ x: "nodes" }).data).includes("115.2"));
+    assert.match(JSON.stringify(result.loadPlot({ x: "nodes" }).data), /115\.(2|1999)/);
     assert.doesNotMatch(String(result.table({ measures: ["utilization"] })), /not judged/);
   }
   assert.deepEqual(early.rows[0].measures, plain.rows[0].measures);

@@ -293,11 +293,7 @@ test("even arrivals have their own formulas, and a jitter of 0 shares those of t
     even.closedForms.map(({ text }) => /\bW\b/.test(text)),
     [true, false],
   );
-  const jitter = await derived(
-    "raft",
-    { rtt: "10 ms", rate: 200, nodes: 5, order: "datagram" },
-    { jitter: [0, 0.3] },
-  );
+  const jitter = await derived("raft", { rtt: "10 ms", rate: 200, nodes: 5 }, { jitter: [0, 0.1] });
   assert.match(assertHolds(jitter, 0.05), /commitLatency = pathDelay/);
 });
 

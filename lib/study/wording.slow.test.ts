@@ -118,7 +118,12 @@ const LATENCY_ONLY = { table: "text", latency: "warning", median: "warning", thr
 test("lost requests concern only latencies, and few of them go into the caption", async () => {
   const result: StudyResult = await sweep("station", IMPATIENT, [300, 600, 1200]);
   assertSameSelection(result, /^0\.\d+% of the requests/, { latency: "caption", throughput: "none" });
-  assertSameSelection(result, /^[1-9]\.\d+% of the requests/, LATENCY_ONLY);
+  const { table: _, ...ofCharts } = LATENCY_ONLY;
+  assertSameSelection(result, /^[1-9]\.\d+% of the requests/, ofCharts);
+  assert.match(
+    String(result.table()),
+    /at rate 1200\/s, 100% of the requests .*\(3 points have such a warning\)/,
+  );
 });
 
 test("the other warnings about latencies stay out of a chart of throughput", async () => {
