@@ -23,6 +23,8 @@ export {
   unavailable as addMeasurements,
   unavailable as measuredScope,
   unavailable as calibrate,
+  unavailable as checkedMeasurement,
+  unavailable as compareDesigns,
   unavailable as comparePaired,
   unavailable as simulateDay,
   unavailable as simulateStaged,
