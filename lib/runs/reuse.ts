@@ -21,7 +21,7 @@ import { deserialize, serialize } from "node:v8";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { Executor } from "./executor.ts";
 import type { Outcomes, Task } from "./task.ts";
-import { keyOf } from "./task-key.ts";
+import { keyOf, keyOfValue } from "./task-key.ts";
 
 /** Size at which the least recently used results are deleted, until half of it remains. */
 const MAX_BYTES = 500e6;
@@ -80,6 +80,31 @@ export function reusing(executor: Executor, folder: string, code: string): Execu
   };
 }
 
+/**
+ * Returns the stored result of some work on this thread, or does the work and stores it. Without a bundle, the
+ * library's version is unknown, so nothing is reused.
+ *
+ * @param inputs all that the result depends on, besides the library
+ * @param code the source of a user's protocol, or undefined if it cannot be copied
+ */
+export async function reused<Value>(
+  inputs: object,
+  code: string | undefined,
+  work: () => Promise<Value>,
+): Promise<Value> {
+  const folder = reuseFolder();
+  const version: unknown = Reflect.get(globalThis, Symbol.for("protolab.version"));
+  if (folder === null || version === undefined || code === undefined || OUTSIDE_VALUES.test(code))
+    return work();
+  const hash = createHash("sha256").update(`${version} ${keyOfValue({ inputs, code })}`);
+  const file = join(folder, hash.digest("hex").slice(0, 40));
+  const earlier = read(file);
+  if (earlier !== undefined) return earlier as Value;
+  const fresh = await work();
+  write(folder, file, fresh);
+  return fresh;
+}
+
 function read(file: string): unknown {
   try {
     // The checksum of gzip detects a damaged file.
@@ -92,7 +117,7 @@ function read(file: string): unknown {
   }
 }
 
-function write(folder: string, file: string, outcomes: Outcomes<unknown>): void {
+function write(folder: string, file: string, outcomes: unknown): void {
   const partial = `${file}.${process.pid}`;
   try {
     mkdirSync(folder, { recursive: true });

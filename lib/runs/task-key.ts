@@ -13,8 +13,8 @@ function encode(this: object, key: string, value: unknown): unknown {
   return typeof value === "number" && !Number.isFinite(value) ? String(value) : value;
 }
 
+export const keyOfValue = (value: object): string =>
+  createHash("sha256").update(JSON.stringify(value, encode)).digest("base64url");
+
 /** Returns the hash of a task and its seeds, ignoring the index of its first run and its address for progress. */
-export function keyOf(task: Task): string {
-  const text = JSON.stringify({ ...task, first: 0, pulses: undefined }, encode);
-  return createHash("sha256").update(text).digest("base64url");
-}
+export const keyOf = (task: Task): string => keyOfValue({ ...task, first: 0, pulses: undefined });

@@ -212,7 +212,10 @@ function run(file, command) {
   const use = isCommand || NOT_COMMANDS.includes(command) ? command : "help";
   const bytes = fs.readFileSync(file);
   // The cache outlives an upgrade of the package, whose bundle always has the same name.
-  const cache = join(FOLDER, `${file === BUILT ? `built-${crc32(bytes)}` : basename(file, ".cjs")}-${use}`);
+  const version = file === BUILT ? `built-${crc32(bytes)}` : basename(file, ".cjs");
+  const cache = join(FOLDER, `${version}-${use}`);
+  // Tells `lib/runs/reuse.ts` which code this thread runs.
+  globalThis[Symbol.for("protolab.version")] = version;
   const text = bytes.toString("latin1");
   // With an intact code cache, V8 would find the damage only when it compiles that part.
   if (text.includes("\0")) throw new Error(`${file} is damaged`);

@@ -225,6 +225,10 @@ async function useCellButtons(page: Page): Promise<void> {
   await shows(page, "1", "2 → 2", "✎¶*a*", "3");
   await choose(page, "+ Code");
   await shows(page, "1", "2 → 2", "¶*a*", "✎", "3");
+  await page.click('button:text-is("Add code")');
+  await page.keyboard.insertText("4");
+  await page.click('button:text-is("Add text")');
+  await shows(page, "1", "2 → 2", "¶*a*", "", "3", "4", "✎¶");
 }
 
 async function useRunButtons(page: Page): Promise<void> {

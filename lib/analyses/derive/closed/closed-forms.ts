@@ -3,6 +3,7 @@ import { DomainError, isRejection, LimitError } from "../../../core/errors.ts";
 import { breaksCapacity } from "../../../derive/causal/machines.ts";
 import { batchingOf, withoutLimit } from "../../../derive/closed/batching.ts";
 import { coveredPoint, mostTelling, withFreeSize, withOneSharing } from "../../../derive/closed/range.ts";
+import type { ShortForms } from "../../../derive/closed/short-forms.ts";
 import { LATENCIES, shortForms } from "../../../derive/closed/short-forms.ts";
 import type { Covered } from "../../../derive/closed/situation.ts";
 import { screen } from "../../../derive/screening.ts";
@@ -12,6 +13,9 @@ import type { EquationModel } from "../../../formula/short-equations.ts";
 import type { Case } from "../../../measure/comparison/bound-inputs.ts";
 import { UTILIZATION } from "../../../measure/metrics/load-metrics.ts";
 import { unsampledDemands, unsampledUse } from "../../../measure/planning/offered-load.ts";
+import { ownProtocol } from "../../../protocols/registry.ts";
+import { currentCode } from "../../../runs/code/protocol-code.ts";
+import { reused } from "../../../runs/reuse.ts";
 import { gapsOf } from "./gaps.ts";
 import { type Naming, type WrittenForm, writtenForm } from "./written-form.ts";
 
@@ -53,6 +57,29 @@ export interface Request extends Pick<Naming, "labelOf"> {
   readonly pause: Subject["pause"];
 }
 
+/** Derives at one subject. Returns the equations, and the indexes of the subjects that they cover. */
+async function formsAt(
+  chosen: Subject,
+  alike: readonly Subject[],
+  latencies: readonly string[],
+): Promise<{ readonly forms: ShortForms; readonly covered: readonly number[] }> {
+  const screened = screen(chosen);
+  const batching = batchingOf(screened);
+  const subject = withoutLimit(screened.subject, { limit: batching?.limit });
+  const structure = await structureOf(
+    { ...screened, subject, hasBatchTimer: batching?.timer !== undefined },
+    alike.map(({ at }) => at.shape.nodes),
+  );
+  const points = alike.map((one) =>
+    one === chosen ? structure.screened.subject.at : coveredPoint(structure, one, batching?.limit),
+  );
+  const covered = points.flatMap((point, i): Covered[] => (point ? [{ subject: alike[i], point }] : []));
+  return {
+    forms: await shortForms(structure, batching, covered, latencies),
+    covered: points.flatMap((point, i) => (point ? i : [])),
+  };
+}
+
 /** Derives at one of the open points, and returns the group of those that the result covers. */
 async function nextGroup(
   open: ReadonlyMap<Subject, Case>,
@@ -63,20 +90,18 @@ async function nextGroup(
   const chosen = mostTelling(alike);
   const caseOf = (subject: Subject): Case => open.get(subject) as Case;
   try {
-    const screened = screen(chosen);
-    const batching = batchingOf(screened);
-    const subject = withoutLimit(screened.subject, { limit: batching?.limit });
-    const structure = await structureOf(
-      { ...screened, subject, hasBatchTimer: batching?.timer !== undefined },
-      alike.map(({ at }) => at.shape.nodes),
+    const { protocol } = chosen.system;
+    const inputs = alike.map(({ system, workload, given, sendsWhole }) => [
+      system,
+      workload,
+      given,
+      sendsWhole,
+    ]);
+    const code = ownProtocol(protocol) === undefined ? "" : currentCode(protocol);
+    const { forms, covered } = await reused([inputs, latencies], code, () =>
+      formsAt(chosen, alike, latencies),
     );
-    const covered = alike.flatMap((one): Covered[] => {
-      const point =
-        one === chosen ? structure.screened.subject.at : coveredPoint(structure, one, batching?.limit);
-      return point ? [{ subject: one, point }] : [];
-    });
-    const forms = await shortForms(structure, batching, covered, latencies);
-    const cases = covered.map((one) => caseOf(one.subject));
+    const cases = covered.map((index) => caseOf(alike[index]));
     const known = latencies.filter((name) => name in forms.system);
     const wanted = [
       UTILIZATION,
