@@ -55,6 +55,11 @@ function withComparisons(row: StudyRow, added: readonly CompareSpec[]): StudyRow
   return { ...row, comparisons: [...row.comparisons, ...comparisons.map((one) => withDoubts(one, row))] };
 }
 
+const originals = new WeakMap<CompareSpec, CompareSpec>();
+
+/** Returns a comparison as it was before `withLoadModels`. It has the same predictions, which charts can share. */
+export const withoutLoads = (spec: CompareSpec): CompareSpec => originals.get(spec) ?? spec;
+
 /** Returns a result whose models are also compared with those of some metrics that they predict as loads. */
 export function withLoadModels<R extends ResultData>(result: R, metrics: readonly string[]): R {
   const { compared } = result.study;
@@ -65,6 +70,7 @@ export function withLoadModels<R extends ResultData>(result: R, metrics: readonl
   if (added.every(({ map }) => map.length === 0)) return result;
   const rows = result.rows.map((row) => withComparisons(row, added));
   const joined = compared.map((spec, i) => ({ ...spec, map: [...spec.map, ...added[i].map] }));
+  for (const [i, spec] of joined.entries()) originals.set(spec, withoutLoads(compared[i]));
   const study = Object.create(result.study, { compared: { value: joined } });
   const view = Object.create(result, { rows: { value: rows }, study: { value: study } }) as R;
   return withResultOrigin(view, resultOriginOf(result));

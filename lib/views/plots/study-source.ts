@@ -37,7 +37,7 @@ import { type PointShape, pointKey } from "../../measure/planning/points.ts";
 import { ownProtocol } from "../../protocols/registry.ts";
 import { calibrationNotes } from "../../results/calibration.ts";
 import { unsafeNotes } from "../../results/fault-text.ts";
-import { loadsOf } from "../../results/load-models.ts";
+import { loadsOf, withoutLoads } from "../../results/load-models.ts";
 import { originNotes } from "../../results/origin-notes.ts";
 import type { ResultData } from "../../results/result-data.ts";
 import type { StudyRow } from "../../results/row.ts";
@@ -69,7 +69,7 @@ export function studySource(given: ResultData, { everyModel = false } = {}): Plo
   const chosen = result.study.compared.filter(({ protocols }) => protocols === undefined);
   const evaluators = new Map<CompareSpec, ReturnType<typeof evaluatorOf>>();
   const evaluate: Evaluate = (spec, point) => {
-    if (!evaluators.has(spec)) evaluators.set(spec, evaluatorOf(result, spec));
+    if (!evaluators.has(spec)) evaluators.set(spec, evaluatorOf(result, withoutLoads(spec)));
     return evaluators.get(spec)?.(point);
   };
   const plotRow = (origin: RowOrigin): PlotRow => ({
