@@ -81,3 +81,9 @@ test("typesetting keeps the meaning of quotients and differences", () => {
   for (const [expression, text, latex] of cases)
     assert.deepEqual(typeset(expression, INPUTS), { text, latex });
 });
+
+test("noisy counts that scatter around a whole number are that number, although one error is understated", () => {
+  const offsets = [0.2, -0.2, -0.5, 0.2, 0.1, -0.1, 0.3, 0.1, -0.2, 0.2, -0.1, 0];
+  const measured = offsets.map((offset, i) => ({ value: 3 + offset, error: i === 2 ? 0.02 : 0.2 }));
+  assert.deepEqual(finder.find(measured), { parts: [{ factor: 3, term: "1" }], isExact: true });
+});

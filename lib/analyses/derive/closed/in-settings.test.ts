@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mapValues } from "../../../core/collections/records.ts";
 import { termOf, textOf } from "../../../derive/closed/algebra.ts";
-import { coveredPoint, mostTelling } from "../../../derive/closed/range.ts";
+import { coveredPoint, mostTelling, withOneSharing } from "../../../derive/closed/range.ts";
 import { symbolsFor } from "../../../derive/definition.ts";
 import type { Values } from "../../../derive/inputs.ts";
 import type { Structure } from "../../../derive/structure.ts";
@@ -71,4 +71,14 @@ test("a derivation covers other sizes and costs, but not a cost that is switched
   assert.equal(covered({ batchDelay: 0 }), undefined);
   assert.equal(covered({ batchDelay: "1 ms", fsync: "1 ms" }), undefined);
   assert.equal(covered({ batchDelay: "1 ms", readShare: 0.5 }), undefined);
+});
+
+test("small messages share the formulas of large ones only if they leave quickly", () => {
+  const sendsWhole = (rtt: string): boolean[] =>
+    withOneSharing(
+      [1000, 64_000].map((payload) => subjectWith({ transport: "tcp", bandwidth: "1 Gbit/s", payload, rtt })),
+    ).map((one) => one.sendsWhole);
+  // Three copies of 1 kB take 24 us.
+  assert.deepEqual(sendsWhole("0.6 ms"), [false, false]);
+  assert.deepEqual(sendsWhole("0.4 ms"), [true, false]);
 });
