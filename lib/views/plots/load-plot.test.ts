@@ -87,3 +87,14 @@ test("measured latencies are not called hidden because they lack a load", async 
   assert.doesNotMatch(caption, /not shown/);
   assert.equal(caption.match(/confidence intervals/g)?.length, 1, caption);
 });
+
+test("the caption says what is busy, also if that differs between the points", async () => {
+  const captionWith = async (payload: number[]): Promise<string> =>
+    (
+      await study(scenario("raft", { rate: 100, transport: "ideal" }))
+        .sweep({ payload })
+        .run(RUN)
+    ).loadPlot().caption;
+  assert.match(await captionWith([100, 200]), /The busiest resource is the CPU of node 0/);
+  assert.match(await captionWith([100, 20_000]), /Utilization is of each point's busiest resource/);
+});

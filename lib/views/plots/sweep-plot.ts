@@ -253,8 +253,17 @@ export function pairedPlot(
   const ofLoad = lower.axisFor();
   const isPlain = load === UTILIZATION && headingOf(options, load) === undefined;
   const y = [upper.axisFor(), isPlain ? { ...ofLoad, name: UTILIZATION } : ofLoad] as const;
+  // The axis has no room to say what is busy, and the caption names only a resource that all points share.
+  const isNamed = lower.notes.map(asNote).some(({ code, brief }) => code === "busiest" && brief);
+  const notes =
+    isPlain && !isNamed ? [...lower.notes, "Utilization is of each point's busiest resource"] : lower.notes;
   return pairedMultiples({
-    ...wordsOf(where, source, [upper, lower], `${y[0].name} and ${isPlain ? "load" : ofLoad.name}`),
+    ...wordsOf(
+      where,
+      source,
+      [upper, { ...lower, notes }],
+      `${y[0].name} and ${isPlain ? "load" : ofLoad.name}`,
+    ),
     x: upper.x,
     y,
     pairs: upper.points.map((point, i) => ({

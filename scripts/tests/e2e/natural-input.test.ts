@@ -16,7 +16,11 @@ async function check(line: string, code: number, expected: RegExp, ...more: stri
 }
 
 for (const [line, code, expected] of [
-  ["help", 0, /^Examples:\n {2}npx protolab lab\n.*measure=capacity\n\nUsage: protolab/s],
+  [
+    "help",
+    0,
+    /^Examples:\n {2}npx protolab lab\n.*\n\nUsage: protolab.*\nStart here:\n {2}lab .*\n {2}sweep .*\n {2}new .*\nTest a formula:/s,
+  ],
   [
     "sweep --help",
     0,
