@@ -49,6 +49,10 @@ test("the default model's load is drawn up to its saturation", async () => {
     ({ yaxis, name, y }) => yaxis === "y2" && /model$/.test(name) && y.length > 2,
   );
   assert.ok(Math.abs(Number(model.y[0]) - 20) < 1, String(model.y));
+  const loads = viewOf(result.loadPlot()).traces.filter(
+    ({ yaxis, name }) => yaxis === "y2" && /simulated$/.test(name),
+  );
+  assert.deepEqual([...new Set(loads.flatMap(({ x }) => x))], [100, 200]);
 });
 
 test("each bandwidth has a column, with the latency above a linear load, and each size a color", async () => {

@@ -240,6 +240,15 @@ export function sweepPlot(
   });
 }
 
+/** Leaves an overloaded point only its mark. A line to its 100% would cut the corner at the saturation. */
+const withoutOverloaded = (panel: PanelInput): PanelInput => ({
+  ...panel,
+  series: panel.series.map(({ simulated = [], ...line }) => ({
+    ...line,
+    simulated: simulated.filter(({ x }) => !line.overloaded?.includes(x)),
+  })),
+});
+
 /** Draws a metric above a load, over a numeric parameter. The load's axis is linear, so that ρ = λD is straight. */
 export function pairedPlot(
   where: string,
@@ -269,7 +278,10 @@ export function pairedPlot(
     pairs: upper.points.map((point, i) => ({
       heading: panelLabels(upper.context, point),
       shortHeading: panelLabels(upper.context, point, true),
-      panels: [upper.panels[i], lower.panels[lower.titles.indexOf(upper.titles[i])] ?? { series: [] }],
+      panels: [
+        upper.panels[i],
+        withoutOverloaded(lower.panels[lower.titles.indexOf(upper.titles[i])] ?? { series: [] }),
+      ],
     })),
   });
 }
