@@ -105,6 +105,7 @@ test("every command has help with an example, and help loads nothing heavy", asy
     "lib/scenario/settings/help.ts",
     "lib/views/export/version.ts",
     "scripts/cli/cli.ts",
+    "scripts/cli/command-groups.ts",
     "scripts/cli/commands/command-errors.ts",
     "scripts/cli/commands/describe-error.ts",
     "scripts/cli/commands/json-shapes.ts",
