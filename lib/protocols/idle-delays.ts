@@ -112,7 +112,8 @@ function delaysOf(system: SystemSpec, workload: WorkloadSpec): IdleDelays {
   const all = (isSame ? few : turnsOf(Math.ceil(MANY_REQUESTS / clients.length))).filter(
     ([commit]) => commit >= 0,
   );
-  const [path, whole] = [0, 1].map((end) => average(all.map((turn) => turn[end])));
+  const path = average(all.map(([commit]) => commit));
+  const whole = average(all.map(([, client]) => client));
   return { path, client: Math.max(0, whole - path) };
 }
 

@@ -44,7 +44,8 @@ test("a negligible wait gets no term, and the cheaper of two equal terms wins", 
 
 test("terms add up, unless they are alternatives or too many", () => {
   const both = QUEUE.map((wait, i) => wait + LOADS[i]);
-  const [first, second] = [candidate("a", LOADS), candidate("b", QUEUE)];
+  const first = candidate("a", LOADS);
+  const second = candidate("b", QUEUE);
   assert.deepEqual(chosen(both, [first, second]), [
     [0, 1],
     [1, 1],

@@ -68,9 +68,8 @@ function splitDemands(structure: Structure, inputs: Values): System {
 function mixedDemand(structure: Structure, queue: string, all: readonly Term[], inputs: Values): System {
   const timeOf = busiestOf(structure, queue, inputs);
   const whole = timeOf(({ saturated }) => saturated);
-  const [write, read] = [structure.write, structure.read].map((kind) =>
-    timeOf(() => (kind as RequestKind).saturated),
-  );
+  const write = timeOf(() => structure.write.saturated);
+  const read = timeOf(() => (structure.read as RequestKind).saturated);
   if (textOf(write) === textOf(read)) return { [`${queue}Demand`]: highest(all) };
   const mix = termOf(`(1 - readShare) * ${queue}OfWrite + readShare * ${queue}OfRead`);
   return {

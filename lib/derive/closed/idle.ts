@@ -40,7 +40,8 @@ function withPlainCounts(
     const plain = { ...form, [atom]: { parts: [{ factor, term: "1" }], isExact: false } };
     const holdsIn = (points: readonly Point[], margin: number): boolean =>
       points.every((point) => {
-        const [own, other] = [path, plain].map((one) => formAt(screened.subject, finder, one, point));
+        const own = formAt(screened.subject, finder, path, point);
+        const other = formAt(screened.subject, finder, plain, point);
         return Math.abs(other / own - 1) <= margin;
       });
     if (holdsIn(swept, PLAIN_COUNT) && holdsIn(larger, 2 * PLAIN_COUNT)) form = plain;
@@ -69,7 +70,8 @@ export function withCriticalPaths(
       others: readonly Form[],
     ): boolean => {
       const leads = points.map((point) => {
-        const [own, ...rest] = [path, ...others].map((one) => formAt(subject, finder, one, point));
+        const own = formAt(subject, finder, path, point);
+        const rest = others.map((one) => formAt(subject, finder, one, point));
         return 1 - Math.max(...rest) / own || 0;
       });
       const most = leads.reduce((best, lead, i) => (lead > leads[best] ? i : best), 0);
@@ -165,9 +167,8 @@ export function idleOf(
   const meanCount =
     (countOf: (kind: RequestKind) => Count) =>
     ({ shape, reads }: Point): number => {
-      const [ofWrites, ofReads] = [write, mixesReads(structure) ? (read as RequestKind) : write].map((kind) =>
-        finder.at(countOf(kind), shape),
-      );
+      const ofWrites = finder.at(countOf(write), shape);
+      const ofReads = mixesReads(structure) ? finder.at(countOf(read as RequestKind), shape) : ofWrites;
       return (1 - reads) * ofWrites + reads * ofReads;
     };
   const hasPath = missesDelay(situations, "setupPath", meanCount(deepest), NOTABLE_JITTER);

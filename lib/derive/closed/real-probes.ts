@@ -76,7 +76,8 @@ export function idleLatencyAt(
   return ifAllowed(() => {
     const { reads } = point;
     if (reads === 0 || reads === 1 || subject.workload.semantics !== undefined) return ofKind(reads);
-    const [write, read] = [0, 1].map(ofKind);
+    const write = ofKind(0);
+    const read = ofKind(1);
     return {
       commit: (1 - reads) * write.commit + reads * read.commit,
       client: (1 - reads) * write.client + reads * read.client,

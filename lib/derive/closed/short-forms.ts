@@ -104,7 +104,8 @@ export async function shortForms(
   const beyond = situations.flatMap(({ point, inputs }) => {
     const shape = shapeBeyond(point);
     if (shape === undefined) return [];
-    const [before, after] = [inputs, { ...inputs, ...shape }].map((one) => solved(whole, one)["capacity"]);
+    const before = solved(whole, inputs)["capacity"];
+    const after = solved(whole, { ...inputs, ...shape })["capacity"];
     return { ...inputs, ...shape, rate: inputs["rate"] * (Math.min(1, after / before) || 1) };
   });
   // The lower bound on the users' latency must hold even if they saturate the system at every swept point.

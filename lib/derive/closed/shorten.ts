@@ -112,7 +112,8 @@ export function pruned(
     return worst;
   };
   for (let system = neededFor(given, results); ; ) {
-    let [best, least] = [system, 1];
+    let best = system;
+    let least = 1;
     for (const [name, term] of Object.entries(system))
       for (const one of kept.includes(name) ? [] : shorter(term, isWhole, targets[0].inputs)) {
         const candidate = { ...system, [name]: one };

@@ -31,7 +31,7 @@ export const readBased = (file: string): BasedNotebook => ({
 export const fileHolds = (file: string, notebook: Notebook): boolean =>
   attempt(() => notebookText(readNotebook(file))) === notebookText(notebook);
 
-/** Whether nobody may write a file, or this user may not. A rename would replace it all the same. */
+/** Checks write permission explicitly, because the rename that saves a file ignores it. */
 function isReadOnly(file: string): boolean {
   const isWritable = attempt(() => accessSync(file, constants.W_OK) === undefined) === true;
   return !isWritable || (statSync(file).mode & 0o222) === 0;

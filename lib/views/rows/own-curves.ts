@@ -15,7 +15,7 @@ export interface ConvertedRows {
   readonly rows: readonly Row[];
   /** The meanings of the converted columns. */
   readonly meanings: Readonly<Record<string, Meaning>>;
-  /** The columns that tell points apart. */
+  /** The columns that identify a point. */
   readonly keys: readonly string[];
   /** The rows of each series, in a scatter plot. A curve joins them, so it may depend only on x there. */
   readonly scattered?: readonly (readonly Row[])[];

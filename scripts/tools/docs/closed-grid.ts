@@ -70,7 +70,8 @@ export function closedFormsGrid(): string {
   });
   const count = (from: number): number =>
     scores.filter(({ errors }) => errors.slice(from, from + 2).some(holds)).length;
-  const [lanLoads, lanLatencies] = [0, 1].map((i) => scores.filter(({ onLan }) => holds(onLan[i])).length);
+  const lanLoads = scores.filter(({ onLan }) => holds(onLan[0])).length;
+  const lanLatencies = scores.filter(({ onLan }) => holds(onLan[1])).length;
   return [
     `Of ${scores.length} systems, ${count(0)} have a load formula within 10% at every point, and ${count(2)} have a short latency formula within 10%.\n` +
       `On \`testbed=lan\`, the derived formulas alone reach ${lanLoads} for the load and ${lanLatencies} for the latency.`,
