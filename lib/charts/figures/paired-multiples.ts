@@ -21,13 +21,16 @@ import {
   placeLabels,
 } from "../figure.ts";
 import type { FigureText, Framed } from "../figure-text.ts";
+import { CAVEATS, SHORT_FORMS } from "../figure-text.ts";
 import { isNarrow, withEntries } from "../narrow.ts";
 import { INK } from "../palette.ts";
 import { axisKey } from "../svg/view.ts";
 import { joinLines, textWidth, wrap } from "../text.ts";
+import { readingAids } from "./reading-aids.ts";
 import { checkLevel, checkPoints } from "./series.ts";
 import { type PanelInput, readLines, valuesOf } from "./series-input.ts";
 import { legendTraces, withMarks } from "./series-legend.ts";
+import type { PanelAxes } from "./series-traces.ts";
 import { drawPanel, type Panel, type PointWord, styleLines } from "./series-traces.ts";
 import { axesOf, axisNames, withoutManyLabels } from "./small-multiples.ts";
 
@@ -121,14 +124,30 @@ function draw(where: string, input: Framed<PairedMultiplesInput>): Figure {
   });
   const all = panels.flatMap(({ lines }) => lines);
   const styling = styleLines(where, all, input);
+  const axesAt = (i: number, domain: readonly [number, number]): PanelAxes => ({
+    x: xs[cells[i].pair],
+    y: ys[cells[i].side],
+    ...axisNames(i),
+    domain,
+    level,
+    points,
+    isSmall: true,
+  });
   const drawAt = (i: number, domain: readonly [number, number]): Panel => {
-    const axes = { x: xs[cells[i].pair], y: ys[cells[i].side], ...axisNames(i), domain, level, points };
-    const panel = withoutManyLabels(drawPanel(panels[i].lines, panels[i].input, axes, styling));
+    const panel = withoutManyLabels(drawPanel(panels[i].lines, panels[i].input, axesAt(i, domain), styling));
     return cells[i].row % 2 === 0 ? panel : { ...panel, labels: [] };
   };
   const drawn = cells.map((_, i) => drawAt(i, [0, 1]));
   const data = [...withEntries(legendTraces(all, styling), input.width), ...drawn.flatMap((one) => one.data)];
-  const text = withMarks(input, all, styling, { level, points, form: "lines" });
+  const aids = input.note
+    ? readingAids(panels.map(({ lines }, i) => ({ lines, axes: axesAt(i, [0, 1]) })))
+    : [];
+  const explained = {
+    ...input,
+    [CAVEATS]: [...aids.map(([sentence]) => sentence), ...(input[CAVEATS] ?? [])],
+    [SHORT_FORMS]: [...aids, ...(input[SHORT_FORMS] ?? [])],
+  };
+  const text = withMarks(explained, all, styling, { level, points, form: "lines" });
 
   const columns = 1 + Math.max(...cells.map(({ column }) => column));
   const rows = 1 + Math.max(...cells.map(({ row }) => row));

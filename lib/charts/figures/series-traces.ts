@@ -45,6 +45,8 @@ export interface PanelAxes {
   /** Confidence level in percent, shown in tooltips. */
   readonly level: number;
   readonly points: PointWord;
+  /** Whether the panel is too small for rings around coinciding markers. The lower ones then only peek out. */
+  readonly isSmall?: boolean;
 }
 
 /** Draws one panel. Bands are drawn first, so that they do not cover the points of other series. */
@@ -71,7 +73,7 @@ export function drawPanel(
   // Errors all lie near zero, so their series stand side by side.
   const spacingOf = (i: number): Spacing => ({
     rank: rankOf(i),
-    isOnTop: lines.some((_, earlier) => earlier < i && rankOf(earlier) > 0),
+    isOnTop: !axes.isSmall && lines.some((_, earlier) => earlier < i && rankOf(earlier) > 0),
     shift: input.tolerance ? Math.min(SHIFT, 0.07 / lines.length) * (i - (lines.length - 1) / 2) : 0,
   });
   return {
@@ -298,7 +300,7 @@ function simulatedTrace(
         ...markerOf(
           `${style.symbol}${fill}`,
           style.color,
-          (line.simulated.length < CROWDED ? 6 : 3) + 5 * rank,
+          (line.simulated.length < CROWDED ? 6 : 3) + (axes.isSmall ? 2.5 : 5) * rank,
         ),
         ...(isOnTop && fill === "" && { line: { width: 0.9, color: INK.paper } }),
       },
@@ -428,7 +430,7 @@ function warningMarks(line: SeriesLine, axes: PanelAxes): Data[] {
 const HIDING = 0.012;
 
 /** Counts the later lines that hide at least three quarters of the points of a line. The line then gets larger marks, which show around theirs. */
-function hiddenBy({ simulated }: SeriesLine, later: readonly SeriesLine[], axes: PanelAxes): number {
+export function hiddenBy({ simulated }: SeriesLine, later: readonly SeriesLine[], axes: PanelAxes): number {
   const isNear = (a: EstimatePoint, b: EstimatePoint): boolean =>
     (["x", "y"] as const).every((key) => {
       const [one, other] = [a, b].map((point) => fractionAt(axes[key], point[key] / axes[key].factor));

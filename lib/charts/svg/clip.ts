@@ -28,19 +28,25 @@ export function clipLine(box: Box, points: readonly (Point | undefined)[]): (Poi
 /** Tolerance in pixels, which keeps a line that runs along an edge. */
 const SLACK = 0.001;
 
+/** Whether both ends lie beyond the same edge. The search for a label's place meets this case most often. */
+const isBeside = ({ left, top, width, height }: Box, from: Point, to: Point): boolean =>
+  Math.max(from[0], to[0]) < left - SLACK ||
+  Math.min(from[0], to[0]) > left + width + SLACK ||
+  Math.max(from[1], to[1]) < top - SLACK ||
+  Math.min(from[1], to[1]) > top + height + SLACK;
+
 /** Clips one segment with the Liang–Barsky algorithm. An end that is inside keeps its identity. */
 function clipSegment(box: Box, from: Point, to: Point): [Point, Point] | undefined {
-  let [enter, leave] = [0, 1];
+  if (isBeside(box, from, to)) return undefined;
+  let enter = 0;
+  let leave = 1;
   const bounds = [
     [box.left - SLACK, box.left + box.width + SLACK],
     [box.top - SLACK, box.top + box.height + SLACK],
   ];
   for (const [axis, [low, high]] of bounds.entries()) {
     const change = to[axis] - from[axis];
-    if (change === 0) {
-      if (from[axis] < low || from[axis] > high) return undefined;
-      continue;
-    }
+    if (change === 0) continue;
     const crossings = [(low - from[axis]) / change, (high - from[axis]) / change];
     enter = Math.max(enter, Math.min(...crossings));
     leave = Math.min(leave, Math.max(...crossings));

@@ -10,11 +10,11 @@ import type { ResultData } from "../../results/result-data.ts";
 import { downsample } from "./downsample.ts";
 import { WORD_KEYS } from "./figure-text.ts";
 import { hiddenPoints, plotSource, rowsAt, studyPlot } from "./main-figure.ts";
+import { pairedPlot } from "./paired-plot.ts";
 import { overRates } from "./rate-axis.ts";
 import { isNumeric } from "./source.ts";
 import { sweepLayout } from "./sweep-layout.ts";
 import { defaultX, type SweepPlotOptions } from "./sweep-options.ts";
-import { pairedPlot } from "./sweep-plot.ts";
 
 const WHERE = "study: loadPlot";
 
@@ -82,11 +82,12 @@ export function loadPlot(result: ResultData, options: LoadPlotOptions = {}): Cha
   const { x = sweepsLoad ? "rate" : defaultX(rows, [options.series ?? [], options.panels ?? []].flat()) } =
     options;
   const swept = x === "rate" && sweepsLoad ? "load" : x;
-  const given = { ...only(SHARED), ...(x && { x }) };
+  const shared = only(SHARED);
+  const given = x === undefined ? shared : { ...shared, x };
   const isLettered = [options.titles, options.columns, options.layout].some((one) => one !== undefined);
   if (swept === undefined || !isNumeric(rows, swept) || isLettered)
     return panels(
-      [y, load].map((metric) => studyPlot(result, { ...(sweepsLoad && given), ...only(SHARED), y: metric })),
+      [y, load].map((metric) => studyPlot(result, { ...(sweepsLoad ? given : shared), y: metric })),
       only(OF_WHOLE),
     );
   const layout = options.panels === undefined ? sweepLayout(rows, swept, options.series) : { at: {} };

@@ -12,7 +12,6 @@ import {
   OF_ANY_ORIGIN,
 } from "../../charts/figure-text.ts";
 import { COLUMN_LABELS, type DotsFigureInput, dotsFigure } from "../../charts/figures/dots.ts";
-import { pairedMultiples } from "../../charts/figures/paired-multiples.ts";
 import { seriesFigure } from "../../charts/figures/series.ts";
 import type { PanelInput } from "../../charts/figures/series-input.ts";
 import { hasPrediction, type ModelPoint, type SeriesInput } from "../../charts/figures/series-input.ts";
@@ -22,7 +21,6 @@ import { UsageError } from "../../core/errors.ts";
 import { asNote, type Note } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
-import { UTILIZATION } from "../../measure/metrics/load-metrics.ts";
 import type { PointShape, PointValue } from "../../measure/planning/points.ts";
 import { parameterNames } from "../tables/estimate-tables.ts";
 import { relativeTo } from "./baseline.ts";
@@ -122,7 +120,7 @@ interface Drawn {
 }
 
 /** @param above the upper row, if this is the lower one. Only the upper row circles its doubtful points. */
-function drawnOf(
+export function drawnOf(
   where: string,
   given: PlotSource,
   options: SweepPlotOptions,
@@ -180,7 +178,12 @@ function legendHeading(context: SweepContext): string | undefined {
 }
 
 /** Returns the parts of a builder's input that hold the text and the colors of one or two y axes. */
-function wordsOf(where: string, given: PlotSource, parts: readonly Drawn[], subject: string): FigureText {
+export function wordsOf(
+  where: string,
+  given: PlotSource,
+  parts: readonly Drawn[],
+  subject: string,
+): FigureText {
   const [{ context, parameter }] = parts;
   const { source, options, rows, x, categories } = context;
   const named = rows[0].study ? parameterNames(rows) : varyingIn(source.rows);
@@ -240,52 +243,6 @@ export function sweepPlot(
   });
 }
 
-/** Leaves an overloaded point only its mark. A line to its 100% would cut the corner at the saturation. */
-const withoutOverloaded = (panel: PanelInput): PanelInput => ({
-  ...panel,
-  series: panel.series.map(({ simulated = [], ...line }) => ({
-    ...line,
-    simulated: simulated.filter(({ x }) => !line.overloaded?.includes(x)),
-  })),
-});
-
-/** Draws a metric above a load, over a numeric parameter. The load's axis is linear, so that ρ = λD is straight. */
-export function pairedPlot(
-  where: string,
-  source: PlotSource,
-  options: SweepPlotOptions,
-  [metric, load]: readonly [string, string],
-  derived?: DerivedAxis,
-): Chart {
-  const upper = drawnOf(where, source, { ...options, y: metric }, derived);
-  const lower = drawnOf(where, source, { ...options, y: load, yScale: "linear" }, derived, upper.context);
-  const ofLoad = lower.axisFor();
-  const isPlain = load === UTILIZATION && headingOf(options, load) === undefined;
-  const y = [upper.axisFor(), isPlain ? { ...ofLoad, name: UTILIZATION } : ofLoad] as const;
-  // The axis has no room to say what is busy, and the caption names only a resource that all points share.
-  const isNamed = lower.notes.map(asNote).some(({ code, brief }) => code === "busiest" && brief);
-  const notes =
-    isPlain && !isNamed ? [...lower.notes, "Utilization is of each point's busiest resource"] : lower.notes;
-  return pairedMultiples({
-    ...wordsOf(
-      where,
-      source,
-      [upper, { ...lower, notes }],
-      `${y[0].name} and ${isPlain ? "load" : ofLoad.name}`,
-    ),
-    x: upper.x,
-    y,
-    pairs: upper.points.map((point, i) => ({
-      heading: panelLabels(upper.context, point),
-      shortHeading: panelLabels(upper.context, point, true),
-      panels: [
-        upper.panels[i],
-        withoutOverloaded(lower.panels[lower.titles.indexOf(upper.titles[i])] ?? { series: [] }),
-      ],
-    })),
-  });
-}
-
 function categoryFigure({ labelsColumns }: PlotSource, input: DotsFigureInput): Chart {
   const { xLabel, yLabel, ...others } = input;
   const labels = { [COLUMN_LABELS]: [xLabel, yLabel], ...(xLabel && { showsName: true }) };
@@ -324,7 +281,7 @@ const titleOf = ({ source }: SweepContext, name: string): string =>
   headingOf(source, name) ?? parameterTitle(name);
 
 /** @param isShort whether a value with a unit stands without its name */
-function panelLabels(context: SweepContext, point: PointShape, isShort = false): string[] {
+export function panelLabels(context: SweepContext, point: PointShape, isShort = false): string[] {
   const { source } = context;
   return context.panels.flatMap((name) => {
     if (isShort && source.unitOf(name) !== "one") return valueLabel(source, name, point[name]);
