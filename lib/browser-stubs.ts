@@ -115,3 +115,5 @@ export const rttSites: typeof scenarioFiles.rttSites = needsNode("rttMatrix");
 export const rttNetwork: typeof scenarioFiles.rttNetwork = needsNode("rttMatrix");
 export const replayedLoad: typeof scenarioFiles.replayedLoad = needsNode("replay");
 export const scheduledLoad: typeof scenarioFiles.scheduledLoad = needsNode("schedule");
+
+export const offerPublicValues = (): void => {};

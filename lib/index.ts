@@ -8,6 +8,7 @@ import { useProgressLines } from "./measure/progress/progress-line.ts";
 import { useStopSignal } from "./measure/progress/stop-signal.ts";
 import { cellSignal, displayOnStockKernel, studyProgress } from "./notebook/display.ts";
 import { notebookPreview } from "./notebook/live-chart.ts";
+import { offerPublicValues } from "./public-library.ts";
 import { usePreviews } from "./results/preview.ts";
 
 export * from "./api/charts.ts";
@@ -23,3 +24,4 @@ usePreviews(notebookPreview);
 useStopSignal(cellSignal);
 useNotebookCheck(() => "__tslab__" in globalThis);
 displayOnStockKernel();
+offerPublicValues();

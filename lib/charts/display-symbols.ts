@@ -12,3 +12,9 @@ export const inspect: Pick<typeof util.inspect, "custom"> = {
  * Deno's Jupyter kernel uses the same symbol, so such values also get rich output there.
  */
 export const RICH_DISPLAY: unique symbol = Symbol.for("Jupyter.display");
+
+/** The MIME type of Plotly figures, supported by JupyterLab, VS Code, and Protolab's reports. */
+export const PLOTLY_MIME = "application/vnd.plotly.v1+json";
+
+/** The MIME type of the figure behind the first image of an HTML output. Under Plotly's, a viewer would drop the HTML. */
+export const INNER_CHART_MIME = "application/vnd.protolab.chart+json";

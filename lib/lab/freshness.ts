@@ -143,6 +143,25 @@ export class Freshness {
     recordWrites(this.#kernelVariables, joinedNames(ran.parts), ran.version);
   }
 
+  /** Returns the state that the queued cells will leave if they all succeed. */
+  after(cells: readonly WrittenCode[], queued: readonly WrittenCode[]): Freshness {
+    const later = new Freshness([]);
+    const copy = <Value>(from: Map<string, Value>, to: Map<string, Value>): void => {
+      for (const [key, value] of from) to.set(key, value);
+    };
+    copy(this.#versions, later.#versions);
+    copy(this.#ran, later.#ran);
+    copy(this.#parts, later.#parts);
+    copy(this.#inputs, later.#inputs);
+    copy(this.#watched, later.#watched);
+    copy(this.#files, later.#files);
+    copy(this.#kernelVariables, later.#kernelVariables);
+    copy(this.#kernelValues, later.#kernelValues);
+    copy(this.#inKernel, later.#inKernel);
+    for (const cell of queued) later.ran(cells, { ...cell, files: this.#filesOf(cell.id) });
+    return later;
+  }
+
   /**
    * Records the runs that a kernel made before the page connected.
    *

@@ -254,6 +254,20 @@ export interface RanCode extends WrittenCode {
   readonly ok?: boolean | undefined;
 }
 
+/** Cells for a kernel's queue. */
+export interface RunRequest {
+  readonly cells: readonly WrittenCode[];
+  /** The ids of cells that are already queued, and must succeed first. */
+  readonly needs?: readonly string[];
+  /** The id of the page whose recovery copy gets the outputs. */
+  readonly page?: string | undefined;
+}
+
+/** The way a request ended. `cell` is the id of the cell that failed. */
+export type RunOutcome =
+  | { readonly is: "done" | "stopped" }
+  | { readonly is: "failed"; readonly cell: string };
+
 /** The outputs of a run, together with the code that made them. */
 export interface CellResult {
   readonly source: string;
@@ -309,6 +323,8 @@ export interface ListedCopy {
   readonly page: string;
   /** The time of its last change, in milliseconds since 1970. */
   readonly time: number;
+  /** True if the copy is the present file with other outputs. */
+  readonly hasOnlyOutputs?: boolean;
 }
 
 /** A code cell of a notebook app. */
@@ -362,13 +378,12 @@ export type NotebookEvent =
       /** The fingerprint of the latest result of each of those cells, by id. */
       readonly results?: Readonly<Record<string, string>>;
     }
-  /** A tab has pressed Stop or Restart, which cancels the cells that any tab has queued. */
-  | { readonly stopped: true }
+  /** The running cell, followed by the waiting cells of all tabs. */
+  | { readonly queue: readonly WrittenCode[] }
   /** The notebook has a new path. */
   | { readonly renamed: string }
   /** The current fingerprints of input files. */
   | { readonly files: FileStates }
-  | { readonly cell: string; readonly is: "running" }
   | {
       readonly cell: string;
       readonly is: "shown";
@@ -381,8 +396,8 @@ export type NotebookEvent =
       /** The server's time of the change. */
       readonly at: number;
     }
-  /** A cell has finished. `ran` has its code and the files that it read, unless it was canceled before it ran. */
-  | { readonly cell: string; readonly is: "finished"; readonly ok: boolean; readonly ran?: RanCode };
+  /** A cell has finished. `ran` has its code and the files that it read. */
+  | { readonly cell: string; readonly is: "finished"; readonly ran: RanCode };
 
 /** One searchable section of the manual. */
 export interface ManualSection {

@@ -1,7 +1,7 @@
 /** Converts values to Jupyter MIME bundles for rich notebook output. */
 
 import { withFootnote } from "../charts/caption.ts";
-import { RICH_DISPLAY } from "../charts/display-symbols.ts";
+import { PLOTLY_MIME, RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { isAsBuilt, REDRAW } from "../charts/drawing.ts";
 import { figureBundle as chartBundle } from "../charts/export/mime.ts";
 import type { Figure } from "../charts/figure.ts";
@@ -18,8 +18,7 @@ import { NARROW_MIME } from "./summary-outputs.ts";
 /** One output in several formats, keyed by MIME type. A viewer shows the richest format that it supports. */
 export type MimeBundle = Readonly<Record<string, unknown>>;
 
-/** The MIME type of Plotly figures, supported by JupyterLab, VS Code, and Protolab's reports. */
-export const PLOTLY_MIME = "application/vnd.plotly.v1+json";
+export { PLOTLY_MIME };
 
 /** The MIME type that marks an output as the progress line of a study. */
 export const PROGRESS_MIME = "application/vnd.protolab.progress+json";

@@ -8,6 +8,8 @@ type Builtins = {
   readonly "node:async_hooks": typeof import("node:async_hooks");
   readonly "node:events": typeof import("node:events");
   readonly "node:inspector": typeof import("node:inspector");
+  readonly "node:module": typeof import("node:module");
+  readonly "node:worker_threads": typeof import("node:worker_threads");
   readonly "node:os": typeof import("node:os");
   readonly "node:v8": typeof import("node:v8");
 };

@@ -19,6 +19,7 @@ import {
 import { join, resolve } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { gunzipSync, gzipSync } from "node:zlib";
+import { libraryVersion } from "./code/public-values.ts";
 import type { Executor } from "./executor.ts";
 import type { Outcomes, Task } from "./task.ts";
 import { keyOf, keyOfValue } from "./task-key.ts";
@@ -93,7 +94,7 @@ export async function reused<Value>(
   work: () => Promise<Value>,
 ): Promise<Value> {
   const folder = reuseFolder();
-  const version: unknown = Reflect.get(globalThis, Symbol.for("protolab.version"));
+  const version = libraryVersion();
   if (folder === null || version === undefined || code === undefined || OUTSIDE_VALUES.test(code))
     return work();
   const hash = createHash("sha256").update(`${version} ${keyOfValue({ inputs, code })}`);

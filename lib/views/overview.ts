@@ -1,6 +1,6 @@
 /** The first view of a sweep: its figure of latency and load, its formulas, and a few lines that judge them. */
 import type { Chart } from "../charts/chart.ts";
-import { inspect, RICH_DISPLAY } from "../charts/display-symbols.ts";
+import { INNER_CHART_MIME, inspect, RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { captionHtml, figureTitle, svgImage } from "../charts/export/html.ts";
 import { staticSvg } from "../charts/svg/svg.ts";
 import { groupBy } from "../core/collections/records.ts";
@@ -144,7 +144,11 @@ export function overview(result: ResultData, options: LoadPlotOptions = {}): Ove
   const rich = (): object => {
     const sized = options.width === undefined ? figure.withLayout({ width: OVERVIEW_WIDTH }) : figure;
     const image = svgImage(staticSvg(sized), figureTitle(sized)) + captionHtml(sized, "p");
-    return { "text/html": overviewHtml(result, image, findings, marked), "text/plain": text() };
+    return {
+      "text/html": overviewHtml(result, image, findings, marked),
+      "text/plain": text(),
+      [INNER_CHART_MIME]: { data: sized.data, layout: sized.layout, config: sized.config },
+    };
   };
   return Object.defineProperties(
     { figure, findings },

@@ -1,5 +1,6 @@
 /** Converts figures to Jupyter MIME bundles. */
 import { withFootnote } from "../caption.ts";
+import { PLOTLY_MIME } from "../display-symbols.ts";
 import type { Figure } from "../figure.ts";
 import { staticSvg } from "../svg/svg.ts";
 import { captionHtml, figureTitle, svgImage } from "./html.ts";
@@ -22,7 +23,7 @@ export function figureBundle(
   const svg = options.svg ?? staticSvg(figure);
   const title = figureTitle(figure);
   return {
-    "application/vnd.plotly.v1+json": {
+    [PLOTLY_MIME]: {
       data: figure.data,
       layout: withFootnote(figure).layout,
       config: figure.config,

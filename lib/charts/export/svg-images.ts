@@ -100,6 +100,8 @@ export function pdfOf(svg: string, title: string): Promise<Uint8Array> {
   };
   (require(packageFile("svg-to-pdfkit/source.js")) as SvgToPdf)(document, withFallbackFonts(svg), 0, 0, {
     fontCallback,
+    // The SVG of a notebook must not pull in a local file.
+    imageCallback: (link: string) => (link.startsWith("data:") ? link.replace(/\s+/g, "") : ""),
   });
   document.end();
   return buffer(document);

@@ -28,7 +28,7 @@ import { axisKey } from "../svg/view.ts";
 import { joinLines, textWidth, wrap } from "../text.ts";
 import { readingAids } from "./reading-aids.ts";
 import { checkLevel, checkPoints } from "./series.ts";
-import { type PanelInput, readLines, valuesOf } from "./series-input.ts";
+import { type PanelInput, passesByPoints, readLines, valuesOf } from "./series-input.ts";
 import { legendTraces, withMarks } from "./series-legend.ts";
 import type { PanelAxes } from "./series-traces.ts";
 import { drawPanel, type Panel, type PointWord, styleLines } from "./series-traces.ts";
@@ -123,7 +123,10 @@ function draw(where: string, input: Framed<PairedMultiplesInput>): Figure {
     return makeAxis(`${where}: y`, axis, heights, { fromZero: true });
   });
   const all = panels.flatMap(({ lines }) => lines);
-  const styling = styleLines(where, all, input);
+  // Beside a curve that passes by the points, a straight line between them would look like its error.
+  const isGuided = all.every((line) => !line.isBanded && passesByPoints(line));
+  const usual = styleLines(where, all, input);
+  const styling = { ...usual, joinsPoints: usual.joinsPoints && !isGuided };
   const axesAt = (i: number, domain: readonly [number, number]): PanelAxes => ({
     x: xs[cells[i].pair],
     y: ys[cells[i].side],

@@ -28,7 +28,7 @@ function captionOf({ factor = 2, error = 0.3, far = 1, scale = "linear" as "line
 
 test("a caption names what small panels hide, and only that", () => {
   assert.equal(captionOf({}), "Two series.");
-  assert.equal(captionOf({ scale: "log" }), "Two series. The axis of the latency is logarithmic.");
+  assert.equal(captionOf({ scale: "log" }), "Two series. The scale is logarithmic for latency.");
   assert.equal(captionOf({ far: 10 }), "Two series. The columns have different x ranges.");
   assert.equal(captionOf({ factor: 1 }), "Two series. Where series coincide, the markers behind are larger.");
   assert.equal(captionOf({ error: 0.001 }), "Two series. All error bars are smaller than the markers.");

@@ -36,7 +36,7 @@ export function readingAids(panels: readonly PlacedLines[]): ShortForm[] {
   );
   const hiddenBars = bars.filter(Boolean).length;
   const ofBars = `${hiddenBars === bars.length ? "All" : "Most"} error bars are smaller than the markers`;
-  const ofScale = `The axis of the ${[...logarithmic].join(" and the ")} is logarithmic`;
+  const ofScale = `The scale is logarithmic for ${[...logarithmic].join(" and ")}`;
   const aids: (ShortForm | false)[] = [
     hiddenBars > bars.length / 2 && [ofBars, ""],
     logarithmic.size > 0 && [ofScale, "Note the log scale"],

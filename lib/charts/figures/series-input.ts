@@ -16,6 +16,8 @@ export interface EstimatePoint {
   readonly high?: number;
   /** The lowest and highest value of any single run, which is drawn as a pale bar. */
   readonly range?: readonly [low: number, high: number];
+  /** The point's other settings for its tooltip, such as `n = 5, bandwidth = 1 Gbit/s`. */
+  readonly settings?: string;
   /** Extra tooltip text, such as `90% got no reply`. */
   readonly note?: string;
   /** Whether a warning concerns this point. It is then circled. */
@@ -108,7 +110,7 @@ export interface SeriesLine {
 /** Maximum number of points in a line with error bars. More bars would merge, so they become a band. */
 export const MAX_ERROR_BARS = 40;
 
-const POINT_KEYS = ["x", "y", "low", "high", "range", "note", "warned", "fitted"];
+const POINT_KEYS = ["x", "y", "low", "high", "range", "settings", "note", "warned", "fitted"];
 const SERIES_KEYS = [
   "name",
   "series",
@@ -240,12 +242,17 @@ export function limitsOf(model: readonly ModelPoint[]): number[] {
 /** The largest distances at which a curve covers a point, as fractions of the x range and of the point's value. */
 const REACH = { x: 0.03, y: 0.12 } as const;
 
-/** Whether a model's curve passes by every simulated point or its interval, and is unstable at every overloaded one. */
-export function isCovered({ simulated, model, modelGaps, overloaded, missing, agrees }: SeriesLine): boolean {
+/** Whether a model agrees, passes by every simulated point, and is unstable at every overloaded one. */
+export function isCovered(line: SeriesLine): boolean {
+  const { model, overloaded, missing, agrees } = line;
+  const isPredicted = (x: number): boolean => model.some((point) => point.x === x && "unstable" in point);
+  return agrees && missing.length === 0 && overloaded.every(isPredicted) && passesByPoints(line);
+}
+
+/** Whether a model's curve passes by every simulated point or its interval. */
+export function passesByPoints({ simulated, model, modelGaps }: SeriesLine): boolean {
   const curve = model.flatMap((point) => ("y" in point ? [point] : []));
   const [from, to] = extent([...simulated, ...curve].map(({ x }) => x));
-  const isPredicted = (x: number): boolean => model.some((point) => point.x === x && "unstable" in point);
-  if (!agrees || missing.length > 0 || !overloaded.every(isPredicted)) return false;
   if (curve.length < 2 || simulated.some(({ x }) => modelGaps.includes(x))) return simulated.length === 0;
   return simulated.every(({ x, y, low = y, high = y }) => {
     const [across, up] = [REACH.x * (to - from), REACH.y * Math.abs(y) + (high - low) / 2];

@@ -46,7 +46,7 @@ function seriesKeys(lines: readonly SeriesLine[], styling: Styling): Data[] {
     const joined = own.find((one) => connectorOf(one, styling).width > 0);
     // A key in the style of a model would misname a single simulated point.
     const isOfModel =
-      !joined && (styling.followsModels || own.every(({ simulated }) => simulated.length === 0));
+      !joined && (!styling.joinsPoints || own.every(({ simulated }) => simulated.length === 0));
     const line =
       modeled && isOfModel ? modelStroke(modeled, styling) : connectorOf(joined ?? own[0], styling);
     const parts = own.some((one) => one.simulated.length + one.overloaded.length + one.missing.length > 0)
@@ -157,6 +157,7 @@ export function withMarks<Text extends FrameText>(
   const simulated = lines.filter((line) => line.simulated.length > 0);
   const experiments = experimentsIn(lines).filter((name) => name !== "measured");
   const isDashed = form === "lines" && !styling.followsModels && some(hasPrediction);
+  const isJoined = isDashed && styling.joinsPoints;
   const lineWord = isDashed ? "Dashed lines" : "Lines";
   const model = form === "lines" ? lineWord : hasDiamonds(form, lines, styling) ? "Diamonds" : "Ticks";
   const hasModel = some(
@@ -173,7 +174,7 @@ export function withMarks<Text extends FrameText>(
   const hasLimits = hasSeveralSeries(styling) && some((line) => limitsOf(line.model).length > 0);
   const hasBounds = some(({ bounds }) => bounds.length > 0);
   const origin = text[OF_ANY_ORIGIN] ? "data" : points === "simulated" ? "simulation" : "measured";
-  const ofPoints = `${form === "bars" ? "Bars" : isDashed ? "Solid lines" : "Points"}: ${origin}`;
+  const ofPoints = `${form === "bars" ? "Bars" : isJoined ? "Solid lines" : "Points"}: ${origin}`;
   const marks = [
     simulated.length > 0 && (hasStars || some(hasPrediction)) && ofPoints,
     hasModel && `${model}: model`,
@@ -192,7 +193,7 @@ export function withMarks<Text extends FrameText>(
     some((line) => crossesOf(line).length > 0) && "Crosses at the edge: model unstable",
   ];
   const briefMarks = [
-    hasModel && some(hasPoints) && (isDashed ? `Solid: ${origin}. Dashed: model` : `${model}: model`),
+    hasModel && some(hasPoints) && (isJoined ? `Solid: ${origin}. Dashed: model` : `${model}: model`),
     hasStars && `Stars: ${experiments.length === 1 ? experiments[0] : "measured"}`,
     hasLimits && form === "lines" && "Vertical: saturation",
     hasBounds && "Downward triangles: upper bounds",

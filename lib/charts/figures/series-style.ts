@@ -32,6 +32,8 @@ export interface Styling {
    * Otherwise, solid lines join the simulated points, and the models are dashed.
    */
   readonly followsModels: boolean;
+  /** Whether solid lines join the simulated points. */
+  readonly joinsPoints: boolean;
   /** The names of the models that all series share. */
   readonly shared: readonly string[];
 }
@@ -104,13 +106,15 @@ export function styleLines(
   const needsParameter = bySeries && seriesName !== "" && areValues;
   const isHeaded =
     needsParameter && isNarrow(text.width) && !text.floatingLegend && seriesName.length > MAX_SYMBOL;
+  const followsModels = !text[DASHES_MODELS] && lines.every(isCovered);
   return {
     bySeries,
     needsParameter,
     legendTitle: isHeaded ? seriesName : "",
     parameter: seriesName,
     dashes: new Map(dashed.map((name, i) => [name, DASHES[i]])),
-    followsModels: !text[DASHES_MODELS] && lines.every(isCovered),
+    followsModels,
+    joinsPoints: !followsModels,
     shared,
     colours: new Map(named.map((name) => [name, styles[colored.indexOf(name)] ?? NEUTRAL])),
     fills: new Map(fills.map((name, i) => [name, MARKER_FILLS[i]])),

@@ -84,9 +84,11 @@ export function drawPanel(
       ...lines.flatMap((line) => modelTrace(line, axes, styling)),
       ...lines.flatMap((line) => measuredTrace(line, axes, styling)),
       ...lines.flatMap((line, i) =>
-        stretchesOf(line).flatMap((part) => simulatedTrace(part, axes, styling, spacingOf(i))),
+        stretchesOf(line).flatMap((part) =>
+          simulatedTrace(part, axes, styling, spacingOf(i), predictionsOf(line, lines, axes)),
+        ),
       ),
-      ...lines.flatMap((line) => warningMarks(line, axes)),
+      ...lines.flatMap((line) => warningMarks(line, axes, styling)),
       ...lines.flatMap((line) => unstableMarks(line, axes, styling)),
       ...lines.flatMap((line, i) =>
         overloadMarks(line, styling, atTop(line.overloaded, axes), lines.slice(i + 1)),
@@ -127,9 +129,15 @@ function labelOver(x: Axis, from: number, to: number, text: string, color: strin
 }
 
 /** Formats a point's tooltip. */
-function hoverText(head: string, axes: PanelAxes, x: number, values: readonly string[]): string {
+function hoverText(
+  head: string,
+  axes: PanelAxes,
+  x: number,
+  values: readonly string[],
+  settings = "",
+): string {
   const position = `${axes.x.name} ${valueText(axes.x, x)}`;
-  return [head, position, ...values]
+  return [head, settings, position, ...values]
     .filter((line) => line !== "")
     .map(escapeText)
     .join("<br>");
@@ -184,7 +192,7 @@ function rangeTraces(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[
 /** Returns the style of the line that connects simulated points. It has no width if the models pass through them. */
 export function connectorOf(line: SeriesLine, styling: Styling): { color: string; width: number } {
   const { color } = styleOf(styling, line).style;
-  return { color, width: line.simulated.length < 2 || line.isScatter || styling.followsModels ? 0 : 1.8 };
+  return { color, width: line.simulated.length < 2 || line.isScatter || !styling.joinsPoints ? 0 : 1.8 };
 }
 
 /** Requests a line's label. With several metrics, it names any but the mean. */
@@ -243,6 +251,7 @@ function pointsTrace(
   points: readonly EstimatePoint[],
   axes: PanelAxes,
   interval: string,
+  predictions: (x: number) => string[] = () => [],
 ): object {
   return {
     type: "scatter",
@@ -250,16 +259,46 @@ function pointsTrace(
     ...atPoints(points, axes),
     showlegend: false,
     text: points.map((p) =>
-      hoverText(head, axes, p.x, [
-        `${axes.y.name} ${valueText(axes.y, p.y)}`,
-        p.low === undefined || p.high === undefined
-          ? "no interval"
-          : `${interval} ${valueText(axes.y, p.low)} to ${valueText(axes.y, p.high)}`,
-        p.note ?? "",
-      ]),
+      hoverText(
+        head,
+        axes,
+        p.x,
+        [
+          `${axes.y.name} ${valueText(axes.y, p.y)}`,
+          p.low === undefined || p.high === undefined
+            ? "no interval"
+            : `${interval} ${valueText(axes.y, p.low)} to ${valueText(axes.y, p.high)}`,
+          ...predictions(p.x),
+          p.note ?? "",
+        ],
+        p.settings,
+      ),
     ),
     hoverinfo: "text",
   };
+}
+
+/** Returns a function that lists what a line's model, and the further models of its series, predict at a value of x. */
+function predictionsOf(
+  line: SeriesLine,
+  lines: readonly SeriesLine[],
+  { y }: PanelAxes,
+): (x: number) => string[] {
+  const rivals = lines.filter(
+    (other) =>
+      other.modelName !== "" &&
+      other.simulated.length === 0 &&
+      (other.series === line.series || other.isShared),
+  );
+  const curves = [line, ...rivals].map(({ modelName, model }) => ({
+    name: modelName || "model",
+    points: new Map(model.map((point) => [point.x, point])),
+  }));
+  return (x) =>
+    curves.flatMap(({ name, points }) => {
+      const point = points.get(x);
+      return point === undefined ? [] : `${name} ${"y" in point ? valueText(y, point.y) : "unstable"}`;
+    });
 }
 
 /** Number of points from which markers are small, so that they do not merge. */
@@ -283,13 +322,20 @@ function simulatedTrace(
   axes: PanelAxes,
   styling: Styling,
   { rank, isOnTop, shift }: Spacing,
+  predictions: (x: number) => string[],
 ): Data[] {
   if (line.simulated.length === 0) return [];
   const { name, style, fill } = styleOf(styling, line);
   const connector = connectorOf(line, styling);
   return [
     {
-      ...pointsTrace(heading(line, axes.points), line.simulated, axes, `${axes.level}% interval`),
+      ...pointsTrace(
+        heading(line, axes.points),
+        line.simulated,
+        axes,
+        `${axes.level}% interval`,
+        predictions,
+      ),
       ...(line.isBanded ? {} : errorBars(line.simulated, axes, style.color)),
       mode: connector.width === 0 ? "markers" : line.isBanded ? "lines" : "lines+markers",
       legendgroup: name,
@@ -379,7 +425,7 @@ function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[]
       ...traceOf(points),
       connectgaps: false,
       line: stroke,
-      ...((styling.followsModels || !(line.simulated.length > 0 || styling.extraDashes.has(line.measure))) &&
+      ...((!styling.joinsPoints || !(line.simulated.length > 0 || styling.extraDashes.has(line.measure))) &&
         labelFor(line, styling)),
     },
     ...(isolated.length === 0
@@ -414,7 +460,7 @@ function unstableMarks(line: SeriesLine, axes: PanelAxes, styling: Styling): Dat
 }
 
 /** Circles the points that a warning concerns. */
-function warningMarks(line: SeriesLine, axes: PanelAxes): Data[] {
+function warningMarks(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[] {
   const points = line.simulated.filter(({ warned }) => warned);
   const marker = {
     symbol: "circle",
@@ -422,7 +468,7 @@ function warningMarks(line: SeriesLine, axes: PanelAxes): Data[] {
     color: "rgba(0,0,0,0)",
     line: { width: 0.8, color: INK.text },
   };
-  const parts = { mode: "markers", marker, hoverinfo: "skip" };
+  const parts = { mode: "markers", marker, hoverinfo: "skip", legendgroup: styleOf(styling, line).name };
   return points.length === 0 ? [] : [{ ...pointsTrace("warning", points, axes, ""), ...parts } as Data];
 }
 

@@ -1,5 +1,13 @@
 /** The two backends that run the cells of a notebook app: a web worker, and a kernel of the workbench. */
-import type { CellReply, CellRequest, FileStates, NotebookEvent, RanCode, WrittenCode } from "../messages.ts";
+import type {
+  CellReply,
+  CellRequest,
+  FileStates,
+  NotebookEvent,
+  RanCode,
+  RunOutcome,
+  WrittenCode,
+} from "../messages.ts";
 import { Connection } from "./connection.ts";
 import { newWorker } from "./hosting.ts";
 
@@ -97,9 +105,10 @@ export function kernelRunner(listener: RunnerListener): CellRunner {
   connection.follow(0, undefined, listener.inputs);
   return {
     run: async ({ id, source }) => {
-      [isStopped, ran] = [false, undefined];
-      const ok = await connection.request<boolean>({ ask: "run", cell: id, code: source });
-      return isStopped ? null : (ran ?? { id, source, ok });
+      isStopped = false;
+      ran = undefined;
+      const outcome = await connection.request<RunOutcome>({ ask: "run", cells: [{ id, source }] });
+      return isStopped ? null : (ran ?? { id, source, ok: outcome.is === "done" });
     },
     stop: () => {
       if (isStopped) return;

@@ -6,8 +6,7 @@
 import { messageOf } from "../../core/errors.ts";
 import { listed } from "../../core/words.ts";
 import { Freshness, withSummary } from "../freshness.ts";
-import type { CellView, NotebookEvent, OpenedNotebook, WrittenCode } from "../messages.ts";
-import { RunQueue } from "../run-queue.ts";
+import type { CellView, NotebookEvent, OpenedNotebook, RunOutcome, WrittenCode } from "../messages.ts";
 import { roleButtons } from "./cell-roles.ts";
 import { Connection } from "./connection.ts";
 import { DebouncedTask } from "./debounced-task.ts";
@@ -38,17 +37,18 @@ const notebook = new NotebookDocument({ written: () => list.cells.map(({ written
 let freshness = new Freshness([]);
 let isKernelReady = false;
 let isCompilerPrepared = false;
-const queue = new RunQueue(execute);
+/** The running cell and the waiting ones, as the server holds them. */
+let queue: readonly WrittenCode[] = [];
 
 const connection = new Connection("/api/live", handleEvent, () => {
   isKernelReady = false;
   kernel.textContent = "The workbench is not responding. Your changes are kept in this browser.";
-  for (const cell of list.known.values()) cell.isRunning = false;
-  markCells();
+  showQueue([]);
 });
 
 const owner: CellOwner = {
   connection,
+  complain: (text) => notice.show(text),
   changed: () => {
     prepareCompiler();
     changed();
@@ -96,10 +96,10 @@ const emptied = (): Cell[] =>
   list.cells.filter(({ source, result }) => (result?.outputs ?? "[]") !== "[]" && source.trim() === "");
 
 /** Returns the ids of the cells whose outputs are not known to be those of their present code and inputs. */
-function outOfDate(): Set<string> {
+function outOfDate(state: Freshness = freshness): Set<string> {
   const unconfirmed = list.cells.filter(({ isUnconfirmed, isRunning }) => isUnconfirmed && !isRunning);
   return new Set([
-    ...freshness.outOfDate(codeOf(list.cells)),
+    ...state.outOfDate(codeOf(list.cells)),
     ...[...unconfirmed, ...emptied()].map(({ id }) => id),
   ]);
 }
@@ -124,7 +124,21 @@ async function clearOutputs(cells: readonly Cell[]): Promise<void> {
   for (const cell of cells) cell.box.classList.remove("queued");
 }
 
+function showQueue(cells: readonly WrittenCode[]): void {
+  queue = cells;
+  for (const cell of list.known.values()) cell.isRunning = cells.some(({ id }) => id === cell.id);
+  markCells();
+}
+
+/** Takes the cells that the user has deleted out of the server's queue. */
+function skipDeleted(): void {
+  for (const { id } of queue.slice(1))
+    if (list.known.has(id) && !list.cells.some((cell) => cell.id === id))
+      connection.request({ ask: "skip", cell: id }).catch(complain);
+}
+
 function changed(): void {
+  skipDeleted();
   markCells();
   notebook.changed();
   status.textContent = "";
@@ -159,11 +173,10 @@ function handleKernelEvent(event: Extract<NotebookEvent, { readonly kernel: stri
 function handleEvent(event: NotebookEvent): void {
   if ("kernel" in event) handleKernelEvent(event);
   else if ("files" in event) handleFilesEvent(event);
-  else if ("stopped" in event) queue.stop();
+  else if ("queue" in event) showQueue(event.queue);
   else if ("renamed" in event) file.show();
   else handleCellEvent(event);
-  if (isKernelReady)
-    kernel.textContent = list.cells.some(({ isRunning }) => isRunning) ? "Kernel busy" : "Kernel ready";
+  if (isKernelReady) kernel.textContent = queue.length > 0 ? "Kernel busy" : "Kernel ready";
 }
 
 /** A file event changes the notebook only if a cell becomes out of date or up to date. */
@@ -179,9 +192,8 @@ function handleCellEvent(event: Extract<NotebookEvent, { readonly cell: string }
   const cell = list.known.get(event.cell);
   if (cell === undefined) {
     // A cell that only another tab has still changes the kernel's variables.
-    if (event.is === "finished" && event.ran !== undefined) freshness.ran(codeWith([event.ran]), event.ran);
-  } else if (event.is === "running") cell.isRunning = true;
-  else if (event.is === "shown") {
+    if (event.is === "finished") freshness.ran(codeWith([event.ran]), event.ran);
+  } else if (event.is === "shown") {
     // A finished cell can still get outputs, from a timer or from a cell that updates its display.
     cell.isUnconfirmed ||= event.isPartial || event.result.source !== cell.result?.source;
     cell.show(event.html, event.result);
@@ -189,43 +201,45 @@ function handleCellEvent(event: Extract<NotebookEvent, { readonly cell: string }
     if (event.by === notebook.page) notebook.changed();
     else notebook.changedElsewhere();
   } else {
-    cell.isRunning = false;
-    if (event.ran !== undefined) {
-      [cell.isSaved, cell.isUnconfirmed] = [false, false];
-      freshness.ran(codeOf(list.cells), event.ran);
-    }
+    cell.isSaved = false;
+    cell.isUnconfirmed = false;
+    freshness.ran(codeOf(list.cells), event.ran);
     markCells();
-    if (event.ran !== undefined) void notebook.keepRun();
+    void notebook.keepRun();
   }
 }
 
-/** Runs one code cell in the kernel. Returns true on success. */
-async function execute(id: string): Promise<boolean> {
-  // The server adds the outputs to the recovery copy, which needs the cell for that.
-  void notebook.keep();
-  const cell = list.cells.find((one) => one.id === id);
-  if (cell === undefined) return true;
-  return connection.request<boolean>({ ask: "run", cell: id, code: cell.source, page: notebook.page });
+/** The cells of a request, and the status messages for their run and for its success. */
+interface Plan {
+  readonly ids: readonly string[];
+  /** The queued cells whose variables they need. */
+  readonly needs?: readonly string[];
+  readonly during?: string;
+  readonly done?: string;
 }
 
 /**
- * Queues code cells, which run in order until one fails or the user stops them. Returns the cell that failed.
+ * Sends code cells to the server's queue, where they run in order until one fails or the user stops them. Returns
+ * the cell that failed.
  *
- * @param plan returns the ids of the cells, and the status messages for their run and for its success
+ * @param plan also gets the state after the cells that are already queued
  */
 async function runCells(
-  plan: (code: readonly WrittenCode[]) => { ids: readonly string[]; during?: string; done?: string },
+  plan: (code: readonly WrittenCode[], later: Freshness) => Plan,
 ): Promise<Cell | undefined> {
   try {
     if (!(await mayRun(notice.box))) return undefined;
-    let done = "";
-    const outcome = await queue.add(() => {
-      const planned = plan(codeOf(list.cells));
-      if (notice.box.firstChild?.textContent === NEEDS_FAILED) notice.close();
-      status.textContent = planned.during ?? "";
-      done = planned.done ?? "";
-      return planned.ids;
-    });
+    const code = codeOf(list.cells);
+    const { ids, needs = [], during = "", ...planned } = plan(code, freshness.after(codeWith(queue), queue));
+    const cells = code.filter(({ id }) => ids.includes(id));
+    if (notice.box.firstChild?.textContent === NEEDS_FAILED) notice.close();
+    status.textContent = during;
+    // The server adds the outputs to the recovery copy, which needs the cells for that.
+    void notebook.keep();
+    // The next request may come before the server's event.
+    showQueue([...queue, ...cells]);
+    const outcome = await connection.request<RunOutcome>({ ask: "run", cells, needs, page: notebook.page });
+    let { done = "" } = planned;
     // A cell may have written a file that another one reads.
     if (done === UP_TO_DATE && !update.hidden) done = "";
     status.textContent = { done, stopped: "Stopped", failed: "Stopped at a cell that failed" }[outcome.is];
@@ -238,6 +252,12 @@ async function runCells(
 
 const reveal = (cell: Cell | undefined): void => cell?.box.scrollIntoView({ block: "center" });
 
+/** Returns the queued cells that define variables which the given cells need and the kernel lacks. */
+const queuedSuppliers = (code: readonly WrittenCode[], ids: readonly string[]): string[] =>
+  [...freshness.needed(code, new Set(ids)).keys()].filter(
+    (id) => !ids.includes(id) && queue.some((queued) => queued.id === id),
+  );
+
 /** Renders a Markdown cell, or runs a code cell after the cells that it needs and the kernel has not run. */
 async function run(cell: Cell): Promise<void> {
   if (cell.type === "markdown")
@@ -246,13 +266,15 @@ async function run(cell: Cell): Promise<void> {
       .then((html) => cell.showRendered(html), complain);
   if (codeOf([cell]).length === 0) return clearOutputs(emptied().filter((one) => one === cell));
   cell.box.classList.add("queued");
-  const failed = await runCells((code) => {
-    const needed = freshness.needed(code, new Set([cell.id]));
+  const failed = await runCells((code, later) => {
+    const wanted = new Set([cell.id]);
+    const needed = later.needed(code, wanted);
     const ids = [...needed.keys(), cell.id];
+    const needs = queuedSuppliers(code, ids);
     const names = `the ${needed.size === 1 ? "cell" : "cells"} for ${listed(new Set(needed.values()))}`;
     return needed.size === 0
-      ? { ids }
-      : { ids, during: `First running ${names}…`, done: `Also ran ${names}` };
+      ? { ids, needs }
+      : { ids, needs, during: `First running ${names}…`, done: `Also ran ${names}` };
   });
   cell.box.classList.remove("queued");
   if (failed === undefined || failed === cell) return;
@@ -271,7 +293,10 @@ function runAll(): Promise<Cell | undefined> {
 
 function runOutOfDate(): Promise<Cell | undefined> {
   void clearOutputs(emptied());
-  return runCells((code) => ({ ids: freshness.toRun(code, outOfDate()), done: UP_TO_DATE }));
+  return runCells((code, later) => {
+    const ids = later.toRun(code, outOfDate(later));
+    return { ids, needs: queuedSuppliers(code, ids), done: UP_TO_DATE };
+  });
 }
 
 /** Reruns out-of-date cells when the user pauses typing. */
@@ -314,8 +339,6 @@ async function report(): Promise<string> {
 }
 
 async function stop(): Promise<void> {
-  // Do not wait for the server's event, because the next cell could start before it arrives.
-  queue.stop();
   if (await connection.request<boolean>({ ask: "stop" })) return;
   const text = "The cell did not stop. You can restart the kernel to end it, but all variables will be lost.";
   notice.show(text, ["Restart", restart]);
@@ -325,7 +348,6 @@ const restart = (): void => void connection.request({ ask: "restart" }).catch(co
 
 function fill(opened: OpenedNotebook, cells: readonly CellView[]): void {
   if (opened.isShipped) trust();
-  queue.stop();
   list.fill(cells.map((cell) => new Cell(cell, owner)));
   // The outputs below an unfinished run were computed without it, so they are out of date once it finishes.
   const isUnfinished = ({ result, outOfDate }: CellView): boolean =>

@@ -1,16 +1,27 @@
-/** Draws the figures that have no static image. Plotly is loaded when the first one appears. */
+/** Loads Plotly on its first use, and draws the figures that have no static image. */
+import type * as PlotlyLibrary from "plotly.js";
 import { element } from "./dom.ts";
 
-declare const Plotly: { newPlot(place: HTMLElement, figure: unknown): Promise<unknown> };
-let loaded: Promise<unknown> | undefined;
+declare const Plotly: typeof PlotlyLibrary;
+let loaded: Promise<typeof PlotlyLibrary> | undefined;
+
+/** Returns Plotly. After a failure, the next call tries again. */
+export function loadPlotly(): Promise<typeof PlotlyLibrary> {
+  loaded ??= new Promise((resolve, reject) => {
+    const load = (): void => resolve(Plotly);
+    const error = (): void => {
+      loaded = undefined;
+      reject(new Error("Plotly could not be loaded, because the workbench is not responding"));
+    };
+    document.head.append(element("script", { src: "/plotly.js", on: { load, error } }));
+  });
+  return loaded;
+}
 
 export async function drawPlotlyFigures(outputs: Element): Promise<void> {
   for (const place of outputs.querySelectorAll<HTMLElement>("[data-plotly]")) {
-    loaded ??= new Promise((resolve) =>
-      document.head.appendChild(element("script", { src: "/plotly.js" })).addEventListener("load", resolve),
-    );
-    await loaded;
+    const plotly = await loadPlotly();
     place.replaceChildren();
-    await Plotly.newPlot(place, JSON.parse(place.dataset["plotly"] ?? "{}"));
+    await plotly.newPlot(place, JSON.parse(place.dataset["plotly"] ?? "{}"));
   }
 }

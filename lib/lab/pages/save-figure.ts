@@ -1,4 +1,5 @@
-/** Downloads charts as SVG or PNG files. */
+/** Downloads charts as SVG, PNG, or PDF files. */
+import { fetchJson } from "./dom.ts";
 
 /** Starts a browser download of `content`. */
 export function download(content: Blob, name: string): void {
@@ -33,4 +34,11 @@ export async function savePng(svg: string, name: string): Promise<void> {
   if (content === null)
     throw new Error("the browser could not create the PNG; save the chart as SVG instead");
   download(content, `${name}.png`);
+}
+
+/** Downloads an SVG as a PDF, which the server writes as it does for an export. */
+export async function savePdf(svg: string, name: string): Promise<void> {
+  const { pdf } = await fetchJson<{ readonly pdf: string }>("POST", "/api/pdf", { svg, title: name });
+  const bytes = Uint8Array.from(atob(pdf), (byte) => byte.charCodeAt(0));
+  download(new Blob([bytes], { type: "application/pdf" }), `${name}.pdf`);
 }

@@ -21,14 +21,14 @@ test("an edit to an imported file marks only the dependent cells, and rerunning 
     if ("cell" in event && event.is === "finished" && event.ran) freshness.ran(cells, event.ran);
   });
   t.after(() => live.end());
-  for (const { id, source } of cells) await live.run(id, source);
+  await live.run({ cells });
   assert.match(shown, /200/);
 
   writeFileSync(join(topic, "size.ts"), "export const size = 30;");
   const [files] = await once(events, "files", { signal: AbortSignal.timeout(30_000) });
   freshness.filesChanged(files);
   assert.deepEqual(freshness.toRun(cells), ["c1", "c3"]);
-  for (const { id, source } of [cells[0], cells[2]]) await live.run(id, source);
+  await live.run({ cells: [cells[0], cells[2]] });
   assert.match(shown, /3000/);
   assert.equal(freshness.outOfDate(cells).size, 0);
 });

@@ -10,6 +10,9 @@ import { LiveKernel } from "./live-kernel.ts";
 const folder = mkdtempSync(join(tmpdir(), "protolab-live-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
+const run = async (live: LiveKernel, id: string, source: string): Promise<string> =>
+  (await live.run({ cells: [{ id, source }] })).is;
+
 test("the kernel provides completions and help, and runs queued cells after a failure but not after a stop", {
   timeout: 120_000,
 }, async () => {
@@ -28,22 +31,23 @@ test("the kernel provides completions and help, and runs queued cells after a fa
     const first = await live.introspect("inspect_request", "wait", 1, above);
     assert.match(JSON.stringify(first["data"]), /let wait: Seconds/);
 
-    const failing = live.run(
+    const failing = run(
+      live,
       "fails",
       "await new Promise((done) => setTimeout(done, 300)); throw new Error('no')",
     );
-    assert.deepEqual(await Promise.all([failing, live.run("next", "'runs'")]), [false, true]);
+    assert.deepEqual(await Promise.all([failing, run(live, "next", "'runs'")]), ["failed", "done"]);
     const waits = [
-      live.run("loops", "await new Promise(() => setInterval(() => {}, 50))"),
-      live.run("waits", "1"),
+      run(live, "loops", "await new Promise(() => setInterval(() => {}, 50))"),
+      run(live, "waits", "1"),
     ];
     await new Promise((done) => setTimeout(done, 300));
     assert.equal(await live.stop(), true);
-    assert.deepEqual(await Promise.all(waits), [false, false]);
-    assert.deepEqual(
-      events.at(-1),
-      { cell: "waits", is: "finished", ok: false },
-      "stopping cancels the queued cell",
+    assert.deepEqual(await Promise.all(waits), ["stopped", "stopped"]);
+    assert.deepEqual(events.at(-1), { queue: [] });
+    assert.ok(
+      !events.some((event) => "cell" in event && event.cell === "waits"),
+      "a canceled cell never runs",
     );
   } finally {
     await live.end();
@@ -58,7 +62,7 @@ test("a sweep shows a live chart until it ends", { timeout: 300_000 }, async () 
   const code = `import { scenario, study } from "protolab";
     const result = await study(scenario("raft")).sweep({ rate: [100, 2000, 9000, 25000, 28000] }).run({ seed: 1, workers: 1 });`;
   try {
-    assert.ok(await live.run("sweep", code), shown.at(-1));
+    assert.equal(await run(live, "sweep", code), "done", shown.at(-1));
     const counts = shown.flatMap((html) => /<img[^>]*(\d) of 5 points/.exec(html)?.[1] ?? []);
     assert.ok(counts[0] === "0" && counts.at(-1) !== "0", `${counts}`);
     assert.doesNotMatch(String(shown.at(-1)), /<img/);

@@ -9,7 +9,16 @@ import type { WireContent, WireMessage } from "../../notebook/kernel/jupyter-wir
 import { charactersBefore, unitsBefore } from "../../notebook/kernel/positions.ts";
 import type { Output } from "../../notebook/notebook-file.ts";
 import { projectRoot } from "../../notebook/project-root.ts";
-import type { CellResult, FileStates, NotebookEvent, RanCode, WrittenCode } from "../messages.ts";
+import type {
+  CellResult,
+  FileStates,
+  NotebookEvent,
+  RanCode,
+  RunOutcome,
+  RunRequest,
+  WrittenCode,
+} from "../messages.ts";
+import { CellQueue } from "./cell-queue.ts";
 import { InputFiles } from "./input-files.ts";
 import { outputsHtml, resultOf } from "./notebook-view.ts";
 
@@ -58,10 +67,10 @@ export class LiveKernel {
   #timer: NodeJS.Timeout | undefined;
   /** The id of the cell that the kernel is running. */
   #current: string | undefined;
-  /** One token for each running or queued cell. */
-  readonly #running = new Set<{ readonly cell: string }>();
-  /** Resolves when the most recently queued cell finishes. */
-  #queueTail: Promise<unknown> = Promise.resolve();
+  readonly #queue = new CellQueue(
+    ({ id, source }, page) => this.#run(id, source, page),
+    (queue) => this.#emit({ queue }),
+  );
   /** The cells executed on the current kernel, in order. */
   #history: RanCode[] = [];
   readonly #inputs: InputFiles;
@@ -96,7 +105,7 @@ export class LiveKernel {
     const results = Object.fromEntries(finished.map(({ cell, result }) => [cell, result.fingerprint]));
     const paths = new Set([...inputs, ...this.#history.flatMap(({ files = {} }) => Object.keys(files))]);
     return [
-      ...[...this.#running].map(({ cell }) => ({ cell, is: "running" }) as const),
+      { queue: this.#queue.cells },
       ...this.#shownSince(since),
       { kernel: this.#state, ran: this.#history, results },
       { files: this.#inputs.watch([...paths]) },
@@ -115,7 +124,7 @@ export class LiveKernel {
   }
 
   get isRunning(): boolean {
-    return this.#running.size > 0;
+    return this.#queue.cells.length > 0;
   }
 
   /** Starts the kernel if it is not running, and preloads Protolab so that the first cell runs quickly. */
@@ -142,43 +151,18 @@ export class LiveKernel {
     return kernel;
   }
 
-  /**
-   * Queues a cell, which runs after earlier cells finish or fail. Calling `stop` or restarting the kernel
-   * cancels queued cells.
-   *
-   * @param by the id of the page that runs the cell
-   * @returns true if the cell succeeded
-   */
-  async run(cell: string, code: string, by?: string): Promise<boolean> {
-    const run = { cell };
-    this.#running.add(run);
-    this.#emit({ cell, is: "running" });
-    const started = this.start();
-    // A canceled cell never awaits the kernel.
-    started.catch(() => {});
-    const before = this.#queueTail;
-    let end = (): void => {};
-    this.#queueTail = new Promise<void>((resolve) => {
-      end = resolve;
-    });
-    try {
-      await before;
-      const isCanceled = !this.#running.has(run) || this.#kernel !== started;
-      if (!isCanceled) return await this.#run(cell, code, by, started);
-      this.#emit({ cell, is: "finished", ok: false });
-      return false;
-    } finally {
-      this.#running.delete(run);
-      end();
-    }
+  /** Queues cells. Calling `stop` or restarting the kernel cancels them. */
+  run(request: RunRequest): Promise<RunOutcome> {
+    return this.#queue.add(request);
   }
 
-  async #run(
-    cell: string,
-    code: string,
-    by: string | undefined,
-    started: Promise<KernelClient>,
-  ): Promise<boolean> {
+  /** Removes a waiting cell from the queue. */
+  skip(cell: string): void {
+    this.#queue.skip(cell);
+  }
+
+  async #run(cell: string, code: string, by: string | undefined): Promise<boolean> {
+    const started = this.start();
     const begun = serverTime();
     let execution: Execution | undefined;
     let ran: RanCode = { id: cell, source: code, ok: false };
@@ -221,7 +205,7 @@ export class LiveKernel {
         if (by !== undefined) this.#onRun(by, ran, results);
         this.#emit(event);
       }
-      this.#emit({ cell, is: "finished", ok: ran.ok === true, ran });
+      this.#emit({ cell, is: "finished", ran });
     }
     return ran.ok === true;
   }
@@ -238,6 +222,7 @@ export class LiveKernel {
     );
     if (this.#kernel !== kernel) return;
     this.#kernel = undefined;
+    this.#queue.cancelWaiting();
     this.#emit({ kernel: "ended", why });
   }
 
@@ -263,7 +248,7 @@ export class LiveKernel {
     const outputs = [...execution.outputs.outputs];
     const [isPartial, lasting] = [cell === this.#current, withoutProgress(outputs)];
     const { by } = this.#executions.get(this.#current ?? cell) ?? execution;
-    const html = outputsHtml(isPartial ? outputs : lasting);
+    const html = outputsHtml(isPartial ? outputs : lasting, lasting);
     const result = resultOf(execution.run, lasting);
     const event = { cell, is: "shown", html, result, isPartial, by, at: serverTime() } as const;
     execution.shown = { event, outputs };
@@ -272,10 +257,7 @@ export class LiveKernel {
 
   /** Interrupts the running cell and cancels the queued ones. Returns false if the cell is still running. */
   async stop(): Promise<boolean> {
-    this.#emit({ stopped: true });
-    const [running, ...waiting] = this.#running;
-    for (const run of waiting) this.#running.delete(run);
-    const isStillRunning = (): boolean => running !== undefined && this.#running.has(running);
+    const isStillRunning = this.#queue.stop();
     for (let i = 0; i < MAX_INTERRUPTS && isStillRunning(); i++) {
       (await this.#kernel)?.interrupt();
       await new Promise((resolve) => setTimeout(resolve, INTERRUPT_RETRY_MS));
@@ -285,7 +267,7 @@ export class LiveKernel {
 
   /** Kills the kernel, discarding its variables, and starts a new one. */
   async restart(): Promise<void> {
-    this.#emit({ stopped: true });
+    this.#queue.stop();
     const old = this.#kernel;
     this.#kernel = undefined;
     (await old?.catch(() => undefined))?.kill();
@@ -328,6 +310,7 @@ export class LiveKernel {
 
   async #shutDown(): Promise<void> {
     clearTimeout(this.#timer);
+    this.#queue.cancelWaiting();
     this.#inputs.end();
     const kernel = await this.#kernel?.catch(() => undefined);
     this.#kernel = undefined;

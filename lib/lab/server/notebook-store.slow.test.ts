@@ -103,12 +103,15 @@ test("a run goes into its page's recovery copy, marked if other code made it, an
   t.after(() => live.end());
   const kept = () => copies.read("one")?.notebook ?? assert.fail("no copy");
   for (const code of ["1", "2"]) {
-    await live.run("a", code, "one");
+    await live.run({ cells: [{ id: "a", source: code }], page: "one" });
     const [{ html, outOfDate }] = viewOf(kept(), folder);
     assert.deepEqual([html.includes(`>${code}<`), outOfDate], [true, code === "2"]);
   }
   assert.equal(codeCells(kept()).length, 1);
-  await live.run("a", 'import { writeFileSync as keep } from "node:fs"; keep("kept.txt", "1")', "one");
+  await live.run({
+    cells: [{ id: "a", source: 'import { writeFileSync as keep } from "node:fs"; keep("kept.txt", "1")' }],
+    page: "one",
+  });
   assert.deepEqual(codeCells(kept()), []);
   assert.equal(readFileSync(file, "utf8"), before);
   assert.throws(() => copies.read("../one"), /page must be/);

@@ -24,11 +24,24 @@ import { MarkdownRenderer } from "../../notebook/report/markdown.ts";
 import { OutputRenderer } from "../../notebook/report/outputs.ts";
 import { newNotebook } from "../explore/explored-notebook.ts";
 import type { CellResult, CellView, WrittenCell, WrittenNotebook } from "../messages.ts";
+import { chartIn } from "../output-charts.ts";
 import { HttpError } from "./http-error.ts";
 
-export function outputsHtml(outputs: readonly Output[]): string {
+export const OTHER_VERSION = "this page is from another version of Protolab, so reload it";
+
+/**
+ * Renders outputs with still images. The element of a chart names its output, in which a page finds the figure.
+ *
+ * @param stored the outputs as the page has them, which lack the progress of a running cell
+ */
+export function outputsHtml(outputs: readonly Output[], stored: readonly Output[] = outputs): string {
   const renderer = new OutputRenderer(new MarkdownRenderer(), "still");
-  return outputs.map((output) => renderer.render(output)).join("");
+  const render = (output: Output): string => {
+    const html = renderer.render(output);
+    const index = chartIn(output) === undefined ? -1 : stored.indexOf(output);
+    return index < 0 ? html : html.replace(/^<\w+/, `$& data-output="${index}"`);
+  };
+  return outputs.map(render).join("");
 }
 
 /**
@@ -134,8 +147,7 @@ export function asExecuted(notebook: Notebook): Notebook {
  * @throws DataError if the notebook could not be read back
  */
 export function notebookOf({ head, cells }: WrittenNotebook): Notebook {
-  if (typeof head !== "string" || !Array.isArray(cells))
-    throw new HttpError(400, "this page is from another version of Protolab, so reload it");
+  if (typeof head !== "string" || !Array.isArray(cells)) throw new HttpError(400, OTHER_VERSION);
   const written = {
     ...((head === "" ? newNotebook([]) : parseJson(head)) as Notebook),
     cells: cells.map(cellOf),

@@ -14,15 +14,16 @@ import { attempt } from "../../files/written-files.ts";
 import { readNotebook } from "../../notebook/notebook-file.ts";
 import { filesOf } from "../../notebook/out-of-date.ts";
 import { reasonOf } from "../../runs/file-error.ts";
-import type { NotebookEvent, WrittenCell, WrittenCode } from "../messages.ts";
+import type { NotebookEvent, RunRequest, WrittenCell, WrittenCode } from "../messages.ts";
 import { HttpError } from "./http-error.ts";
 import { LiveKernel } from "./live-kernel.ts";
-import { textHtml } from "./notebook-view.ts";
+import { OTHER_VERSION, textHtml } from "./notebook-view.ts";
 import { RecoveryCopies } from "./recovery-copies.ts";
 
 /** A request from a page. The reply carries the same `id`. */
 type PageRequest = { readonly id: number } & (
-  | { readonly ask: "run"; readonly cell: string; readonly code: string; readonly page?: string }
+  | ({ readonly ask: "run" } & RunRequest)
+  | { readonly ask: "skip"; readonly cell: string }
   | { readonly ask: "catchUp"; readonly since: number; readonly page?: string; readonly inputs?: string[] }
   | { readonly ask: "stop" | "restart" }
   | {
@@ -189,7 +190,10 @@ export class OpenNotebooks {
 async function handleRequest({ file, live }: Session, request: PageRequest): Promise<unknown> {
   switch (request.ask) {
     case "run":
-      return live.run(request.cell, request.code, request.page);
+      if (!Array.isArray(request.cells)) throw new HttpError(400, OTHER_VERSION);
+      return live.run(request);
+    case "skip":
+      return live.skip(request.cell);
     case "catchUp":
       return live.catchUp(request.since, request.inputs);
     case "stop":

@@ -23,6 +23,12 @@ import { asExecuted, withResult } from "./notebook-view.ts";
 /** The key in a copy's metadata for the hash of the file that it is based on. */
 const BASED_ON = "protolabBasedOn";
 
+/** Returns all that a user can edit in a notebook. */
+const writtenIn = ({ notebook }: BasedNotebook): string =>
+  JSON.stringify(
+    notebook.cells.map(({ cell_type, source, metadata }) => [cell_type, joined(source), metadata.tags ?? []]),
+  );
+
 export class RecoveryCopies {
   readonly #file: string;
   readonly #folder: string;
@@ -57,9 +63,13 @@ export class RecoveryCopies {
 
   /** Lists the readable copies that differ from the file. */
   list(): ListedCopy[] {
-    return this.#pages()
-      .filter((page) => attempt(() => this.read(page)) !== undefined)
-      .map((page) => ({ page, time: statSync(this.#pathOf(page)).mtimeMs }));
+    const file = attempt(() => readBased(this.#file));
+    return this.#pages().flatMap((page) => {
+      const copy = attempt(() => this.read(page));
+      if (copy === undefined) return [];
+      const hasOnlyOutputs = copy.seen === file?.seen && writtenIn(copy) === writtenIn(file);
+      return { page, time: statSync(this.#pathOf(page)).mtimeMs, hasOnlyOutputs };
+    });
   }
 
   /** @throws DataError if the copy cannot be written */

@@ -26,6 +26,7 @@ import { manualFiles } from "../manual/manual.ts";
 import type { ExploredStudy, OpenedNotebook, WrittenNotebook } from "../messages.ts";
 import type { Pages } from "../site/pages.ts";
 import { systemScripts } from "../site/system-scripts.ts";
+import { chartPdf } from "./chart-pdf.ts";
 import { Folder, notebookFileName } from "./folder.ts";
 import { Guard, securityHeaders } from "./guard.ts";
 import { HttpError } from "./http-error.ts";
@@ -46,8 +47,8 @@ export interface LabOptions {
   readonly port?: number;
   /** The path of the page to open first. Defaults to Home. */
   readonly first?: string;
-  /** Returns the bundled page assets. This function is not called until a browser requests an asset. */
-  readonly pages: () => Promise<Pages>;
+  /** Returns the stylesheets and the asset of the given name, if there is one. It may return other assets too. */
+  readonly pages: (name: string) => Promise<Pages>;
 }
 
 export interface Lab {
@@ -270,6 +271,8 @@ class Routes {
         return json(await this.#create(await bodyOf(request)));
       case "GET /plotly.js":
         return { type: TYPES.js, content: plotlyFile("plotly-strict.min.js") };
+      case "POST /api/pdf":
+        return json(await chartPdf(await bodyOf(request)));
       case "POST /api/copy":
         return json(this.#copy(await bodyOf(request)));
       case "POST /api/report":
@@ -284,15 +287,16 @@ class Routes {
     if (request.method === "GET" && pathname.startsWith("/manual/")) return this.#manual(pathname);
     if (request.method === "GET" && Object.hasOwn(PAGES, pathname)) return shell(PAGES[pathname]);
     const name = pathname.slice(1);
-    const assets = request.method === "GET" ? await this.#pages() : {};
-    const pages = name.startsWith("systems/") && "systems.json" in assets ? systemScripts(assets) : assets;
+    const isOfSystem = name.startsWith("systems/");
+    const assets = request.method === "GET" ? await this.#pages(isOfSystem ? "systems.json" : name) : {};
+    const pages = isOfSystem && "systems.json" in assets ? systemScripts(assets) : assets;
     if (!Object.hasOwn(pages, name)) throw new HttpError(404, "no such page");
     return { type: TYPES[extname(name).slice(1) as keyof typeof TYPES], content: pages[name] };
   }
 
   async #manual(pathname: string): Promise<Reply> {
     const name = pathname.slice("/manual/".length) || "index.html";
-    const render = manualFiles(await this.#pages(), { home: "", explore: "explore" }).get(name);
+    const render = manualFiles(await this.#pages("manual.js"), { home: "", explore: "explore" }).get(name);
     if (render === undefined) throw new HttpError(404, "no such page");
     return {
       type: `${TYPES[extname(name).slice(1) as keyof typeof TYPES]}; charset=utf-8`,

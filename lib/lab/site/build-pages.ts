@@ -22,37 +22,78 @@ const BUILDERS = [
   "site/story-cards",
 ];
 
-/**
- * Builds all assets. Also returns the source files, for cache invalidation.
- *
- * @throws DataError if bundling fails, for example because a development dependency is missing
- */
-export async function makePages(): Promise<{ readonly pages: Pages; readonly inputs: readonly string[] }> {
-  const entryPoints = ENTRIES.map((name) => libraryFile(`lab/pages/${name}`));
-  const scripts = await bundleForPage({ entryPoints }, { replaced: REPLACED }).catch(cannotBundle);
-  const worker = await buildWorker(SHIPPED.map(systemNamed));
-  return {
-    pages: {
-      ...Object.fromEntries(scripts.outputs.map(({ name, code }) => [name, code])),
-      ...worker.pages,
-      "stories.json": JSON.stringify(storyCards()),
-      ...Object.fromEntries(STYLES.map((name) => [name, readFileSync(stylePath(name), "utf8")])),
-    },
-    inputs: [
-      ...scripts.inputs,
-      ...worker.inputs,
+/** Some assets, and the source files whose change makes them stale. */
+interface Part {
+  readonly pages: Pages;
+  readonly inputs: readonly string[];
+}
+
+async function scriptOf(name: string): Promise<Part> {
+  const entryPoints = [libraryFile(`lab/pages/${name}`)];
+  const { outputs, inputs } = await bundleForPage({ entryPoints }, { replaced: REPLACED }).catch(
+    cannotBundle,
+  );
+  return { pages: Object.fromEntries(outputs.map(({ name, code }) => [name, code])), inputs };
+}
+
+/** Returns an asset that the library computes. The worker's sources include all that it depends on. */
+const dataOf = (name: string, value: unknown): Part => ({
+  pages: { [name]: JSON.stringify(value) },
+  inputs: [],
+});
+
+/** The function that builds each asset. */
+const MAKERS = new Map<string, () => Promise<Part>>([
+  ...ENTRIES.map((name) => [`${name}.js`, () => scriptOf(name)] as const),
+  ["stories.json", async () => dataOf("stories.json", storyCards())],
+  ["systems.json", async () => dataOf("systems.json", SHIPPED.map(systemNamed))],
+  ["explore-worker.js", () => buildWorker(SHIPPED.map(systemNamed))],
+]);
+
+const styles = (): Pages =>
+  Object.fromEntries(STYLES.map((name) => [name, readFileSync(stylePath(name), "utf8")]));
+
+/** Builds each asset once, when it is first needed. All methods throw a DataError if bundling fails. */
+export class PageBuilder {
+  readonly #begun = Date.now();
+  readonly #parts = new Map<string, Promise<Part>>();
+
+  async #part(name: string): Promise<Part | undefined> {
+    const part = this.#parts.get(name) ?? MAKERS.get(name)?.();
+    if (part === undefined) return undefined;
+    this.#parts.set(name, part);
+    // The user may install a missing dependency, and reload.
+    part.catch(() => this.#parts.delete(name));
+    return part;
+  }
+
+  /** Returns the stylesheets, and the asset of this name if there is one. */
+  async only(name: string): Promise<Pages> {
+    return { ...styles(), ...(await this.#part(name))?.pages };
+  }
+
+  async all(): Promise<Part> {
+    const pages = { ...styles() };
+    const inputs = [
       ...BUILDERS.map((name) => libraryFile(`lab/${name}`)),
       ...STYLES.map(stylePath),
       PAGES_SOURCE,
-    ],
-  };
+    ];
+    for (const name of MAKERS.keys()) {
+      const part = await this.#part(name);
+      Object.assign(pages, part?.pages);
+      inputs.push(...(part?.inputs ?? []));
+    }
+    return { pages, inputs: [...new Set(inputs)] };
+  }
+
+  /** Builds all assets, and caches them on disk. */
+  async keepAll(): Promise<Pages> {
+    const { pages, inputs } = await this.all();
+    const contents = Buffer.from(JSON.stringify(pages));
+    keepBundle(PAGES_SOURCE, PAGES_FOLDER, { contents, inputs, begun: this.#begun, ending: "json" });
+    return pages;
+  }
 }
 
-/** Builds the pages and caches them on disk. */
-export async function buildPages(): Promise<Pages> {
-  const begun = Date.now();
-  const { pages, inputs } = await makePages();
-  const contents = Buffer.from(JSON.stringify(pages));
-  keepBundle(PAGES_SOURCE, PAGES_FOLDER, { contents, inputs: [...new Set(inputs)], begun, ending: "json" });
-  return pages;
-}
+export const buildPages = (): Promise<Pages> => new PageBuilder().keepAll();

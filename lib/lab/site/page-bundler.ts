@@ -25,6 +25,7 @@ const STUBBED = [
   "charts/export/save-figure",
   "charts/space-time/html",
   "input/tables/headed-table",
+  "public-library",
   "runs/backends",
   "runs/code/protocol-code",
   "scenario/files",

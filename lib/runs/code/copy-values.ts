@@ -7,6 +7,7 @@ import type { Entry, PlainEntry, Property, Recipe, Reference } from "../../core/
 import type { Closure, Inspector } from "./closures.ts";
 import { type FunctionSource, readFunction, type Use } from "./function-source.ts";
 import { COMMON_VALUES } from "./load-protocol.ts";
+import { loadedValues } from "./public-values.ts";
 
 /** A variable that a function has captured. */
 export interface Captured {
@@ -41,6 +42,8 @@ const HOST_NAMES =
 const THREAD_STATE: readonly unknown[] = [globalThis, process, process.env];
 /** The host's functions whose results do not follow from the seed. */
 const UNSEEDED = ["Math.random", "crypto.getRandomValues", "Date", "Date.now", "performance.now"];
+/** The members in which a function outside strict mode shows its running call. */
+const OF_A_CALL = ["arguments", "caller"];
 const MAX_FUNCTIONS = 5000;
 const LONG_LIST = 1000;
 export const DEFINITION = "its definition";
@@ -59,7 +62,8 @@ const isNamespace = (value: unknown): value is Record<string, unknown> =>
     types.isModuleNamespaceObject(value) ||
     Object.hasOwn(value, "__esModule"));
 
-let commonPaths: Map<unknown, string[]> | undefined;
+/** The paths for each state of the public values, which the library may register after the first copy. */
+const commonPaths = new Map<unknown, Map<unknown, string[]>>();
 
 /** Maps each function, object, and symbol that every worker has to its path in `COMMON_VALUES`. */
 function findCommonPaths(): Map<unknown, string[]> {
@@ -69,13 +73,15 @@ function findCommonPaths(): Map<unknown, string[]> {
     paths.set(value, path);
     if (depth === 0) return;
     for (const [key, field] of Object.entries(Object.getOwnPropertyDescriptors(value)))
-      add(field.value, [...path, key], depth - 1);
+      if (!OF_A_CALL.includes(key)) add(field.value, [...path, key], depth - 1);
   };
   for (const name of Object.getOwnPropertyNames(globalThis))
     if (HOST_NAMES.test(name) && (NODE_GLOBALS.test(name) || !Object.keys(globalThis).includes(name)))
       add(Reflect.get(globalThis, name), ["host", name], 2);
   for (const [name, value] of Object.entries(COMMON_VALUES.library)) add(value, ["library", name], 1);
   for (const [name, value] of Object.entries(COMMON_VALUES.protocols)) add(value, ["protocols", name], 2);
+  for (const [name, value] of Object.entries(loadedValues() ?? {})) add(value, ["api", name], 2);
+  commonPaths.set(loadedValues(), paths);
   return paths;
 }
 
@@ -87,6 +93,9 @@ export class Copier {
   readonly functions: CopiedFunction[] = [];
   /** The names of the unseeded functions that the copy uses. */
   readonly unseeded = new Set<string>();
+  /** Whether the copy names one of the library's public values that a worker's own code lacks. */
+  namesApi = false;
+  private readonly paths = commonPaths.get(loadedValues()) ?? findCommonPaths();
   private readonly inspector: Inspector;
   private readonly indexes = new Map<unknown, number>();
   /** The value behind each entry. */
@@ -138,9 +147,9 @@ export class Copier {
 
   private describe(value: unknown): Entry | PlainEntry {
     const entry: Entry = { recipe: ["object"] };
-    commonPaths ??= findCommonPaths();
-    const common = commonPaths.get(value);
+    const common = this.paths.get(value);
     const path = this.hasLibrary || common?.[0] === "host" ? common : undefined;
+    if (path?.[0] === "api") this.namesApi = true;
     if (path?.[0] === "host") this.noteHostUse(path.slice(1));
     if (path !== undefined) entry.recipe = ["member", null, ...path];
     else if (!isObject(value)) entry.recipe = primitiveRecipe(value);

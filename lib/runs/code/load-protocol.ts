@@ -7,6 +7,7 @@ import { protocolIndex } from "../../protocols/index.ts";
 import { PROTOCOL_LIBRARY } from "../../protocols/protocol-library.ts";
 import type { OwnProtocol } from "../../protocols/registry.ts";
 import { changedPlainValues, staleEntries, watch } from "./changed-values.ts";
+import { publicValues } from "./public-values.ts";
 
 /** The values that every worker has, so that a copy only names them. */
 export const COMMON_VALUES = {
@@ -23,6 +24,8 @@ export interface CopiedProtocol {
   readonly entries: readonly (Entry | PlainEntry)[];
   /** The program for the functions that Protolab made. */
   readonly library: string;
+  /** Present if the copy names public values. A change of their code thus changes the keys of its runs. */
+  readonly api?: { readonly version: string | undefined };
   /** The captured variables that a function assigns. */
   readonly assigned: readonly string[];
   /** The variables through which the entries were reached, each with the index from which it applies. */
@@ -79,7 +82,7 @@ class Loaded {
     rebuild(
       copy.entries,
       this.programs.map((program) => program()),
-      COMMON_VALUES,
+      copy.api ? Object.assign({ api: publicValues(copy.api.version) }, COMMON_VALUES) : COMMON_VALUES,
       values,
     );
     const made = makeProtocol(values[0] as Parameters<typeof makeProtocol>[0]);

@@ -24,6 +24,7 @@ import { Inspector } from "./closures.ts";
 import { type Captured, type CopiedFunction, Copier, DEFINITION } from "./copy-values.ts";
 import { PARENT } from "./function-source.ts";
 import { type CopiedProtocol, loadProtocol, VALUES } from "./load-protocol.ts";
+import { libraryVersion } from "./public-values.ts";
 import { type Placed, placeIn, sourceMapComments } from "./source-places.ts";
 
 /** The code of a user-defined protocol. */
@@ -93,7 +94,7 @@ const assignedBy = ({ variables, source, via }: CopiedFunction): string[] => [
 ];
 
 function codeOf(
-  { entries, variables, functions, unseeded }: Copier,
+  { entries, variables, functions, unseeded, namesApi }: Copier,
   invariants: Readonly<Record<string, unknown>>,
 ): ProtocolCode {
   // Protolab's functions form a separate program, so that stack traces do not attribute them to the user.
@@ -106,6 +107,7 @@ function codeOf(
   const copy: CopiedProtocol = {
     entries,
     library: library.text,
+    ...(namesApi && { api: { version: libraryVersion() } }),
     assigned: [...new Set(functions.flatMap(assignedBy))],
     variables,
   };

@@ -22,6 +22,7 @@ import { basename, join } from "node:path";
 import { DataError } from "../../core/errors.ts";
 import { cachePath, codePath } from "../../files/package-paths.ts";
 import { loadEsbuild } from "./esbuild.ts";
+import { offerLibrary } from "./public-values.ts";
 
 /** Records the sources from which a cached bundle was built. */
 interface Manifest {
@@ -50,6 +51,7 @@ const bundlePaths = new Map<string, string | null>();
  *   not writable). The caller should then load the module directly.
  */
 export function workerBundle(source: string, folder = FOLDER): string | null {
+  offerLibrary(codePath("lib/runs/code/program.cjs"));
   if (source.endsWith(".js")) {
     const built = `${source.slice(0, -3)}.cjs`;
     return existsSync(built) ? built : null;

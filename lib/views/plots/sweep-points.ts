@@ -3,6 +3,7 @@ import type { EstimatePoint, SeriesInput } from "../../charts/figures/series-inp
 import { hasMeans, type LoadState } from "../../measure/diagnosis/state.ts";
 import { metricIn } from "../../measure/metrics/metrics.ts";
 import { pointKey } from "../../measure/planning/points.ts";
+import { pointLabel } from "./figure-text.ts";
 import type { PlotMetric, PlotRow } from "./source.ts";
 import type { SweepContext } from "./sweep-plot.ts";
 
@@ -74,6 +75,17 @@ export function gapsOf(context: SweepContext, group: readonly PlotRow[], metric:
 export const whiskerOf = ({ key }: PlotMetric, percentile: string): string =>
   `${metricIn(key)}.${percentile}`;
 
+/** Names the swept values of a simulated point that its position does not show. */
+function settingsOf({ source, x, derived }: SweepContext, { study, point }: PlotRow): { settings?: string } {
+  if (study === undefined) return {};
+  const settings = pointLabel(
+    source,
+    point,
+    Object.keys(point).filter((name) => derived || name !== x),
+  );
+  return settings === "" ? {} : { settings };
+}
+
 /** Returns a row's point with its interval, or none if the row has no estimate. */
 export function estimatePoint(context: SweepContext, row: PlotRow, metric: PlotMetric): EstimatePoint[] {
   const { options } = context;
@@ -101,6 +113,7 @@ export function estimatePoint(context: SweepContext, row: PlotRow, metric: PlotM
       low: Math.min(...ends),
       high: Math.max(...ends),
       ...range,
+      ...settingsOf(context, row),
       ...(context.warned.has(row) && { warned: true }),
       ...(estimate.note && { note: estimate.note }),
     },

@@ -5,7 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { DomainError, UsageError, unknownName } from "../../../lib/core/errors.ts";
 import { queryOf, STORIES } from "../../../lib/lab/explore/stories.ts";
 import { startLab } from "../../../lib/lab/server/server.ts";
-import type { Pages } from "../../../lib/lab/site/pages.ts";
+import { pagesOnDemand } from "../../../lib/lab/site/pages-on-demand.ts";
 import { pagesWith } from "./site.ts";
 import type { Terminal } from "./terminal.ts";
 
@@ -75,21 +75,13 @@ export async function lab(terminal: Terminal, given: string, flags: LabFlags): P
   const story = flags.story === undefined ? {} : { first: storyPage(flags.story) };
   const { names, build } = await pagesWith(isSourceFile(given) ? [given] : [], target.folder);
   const first = names.length === 0 ? {} : { first: `/explore?system=${names[0]}` };
-  let pages: Promise<Pages> | undefined;
-  const getPages = (): Promise<Pages> => {
-    pages ??= build().catch((error: unknown) => {
-      pages = undefined;
-      throw error;
-    });
-    return pages;
-  };
   // Bundle a user's file before the server starts, so that a failure ends the command.
-  if (names.length > 0) await getPages();
-  const server = await startLab({ ...target, ...first, ...story, ...port, pages: getPages });
+  const own = names.length > 0 ? await build() : undefined;
+  const pages = pagesOnDemand((error) => terminal.err(`protolab: ${error.message}\n`), own);
+  const server = await startLab({ ...target, ...first, ...story, ...port, pages });
   const hints = names.length === 0 ? protocolHints(target.folder) : [];
   terminal.out(`Workbench: ${server.address}\n${hints.join("")}Press Ctrl-C to stop.\n`);
   if (flags.open) openBrowser(server.address);
-  getPages().catch((error: Error) => terminal.err(`protolab: ${error.message}\n`));
   await new Promise<void>((resolve) => {
     if (terminal.signal.aborted) resolve();
     else terminal.signal.addEventListener("abort", () => resolve(), { once: true });

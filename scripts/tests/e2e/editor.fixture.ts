@@ -1,4 +1,6 @@
 /** Drives the workbench's notebook editor, and reads its cells from the page and from the file. */
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
 import { type CodeCell, joined, readNotebook, writeNotebook } from "../../../lib/notebook/notebook-file.ts";
@@ -91,3 +93,35 @@ export const inFile = (file: string): CellState[] =>
     );
     return [joined(cell.source), texts.join(" "), isOutOfDate(cell)];
   });
+
+/** Closes a tab as a user does. Returns true if it asked first. */
+export async function close(page: Page): Promise<boolean> {
+  let hasAsked = false;
+  page.on("dialog", (dialog) => {
+    hasAsked = true;
+    void dialog.accept();
+  });
+  await Promise.all([page.waitForEvent("close"), page.close({ runBeforeUnload: true })]);
+  return hasAsked;
+}
+
+/** Drags over the right half of the first panel of a chart that the pointer has woken. */
+export async function zoomIn(chart: Locator): Promise<void> {
+  const panel = chart.locator(".nsewdrag").first();
+  await panel.scrollIntoViewIfNeeded();
+  const { x, y, width, height } = (await panel.boundingBox()) ?? assert.fail("no panel");
+  const { mouse } = chart.page();
+  await mouse.move(x + width / 2, y + height / 2);
+  await mouse.down();
+  await mouse.move(x + width - 2, y + height / 2, { steps: 4 });
+  await mouse.up();
+}
+
+/** Clicks one of a chart's buttons, and returns the bytes of the download as text. */
+export async function downloaded(chart: Locator, button: string): Promise<string> {
+  const [download] = await Promise.all([
+    chart.page().waitForEvent("download"),
+    chart.getByText(button).click(),
+  ]);
+  return readFileSync(await download.path(), "latin1");
+}

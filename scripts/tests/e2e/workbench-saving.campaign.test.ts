@@ -10,6 +10,8 @@ import { sized } from "../../../lib/cases.fixture.ts";
 import {
   type CellState,
   cellAt,
+  close,
+  downloaded,
   idle,
   inFile,
   kernelIsReady,
@@ -21,6 +23,7 @@ import {
   save,
   write,
   writeCells,
+  zoomIn,
 } from "./editor.fixture.ts";
 import { choose, LabInBrowser, LONG, skip } from "./lab.fixture.ts";
 
@@ -33,17 +36,6 @@ const serverIsDown = (page: Page): Promise<unknown> =>
 async function restartServer(page: Page): Promise<void> {
   await lab.restart(async () => void (await serverIsDown(page)));
   await kernelIsReady(page);
-}
-
-/** Closes a tab as a user does. Returns true if it asked first. */
-async function close(page: Page): Promise<boolean> {
-  let hasAsked = false;
-  page.on("dialog", (dialog) => {
-    hasAsked = true;
-    void dialog.accept();
-  });
-  await Promise.all([page.waitForEvent("close"), page.close({ runBeforeUnload: true })]);
-  return hasAsked;
 }
 
 async function restore(page: Page): Promise<void> {
@@ -96,19 +88,53 @@ async function unchangedBy(page: Page, act: () => Promise<unknown>): Promise<voi
 
 /** The steps of a sequence. The first cell sets `k`, and each other cell multiplies it, or is empty. */
 const STEPS: Readonly<Record<string, (page: Page, at: number, value: number) => Promise<unknown>>> = {
-  edit: (page, at, value) => write(page, at, at === 0 ? `const k = ${value}; k` : `k * ${value}`),
+  edit: (page, at, value) => write(page, at, at === 0 ? `const k = ${value}; ${HOLD} k` : `k * ${value}`),
   empty: (page, at) => write(page, Math.max(1, at), ""),
   add: async (page, at, value) => {
     await cellAt(page, at).press("b");
     await page.keyboard.insertText(`k * ${value}`);
   },
   run: (page, at) => run(page, at),
+  hover: (page) => unchangedBy(page, () => useChart(page)),
   save: (page) => save(page),
   reload: (page) => unchangedBy(page, () => page.reload()),
   restart: (page) => unchangedBy(page, () => restartServer(page)),
 };
 /** The steps of one round, which a seed shuffles. */
-const ROUND = [...Object.keys(STEPS), "edit", "edit", "run", "run", "run", "run", "reload"];
+const ROUND = [...Object.keys(STEPS), "edit", "edit", "run", "run", "run", "run", "reload", "leave"];
+
+/** Hovers over the chart of the last cell, zooms, and downloads it. */
+async function useChart(page: Page): Promise<void> {
+  const chart = page.locator(".cell").last();
+  await chart.locator(".picture").hover();
+  await zoomIn(chart);
+  assert.match(await downloaded(chart, "Save SVG"), /^<svg/);
+}
+
+/** Closes the tab during Run all, and returns a new tab that has all outputs. */
+async function leaveDuringRunAll(page: Page, name: string): Promise<Page> {
+  await save(page);
+  const cells = await onPage(page);
+  writeFileSync(pathOf("hold"), "");
+  await press(page, "Run all");
+  await page.waitForSelector(".cell.running:last-child");
+  await close(page);
+  rmSync(pathOf("hold"));
+  const next = await openEditor(lab, name);
+  await kernelIsReady(next);
+  await idle(next);
+  const shown = await onPage(next);
+  assert.deepEqual(
+    shown.map(([source, output, isMarked]) => [source, output !== "", isMarked]),
+    cells.map(([source]) => [source, source.startsWith("k") || source.startsWith("const k"), false]),
+  );
+  return next;
+}
+
+/** The last cell of a sequence's notebook, which draws a chart. */
+const CHART = `import { plot } from "protolab"; plot([{ x: 1, y: 2 }, { x: 2, y: 3 }], { x: "x", y: "y" })`;
+/** The start of the first cell, which waits while a test holds it. */
+const HOLD = `import { existsSync } from "node:fs"; while (existsSync("hold")) await new Promise((go) => setTimeout(go, 20));`;
 
 /** Checks each output without a mark against arithmetic. */
 function assertMarked(cells: readonly CellState[], steps: string): void {
@@ -117,6 +143,12 @@ function assertMarked(cells: readonly CellState[], steps: string): void {
   for (const [i, [source, output, isMarked]] of cells.entries())
     if (output !== "" && !isMarked)
       assert.equal(Number(output), i === 0 ? k : k * numberIn(source), `${source} after ${steps}`);
+}
+
+/** Checks that the file has the page's cells, and the chart's still image. */
+function assertSaved(name: string, cells: readonly CellState[], steps: string): void {
+  assert.deepEqual(inFile(pathOf(name)).slice(0, -1), cells.slice(0, -1), steps);
+  assert.match(readFileSync(pathOf(name), "utf8"), /image\/svg\+xml/, steps);
 }
 
 describe("saving in the workbench", { skip }, () => {
@@ -129,9 +161,15 @@ describe("saving in the workbench", { skip }, () => {
   });
 
   for (let seed = 1; seed <= sized(2, 25); seed++)
-    test(`sequence ${seed} of edit, run, save, reload, and restart ends with a file that equals the page`, async () => {
+    test(`sequence ${seed} of edit, run, hover, save, leave, reload, and restart ends with a file that equals the page`, async () => {
       const name = `sequence-${seed}.ipynb`;
-      const page = await newEditor(lab, name, { a: "const k = 2; k", b: "k * 3", c: "k * 5" });
+      let page = await newEditor(lab, name, {
+        a: `const k = 2; ${HOLD} k`,
+        b: "k * 3",
+        c: "k * 5",
+        d: CHART,
+      });
+      await run(page, 3);
       await run(page, 2);
       const rounds = fc.sample(fc.shuffledSubarray(ROUND, { minLength: ROUND.length }), {
         seed,
@@ -141,11 +179,12 @@ describe("saving in the workbench", { skip }, () => {
       const picks = fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: steps.length });
       for (const [i, step] of steps.entries()) {
         const before = readFileSync(pathOf(name), "utf8");
-        await STEPS[step](page, picks[i] % (await page.locator(".cell").count()), 7 + i);
+        if (step === "leave") page = await leaveDuringRunAll(page, name);
+        else await STEPS[step](page, picks[i] % ((await page.locator(".cell").count()) - 1), 7 + i);
         const [cells, done] = [await onPage(page), steps.slice(0, i + 1).join(", ")];
         assertMarked(cells, done);
-        if (step !== "save") assert.equal(readFileSync(pathOf(name), "utf8"), before, done);
-        else assert.deepEqual(inFile(pathOf(name)), cells, done);
+        if (step === "save") assertSaved(name, cells, done);
+        else if (step !== "leave") assert.equal(readFileSync(pathOf(name), "utf8"), before, done);
       }
       assert.equal(await close(page), false);
     });

@@ -15,7 +15,7 @@ import { gzipSync } from "node:zlib";
 import { copyTree } from "../../../lib/files/copy.ts";
 import { INCLUDED_FILES, includedPath } from "../../../lib/files/package-file.ts";
 import { codePath } from "../../../lib/files/package-paths.ts";
-import { makePages } from "../../../lib/lab/site/build-pages.ts";
+import { PageBuilder } from "../../../lib/lab/site/build-pages.ts";
 import { licenseNotices } from "../../../lib/lab/site/license-notices.ts";
 import { WORK_MODULES } from "../../../lib/runs/code/work-modules.ts";
 import { writeFormulas } from "./formulas.ts";
@@ -85,7 +85,7 @@ export async function buildPackage(folder = join(ROOT, "build")): Promise<void> 
   bundledFiles.push(...writeWorkers(folder));
   const program = await bundleProgram(folder, "js");
   writeFileSync(join(folder, "program.cjs"), program.text);
-  const { pages, inputs } = await makePages();
+  const { pages, inputs } = await new PageBuilder().all();
   writeFileSync(join(folder, "lib", "lab", "pages.json.gz"), gzipSync(JSON.stringify(pages)));
   const plotly = dirname(createRequire(import.meta.url).resolve("plotly.js/package.json"));
   bundledFiles.push(...program.packaged, ...inputs, plotly);

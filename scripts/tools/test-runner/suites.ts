@@ -57,6 +57,7 @@ const IN_CI: readonly (string | RegExp)[] = [
   "scripts/tests/e2e/lab",
   "scripts/tests/e2e/out-of-date",
   "scripts/tests/e2e/workbench-controls",
+  "scripts/tests/e2e/workbench-outputs",
   "scripts/tests/e2e/workbench-saving",
   "scripts/tests/e2e/workbench-tabs",
   "lib/lab/app/",

@@ -4,15 +4,19 @@ import type { EditorView } from "@codemirror/view";
 import type { Command } from "../../editor-keys.ts";
 import type { CellResult, CellView, WrittenCell, WrittenCode } from "../../messages.ts";
 import { roleLabel } from "../cell-roles.ts";
+import { offerDownloads } from "../chart-downloads.ts";
 import type { Connection } from "../connection.ts";
 import { element, keyboardScrollable } from "../dom.ts";
+import { respondOnUse } from "../live-charts.ts";
 import { drawPlotlyFigures } from "../plotly.ts";
 import { closePopup, completeOrIndent, helpOrDedent, makeEditor } from "./editor.ts";
+import { Folding } from "./folding.ts";
 import { type ParameterForm, parameterForm } from "./parameter-form.ts";
 
 /** The callbacks that a cell needs from its notebook. */
 export interface CellOwner {
   readonly connection: Connection;
+  complain(text: string): void;
   changed(): void;
   selected(cell: Cell): void;
   perform(command: Command, cell: Cell): void;
@@ -39,6 +43,7 @@ export class Cell {
   readonly #outOfDateNote = element("p", { class: "old-note", hidden: true });
   readonly #role = element("p", { class: "role" });
   readonly #form = element("div");
+  readonly #folding = new Folding();
   #fields: ParameterForm | null = null;
   #html = "";
   #isSaved = true;
@@ -201,7 +206,11 @@ export class Cell {
     this.#html = html;
     this.#showCount();
     this.#outputs.innerHTML = html;
+    if (this.type !== "code") return;
+    this.#folding.apply(this.#outputs);
     void drawPlotlyFigures(this.#outputs);
+    respondOnUse(this.#outputs, result?.outputs ?? "[]", this.#owner.complain);
+    offerDownloads(this.#outputs, this.#owner.complain);
   }
 
   /** Shows the rendered Markdown, and hides the editor unless the cell is empty. */

@@ -101,7 +101,19 @@ export class NotebookDocument {
       await this.#restore(newest.page);
     }
     if (this.#isUnsaved) this.#notice.show("Restored your unsaved changes.", this.#discardChoice);
+    else await this.#restoreOutputs();
     await this.#offerCopy();
+  }
+
+  /** Shows the outputs of a closed page without asking, if that page has edited nothing. */
+  async #restoreOutputs(): Promise<void> {
+    const [newest] = await this.#otherCopies();
+    if (!newest?.hasOnlyOutputs || readDrafts()[newest.page] !== undefined || this.#isUnsaved) return;
+    await this.#restore(newest.page).then(
+      () => this.#notice.show("Restored the unsaved outputs of a closed tab.", this.#discardChoice),
+      // Another tab was faster.
+      () => {},
+    );
   }
 
   /** Reads the unsaved work of a page, or the file if that page has none. */
@@ -142,7 +154,7 @@ export class NotebookDocument {
     );
     // Only the server knows the pages of other browsers, and only the browser knows a page that is reconnecting.
     const open = new Set([this.page, ...connected, ...(await openPages())]);
-    const drafts = Object.entries(readDrafts()).map(([page, { time = 0 }]) => ({ page, time }));
+    const drafts = Object.entries(readDrafts()).map(([page, { time = 0 }]): ListedCopy => ({ page, time }));
     return [...copies, ...drafts].filter(({ page }) => !open.has(page)).sort((a, b) => b.time - a.time);
   }
 

@@ -1,0 +1,136 @@
+/**
+ * Lets Plotly take over a chart's still image when the user first points at it, for tooltips, zoom, and hidden
+ * series. Opening a notebook thus loads no Plotly, and the notebook's outputs never change.
+ */
+import type { HoverLabel, Layout, PlotData } from "plotly.js";
+import type { Figure } from "../../charts/figure.ts";
+import type { LineLabel } from "../../charts/line-labels.ts";
+import { messageOf } from "../../core/errors.ts";
+import { chartIn } from "../output-charts.ts";
+import { element } from "./dom.ts";
+import { loadPlotly } from "./plotly.ts";
+
+/** The smallest scale at which a chart's text is legible. A narrower page scrolls. */
+const MIN_SCALE = 0.7;
+
+/** Text on a series' own color is hard to read. */
+const TOOLTIP: Partial<HoverLabel> = {
+  bgcolor: "white",
+  align: "left",
+  font: { color: "#222222", size: 14 },
+};
+
+/** The plots that the user has zoomed or changed, by the still image that they replace. */
+const changedPlots = new WeakMap<Element, HTMLElement>();
+
+/** Returns the SVG of a chart as the user has changed it, or undefined if it still looks like its image. */
+export async function changedSvg(image: Element): Promise<string | undefined> {
+  const plot = changedPlots.get(image);
+  if (plot === undefined) return undefined;
+  const size = { width: plot.offsetWidth, height: plot.offsetHeight };
+  const url = await (await loadPlotly()).toImage(plot, { format: "svg", ...size });
+  return decodeURIComponent(url.slice(url.indexOf(",") + 1));
+}
+
+/**
+ * Prepares the charts among a cell's outputs.
+ *
+ * @param stored the outputs as JSON text
+ */
+export function respondOnUse(outputs: Element, stored: string, complain: (text: string) => void): void {
+  for (const output of outputs.querySelectorAll<HTMLElement>("[data-output]")) {
+    const image = output.querySelector("img");
+    if (image === null) continue;
+    let isStarted = false;
+    const start = (): void => {
+      if (isStarted) return;
+      isStarted = true;
+      const figure = chartIn(JSON.parse(stored)[Number(output.dataset["output"])]);
+      if (figure === undefined) return;
+      takeOver(image, figure).catch((error) => {
+        isStarted = false;
+        complain(messageOf(error));
+      });
+    };
+    // A finger that only scrolls past a chart leaves it still.
+    image.addEventListener("pointermove", ({ pointerType }) => pointerType !== "touch" && start());
+    image.addEventListener("click", start);
+    // After a click, new controls would move the button from under the pointer.
+    output.addEventListener(
+      "focusin",
+      ({ target }) => (target as Element).matches(":focus-visible") && start(),
+    );
+  }
+}
+
+async function takeOver(image: HTMLImageElement, figure: Figure): Promise<void> {
+  const plotly = await loadPlotly();
+  if (!image.isConnected) return;
+  const { width = image.naturalWidth, height = image.naturalHeight } = figure.layout;
+  const plot = element("div", { role: "img", "aria-label": image.alt });
+  plot.style.cssText = `width:${width}px;height:${height}px`;
+  const frame = element("div", { class: "live-chart" }, plot);
+  const still = image.closest("picture") ?? image;
+  frame.style.height = "0";
+  still.after(frame);
+  const fit = (): void => {
+    const scale = Math.max(MIN_SCALE, Math.min(1, frame.clientWidth / width));
+    plot.style.transform = `scale(${scale})`;
+    // A transform leaves the layout as it was.
+    plot.style.margin = `0 ${(scale - 1) * width}px ${(scale - 1) * height}px 0`;
+    frame.style.overflowX = scale * width > frame.clientWidth + 1 ? "auto" : "hidden";
+  };
+  const removed = [...(figure.config?.modeBarButtonsToRemove ?? []), "toImage" as const];
+  const config = {
+    ...figure.config,
+    displaylogo: false,
+    responsive: false,
+    showTips: false,
+    modeBarButtonsToRemove: removed,
+  };
+  const drawn = await plotly.newPlot(
+    plot,
+    figure.data,
+    { ...figure.layout, width, height, hoverlabel: TOOLTIP },
+    config,
+  );
+  still.hidden = true;
+  frame.style.height = "";
+  fit();
+  new ResizeObserver(fit).observe(frame);
+  drawn.on("plotly_relayout", () => void changedPlots.set(image, plot));
+  drawn.on("plotly_restyle", () => void changedPlots.set(image, plot));
+  frame.after(seriesSwitches(figure, plot));
+}
+
+/** Returns a checkbox for each series that is named at its line. Such a chart has no legend to click. */
+function seriesSwitches({ data, layout }: Figure, plot: HTMLElement): HTMLElement {
+  const traces = data as readonly (Partial<PlotData> & { readonly meta?: LineLabel })[];
+  const labeled = traces.filter(({ meta, legendgroup }) => meta?.label && !meta.isReference && legendgroup);
+  const groups = [...new Set(labeled.map(({ legendgroup }) => legendgroup))];
+  const hasLegend = layout.showlegend !== false && traces.some(({ showlegend }) => showlegend);
+  const switchOf = (group: string | undefined): HTMLElement => {
+    const labels = labeled.flatMap(({ legendgroup, meta }) => (legendgroup === group && meta) || []);
+    const box = element("input", { type: "checkbox", checked: true });
+    box.addEventListener("change", async () => {
+      const own = traces.flatMap(({ legendgroup }, i) => (legendgroup === group ? i : []));
+      const changes = labelChanges(layout, labels[0].color, box.checked);
+      await (await loadPlotly()).update(plot, { visible: box.checked }, changes, own);
+    });
+    return element("label", {}, box, labels[0].label);
+  };
+  return element("div", { class: "series" }, ...(hasLegend || groups.length < 2 ? [] : groups.map(switchOf)));
+}
+
+/** Returns the changes of a layout that show or hide the labels of one color, and the strokes that lead to them. */
+function labelChanges(
+  { annotations = [], shapes = [] }: Partial<Layout>,
+  color: string,
+  visible: boolean,
+): object {
+  const paths = [
+    ...annotations.flatMap(({ font }, i) => (font?.color === color ? `annotations[${i}]` : [])),
+    ...shapes.flatMap(({ line }, i) => (line?.color === color ? `shapes[${i}]` : [])),
+  ];
+  return Object.fromEntries(paths.map((path) => [`${path}.visible`, visible]));
+}

@@ -1,0 +1,157 @@
+/** Tests in a real browser that charts respond, that queued cells outlast their tab, and that long outputs fold. */
+import assert from "node:assert/strict";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import type { Locator, Page } from "playwright-core";
+import {
+  cellAt,
+  close,
+  downloaded,
+  idle,
+  kernelIsReady,
+  newEditor,
+  onPage,
+  openEditor,
+  press,
+  run,
+  save,
+  zoomIn,
+} from "./editor.fixture.ts";
+import { LabInBrowser, LONG, ran, skip } from "./lab.fixture.ts";
+
+let lab: LabInBrowser;
+const pathOf = (name: string): string => join(lab.folder, name);
+
+const SWEEP = `import { scenario, study } from "protolab";
+const result = await study(scenario("raft", { payload: "8 kB" }))
+  .sweep({ nodes: [3, 7], bandwidth: ["200 Mbit/s", "1 Gbit/s"], rate: [50, 150, 250] })
+  .run({ seed: 1, runs: 3, operations: 300, warmUp: 50, workers: 1, progress: false, warn() {} });
+const row = result.rows.find(({ point }) => point.nodes === 7 && point.bandwidth === 2e8 && point.rate === 150)!;
+const { mean, low, high } = row.measures.commitLatency!;
+console.log(JSON.stringify([mean, low, high, row.comparisons[0].predicted]));`;
+
+/** Returns the lines of the tooltip of a marker. */
+async function tooltipOf(chart: Locator, marker: Locator): Promise<string[]> {
+  await marker.hover({ force: true });
+  await chart.locator(".hovertext").waitFor();
+  return chart.locator(".hovertext .line").allTextContents();
+}
+
+const waitsFor = (file: string): string =>
+  `import { existsSync } from "node:fs"; while (!existsSync("${file}")) await new Promise((go) => setTimeout(go, 20));`;
+const counts = (page: Page): Promise<string[]> => page.locator(".count").allTextContents();
+const outputs = async (page: Page): Promise<string[]> => (await onPage(page)).map(([, output]) => output);
+
+describe("outputs in the workbench", { skip }, () => {
+  before(async () => {
+    lab = await LabInBrowser.start();
+  });
+  after(async () => {
+    await lab?.end();
+    assert.deepEqual(lab.wrong, []);
+  });
+
+  test("a chart shows the result's values on hover, zooms, hides a series, and downloads as it is shown", async () => {
+    const lines = 'result.plot({ at: { bandwidth: "200 Mbit/s" } })';
+    const page = await newEditor(lab, "charts.ipynb", { a: SWEEP, b: "result.overview()", c: lines });
+    await press(page, "Run all");
+    await ran(page);
+    await save(page);
+    const saved = readFileSync(pathOf("charts.ipynb"), "utf8");
+    await page.mouse.move(0, 0);
+    await page.reload();
+    await kernelIsReady(page);
+    assert.equal(await page.evaluate("typeof Plotly"), "undefined", "opening a notebook loads no Plotly");
+
+    const overview = cellAt(page, 1);
+    const still = await downloaded(overview, "Save SVG");
+    assert.match(still, /^<svg[\s\S]*>150</);
+    await overview.locator(".overview > div").first().hover();
+    const marker = overview.locator(".xy .trace:has(.errorbar)").last().locator(".point").nth(1);
+    const tooltip = await tooltipOf(overview, marker);
+    assert.deepEqual(tooltip.slice(1, 3), ["n = 7, bandwidth = 200 Mbit/s", "requests per second 150/s"]);
+    const shown = tooltip
+      .slice(3)
+      .flatMap((line) => [...line.matchAll(/([\d.]+) ms/g)].map(([, ms]) => Number(ms)));
+    const values: number[] = JSON.parse((await outputs(page))[0]);
+    assert.equal(shown.length, 4, `${tooltip}`);
+    for (const [i, seconds] of values.entries())
+      assert.ok(Math.abs(shown[i] - 1000 * seconds) < 0.0051, `${tooltip}`);
+
+    const firstTick = overview.locator(".subplot.xy3 .xtick, .subplot.x3y3 .x3tick").first();
+    assert.ok(Number(await firstTick.textContent()) <= 100);
+    await zoomIn(overview);
+    await overview.locator(".x3tick >> text=/^(50|100)$/").first().waitFor({ state: "detached" });
+    assert.notEqual(await downloaded(overview, "Save SVG"), still);
+    assert.match(await downloaded(overview, "Save PNG"), /^.PNG/);
+    assert.match(await downloaded(overview, "Save PDF"), /^%PDF/);
+
+    const plot = cellAt(page, 2);
+    await plot.locator(".picture").hover();
+    await plot.locator(".point").nth(5).waitFor();
+    await plot.getByLabel("n = 7", { exact: true }).uncheck();
+    await plot.locator(".point").nth(3).waitFor({ state: "detached" });
+    assert.deepEqual((await downloaded(plot, "Save SVG")).match(/>n = \d</g), [">n = 3<"]);
+    await save(page);
+    assert.equal(readFileSync(pathOf("charts.ipynb"), "utf8"), saved);
+    await page.close();
+  });
+
+  test("Run all goes on after its tab has closed, and a new tab shows the outputs", async () => {
+    const last = 'import { writeFileSync } from "node:fs"; writeFileSync("done", ""); k * 3';
+    const first = await newEditor(lab, "queue.ipynb", {
+      a: `${waitsFor("go")} const k = 2; k`,
+      b: "k * 2",
+      c: last,
+    });
+    await kernelIsReady(first);
+    await press(first, "Run all");
+    await first.waitForSelector(".cell.running:last-child");
+    assert.deepEqual(await counts(first), ["[*]", "[*]", "[*]"]);
+    await close(first);
+    writeFileSync(pathOf("go"), "");
+    const end = performance.now() + LONG / 4;
+    while (!existsSync(pathOf("done")) && performance.now() < end) await pause(20);
+    const page = await openEditor(lab, "queue.ipynb");
+    await page.waitForSelector('.count:text-is("[3]")');
+    assert.deepEqual(await outputs(page), ["2", "4", "6"]);
+    assert.equal(await page.locator(".old").count(), 0);
+    await page.close();
+  });
+
+  test("cells that were started one by one wait in the server, a needed one runs once, and Stop clears them", async () => {
+    const cells = {
+      a: `${waitsFor("next")} const k = 2; k`,
+      b: "k * 2",
+      c: `${waitsFor("never")} 1`,
+      d: "k * 5",
+    };
+    const page = await newEditor(lab, "keys.ipynb", cells);
+    for (const at of [0, 1, 2, 3]) await cellAt(page, at).press("Control+Enter");
+    await page.waitForSelector(".cell.running:last-child");
+    await page.reload();
+    await page.waitForSelector(".cell.running:last-child");
+    writeFileSync(pathOf("next"), "");
+    await page.waitForSelector('.count:text-is("[2]")');
+    assert.deepEqual(await counts(page), ["[1]", "[2]", "[*]", "[*]"]);
+    await press(page, "Stop");
+    await idle(page);
+    assert.deepEqual(await outputs(page), ["2", "4", "error", ""]);
+    await page.close();
+  });
+
+  test("a very long output is folded, and is saved whole", async () => {
+    const page = await newEditor(lab, "long.ipynb", {
+      a: "for (let i = 1; i <= 500; i++) console.log('line', String(i))",
+    });
+    await run(page, 0);
+    assert.match((await outputs(page))[0], /^line 1\n.*line 30Show all 500 linesline 491\n.*line 500$/s);
+    await save(page);
+    assert.match(readFileSync(pathOf("long.ipynb"), "utf8"), /line 250/);
+    await press(page, "Show all 500 lines");
+    assert.equal((await outputs(page))[0].split("\n").length, 500);
+    await page.close();
+  });
+});
