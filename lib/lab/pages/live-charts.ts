@@ -98,8 +98,9 @@ async function takeOver(image: HTMLImageElement, figure: Figure): Promise<void> 
   frame.style.height = "";
   fit();
   new ResizeObserver(fit).observe(frame);
-  drawn.on("plotly_relayout", () => void changedPlots.set(image, plot));
-  drawn.on("plotly_restyle", () => void changedPlots.set(image, plot));
+  // Plotly's types lack the last of these events.
+  for (const change of ["plotly_relayout", "plotly_restyle", "plotly_update"])
+    drawn.on(change as "plotly_relayout", () => void changedPlots.set(image, plot));
   frame.after(seriesSwitches(figure, plot));
 }
 

@@ -242,6 +242,15 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
   test("from disk, the manual's search leads to a section, and its pages are accessible", async () => {
     const page = await open(pathToFileURL(join(folder, "index.html")).href);
     await page.click('nav >> text="Manual"');
+    const asked = {
+      p99: /percentile|metrics/i,
+      autosave: /Saving and recovery/,
+      "keyboard shortcuts": /Keyboard shortcuts/,
+    };
+    for (const [query, title] of Object.entries(asked)) {
+      await page.fill("#search", query);
+      await page.locator("#results li:nth-child(-n + 5)").filter({ hasText: title }).first().waitFor();
+    }
     await page.fill("#search", "slurm job arrray");
     await page.waitForSelector("#results li");
     assert.deepEqual(await complaints(page), []);

@@ -30,7 +30,7 @@ const result = await study(scenario("raft", { payload: "8 kB" }))
   .run({ seed: 1, runs: 3, operations: 300, warmUp: 50, workers: 1, progress: false, warn() {} });
 const row = result.rows.find(({ point }) => point.nodes === 7 && point.bandwidth === 2e8 && point.rate === 150)!;
 const { mean, low, high } = row.measures.commitLatency!;
-console.log(JSON.stringify([mean, low, high, row.comparisons[0].predicted]));`;
+console.log(JSON.stringify([mean, low, high, row.comparisons[0].prediction]));`;
 
 /** Returns the lines of the tooltip of a marker. */
 async function tooltipOf(chart: Locator, marker: Locator): Promise<string[]> {
@@ -58,6 +58,7 @@ describe("outputs in the workbench", { skip }, () => {
     const page = await newEditor(lab, "charts.ipynb", { a: SWEEP, b: "result.overview()", c: lines });
     await press(page, "Run all");
     await ran(page);
+    assert.deepEqual(await page.locator(".error").allTextContents(), []);
     await save(page);
     const saved = readFileSync(pathOf("charts.ipynb"), "utf8");
     await page.mouse.move(0, 0);
