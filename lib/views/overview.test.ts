@@ -31,7 +31,7 @@ test("an overview says how far the latency and the load are off, and names the b
 test("a cell shows the figure and the typeset formula", () => {
   const view = result.overview() as unknown as { [RICH_DISPLAY](): Record<string, string> };
   const html = withTypesetFormulas(view[RICH_DISPLAY]()["text/html"]);
-  assert.match(html, /<img alt="[^"]*latency and load.*Twice differs.*class="katex/s);
+  assert.match(html, /<img alt="[^"]*latency and utilization.*Twice differs.*class="katex/s);
   assert.match(String(view), /Twice:\n {2}commitLatency = 6 ms/);
 });
 
