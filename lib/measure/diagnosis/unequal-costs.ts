@@ -22,8 +22,20 @@ const ownSetting = (name: string, ascending: readonly unknown[]): Cost => ({
   copy: (system, from) => ({ ...system, settings: { ...system.settings, [name]: from.settings[name] } }),
 });
 
+/** Returns a system with a kind of commit message that every log has. Only Raft's can be acknowledged. */
+const withCommonCommits = (system: SystemSpec): SystemSpec =>
+  system.settings.commitMessages === "acknowledged"
+    ? { ...system, settings: { ...system.settings, commitMessages: "separate" } }
+    : system;
+
+const COMMIT_MESSAGES = ownSetting("commitMessages", commitMessagesSetting.choices);
+
 const COSTS: readonly Cost[] = [
-  ownSetting("commitMessages", commitMessagesSetting.choices),
+  {
+    name: COMMIT_MESSAGES.name,
+    level: (system) => COMMIT_MESSAGES.level(withCommonCommits(system)),
+    copy: (system, from) => COMMIT_MESSAGES.copy(system, withCommonCommits(from)),
+  },
   ownSetting("syncCommit", [false, true]),
   {
     name: "cpuExecute",

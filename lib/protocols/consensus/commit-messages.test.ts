@@ -210,3 +210,25 @@ for (const name of ["chain", "craq", "primary-backup"])
     assertNear(busy(0), 3 * 10 * 0.002, 0.03, "writes");
     assertNear(busy(1), 10 * 0.002, 0.03, "reads");
   });
+
+test("raft: an acknowledged commit adds an empty append and its reply for each follower, and no disk write", () => {
+  const given = { commitMessages: "acknowledged", disk: disk.fsync(0.001) };
+  assert.equal(perRequest("raft", given, sent), 8);
+  assert.equal(
+    perRequest("raft", given, ({ diskWrites }) => diskWrites),
+    3,
+  );
+  assert.equal(
+    perRequest("raft", given, ({ bytes }) => bytes),
+    8 * 64 + 2 * PAYLOAD,
+  );
+  assert.equal(perRequest("raft", { ...given, thrifty: true }, sent), 4);
+});
+
+test("raft: with ReadIndex, a follower serves a forwarded read from its own copy", () => {
+  const reads = lone({ clients: "node 1", reads: 1 });
+  const bytesWith = (path: string): number =>
+    perRequest("raft", { forwarding: true, reads: path }, ({ bytes }) => bytes, reads);
+  assert.equal(bytesWith("readIndex"), 6 * 64);
+  assert.ok(bytesWith("log") > PAYLOAD);
+});

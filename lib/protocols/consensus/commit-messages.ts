@@ -39,8 +39,19 @@ export const separateCommits = {
   commitMessages: { ...commitMessagesSetting, default: "separate" },
 } as const;
 
+/** The commit settings of Raft, whose leader can also announce a commit with an empty AppendEntries. */
+export const raftCommits = {
+  ...piggybackedCommits,
+  commitMessages: {
+    ...commitMessagesSetting,
+    choices: [...commitMessagesSetting.choices, "acknowledged"],
+    meaning: `${commitMessagesSetting.meaning}. With "acknowledged", the leader sends an empty append, which each follower acknowledges, unless new entries are about to carry the commit`,
+    source: "etcd's raft, stepLeader; nats-server, trackResponse; Ra, make_pipelined_rpc_effects",
+  },
+} as const;
+
 interface CommitSettings {
-  readonly commitMessages: (typeof commitMessagesSetting.choices)[number];
+  readonly commitMessages: (typeof raftCommits.commitMessages.choices)[number];
   readonly syncCommit: boolean;
 }
 

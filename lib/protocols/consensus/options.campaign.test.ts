@@ -31,6 +31,8 @@ const VARIANTS: readonly (readonly [protocols: string, options: Partial<Campaign
     { settings: { commitMessages: "with-value", syncCommit: true } },
   ],
   ["raft multi-paxos", { settings: { ...THRIFTY, commitMessages: "separate" } }],
+  ["raft", { settings: { commitMessages: "acknowledged", forwarding: true, reads: "readIndex" } }],
+  ["raft", { settings: { ...THRIFTY, commitMessages: "acknowledged", snapshotAfter: 3 } }],
   ["zab epaxos mencius", { settings: { commitMessages: "piggybacked" } }],
   ["zab", { settings: { commitMessages: "piggybacked", reads: "sync" } }],
   ["epaxos", { settings: { syncCommit: false, answerWhen: "chosen" } }],

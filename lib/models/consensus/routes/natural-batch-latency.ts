@@ -5,6 +5,8 @@
  * closes, the CPU has the work U that arrived during X, plus the appends to send. The next request arrives after an
  * exponential time. Until then, only votes add work, with utilization ρ. It therefore finds the transient workload of
  * an M/G/1 queue, U − (1 − ρ)/λ + E[e^(−θU)]/θ, where θ is the root of the busy-period equation. That gives the next X.
+ *
+ * With acknowledged commits, a vote that arrives while no batch is open also makes the leader send notices.
  */
 import { majority } from "../../../core/spec/system.ts";
 import {
@@ -27,7 +29,7 @@ import {
 } from "../../flow/flow-inputs.ts";
 import { bytesOf, receiveTime, replyBytes, replyTime, requestBytes, sendTime } from "../../flow/flow-load.ts";
 import { one, span } from "../../flow/flow-model.ts";
-import { requireModeledOptions } from "../../flow/log-options.ts";
+import { requireModeledOptions, TO_ALL } from "../../flow/log-options.ts";
 import { allBut } from "../../flow/message-flow.ts";
 import { residualFraction } from "../../queueing/cluster-wait.ts";
 import { LEADER_PROTOCOLS } from "../commit-inputs.ts";
@@ -40,12 +42,19 @@ const OWN = {
   leader: leaderInput(),
   quorum: quorumInput("number of nodes that must store an entry, including the leader"),
   batchMax: countInput("B", 1000, "maximum number of requests in a batch"),
+  commitMessages: {
+    kind: "choice",
+    tex: "c_m",
+    choices: ["piggybacked", "acknowledged"],
+    default: "piggybacked",
+    meaning: "whether commits travel with the next batch, or in an empty append that is acknowledged",
+  },
   cores: FLOW_INPUTS.cores,
 } as const;
 type Own = ValuesOf<typeof OWN>;
 
 /** CPU times in seconds, and utilizations, at a given batch size. */
-function workOf(cluster: Cluster, leader: number, batch: number) {
+function workOf(cluster: Cluster, { leader, commitMessages }: Own, batch: number) {
   const { costs, rate, clients, delays } = cluster;
   const followers = allBut(leader, delays.length);
   const links: Links = followers.map((node) => ({ out: delays[leader][node], back: delays[node][leader] }));
@@ -61,6 +70,11 @@ function workOf(cluster: Cluster, leader: number, batch: number) {
     sendTime(requestBytes(costs), costs) +
     receiveTime(replyBytes(costs), costs) +
     replyTime(costs);
+  // A commit is announced only while no batch is open, which is a fraction 1 / batch of the time.
+  const notices = commitMessages === "acknowledged" ? 1 / batch : 0;
+  const announce = notices === 0 ? 0 : sendTime(costs.headerBytes, costs);
+  const notice = notices * (announce + vote);
+  const sent = bytes + notices * costs.headerBytes;
   const overLink = 1 - direct * (1 - remote);
   return {
     links,
@@ -71,8 +85,11 @@ function workOf(cluster: Cluster, leader: number, batch: number) {
     vote,
     store,
     relay,
-    cpu: rate * (request + reply + (links.length * (append + vote)) / batch),
-    egress: rate * ((links.length * bytes) / batch + overLink * replyBytes(costs)) * costs.egressPerByte,
+    announce,
+    notices,
+    notice,
+    cpu: rate * (request + reply + (links.length * (append + vote + notice)) / batch),
+    egress: rate * ((links.length * sent) / batch + overLink * replyBytes(costs)) * costs.egressPerByte,
     relaying: rate * relay * Math.max(...followers.map((node) => shareAt(cluster, node))),
   };
 }
@@ -84,39 +101,44 @@ function withFastCore(cluster: Cluster, cores: number): Cluster {
   return { ...cluster, costs: { ...cluster.costs, ...Object.fromEntries(faster) } };
 }
 
-function saturation(stated: Cluster, { leader, batchMax, cores }: Own): number {
+function saturation(stated: Cluster, own: Own): number {
+  const { batchMax, cores } = own;
   const cluster = withFastCore(stated, cores);
   const { ingressPerByte, diskPerByte, tcpWindow } = cluster.costs;
-  const { cpu, egress, relaying, store, bytes, links } = workOf(cluster, leader, batchMax);
+  const { cpu, egress, relaying, store, bytes, links } = workOf(cluster, own, batchMax);
   const batches = cluster.rate / batchMax;
   const perByte = Math.max(ingressPerByte, diskPerByte, tcpWindow ? longestTrip(links) / tcpWindow : 0);
   // Only a busy leader's CPU makes batches grow, so the other resources see the actual batch size.
-  const batch =
-    cpu < 1 ? Math.min(batchMax, 1 + cluster.rate * openTime(cluster, leader, batchMax)) : batchMax;
-  const actual = workOf(cluster, leader, batch);
+  const batch = cpu < 1 ? Math.min(batchMax, 1 + cluster.rate * openTime(cluster, own)) : batchMax;
+  const actual = workOf(cluster, own, batch);
   return Math.max(
     cpu,
     egress,
     actual.egress,
-    relaying + Math.max(batches * store, (cluster.rate * actual.store) / batch),
+    relaying + Math.max(batches * store, (cluster.rate * (actual.store + actual.notice)) / batch),
     batches * bytes * perByte,
   );
 }
 
 /** Returns the mean time X for which a batch stays open. */
-function openTime(cluster: Cluster, leader: number, batchMax: number): number {
+function openTime(cluster: Cluster, own: Own): number {
+  const { batchMax } = own;
   const { rate } = cluster;
   return fixedPoint((open) => {
     const batch = Math.min(batchMax, 1 + rate * open);
-    const { links, request, reply, append, vote, cpu } = workOf(cluster, leader, batch);
+    const { links, request, reply, append, vote, announce, notices, cpu } = workOf(cluster, own, batch);
     if (cpu >= 1) return Number.POSITIVE_INFINITY;
     const votes = (links.length * rate) / batch;
     const job = vote + (batch * reply) / links.length;
-    const theta = 1 / fixedPoint((time) => 1 / (rate - votes * Math.expm1(-job / time)));
+    // Votes and acknowledgments of notices keep arriving. A vote causes a notice only if no batch is open.
+    const utilization = (time: number): number => votes * (time + notices * vote);
+    const exponentAt = (theta: number, time: number): number =>
+      votes * (Math.expm1(-theta * time) + notices * Math.expm1(-theta * vote));
+    const theta = 1 / fixedPoint((time) => 1 / (rate - exponentAt(1 / time, job + announce)));
     const sends = (links.length * append * (1 + rate * open)) / batch;
-    const left = sends + open * (rate * request + votes * job);
-    const exponent = -theta * sends + open * (rate * Math.expm1(-theta * request) + rate - theta);
-    return request + left - (1 - votes * job) / rate + Math.exp(exponent) / theta;
+    const left = sends + open * (rate * request + utilization(job));
+    const exponent = -theta * sends + open * (rate * Math.expm1(-theta * request) + exponentAt(theta, job));
+    return request + left - (1 - utilization(job + announce)) / rate + Math.exp(exponent) / theta;
   });
 }
 
@@ -136,7 +158,7 @@ function solve(stated: Cluster, own: Own): Terms {
   const { leader, cores } = own;
   const cluster = withFastCore(stated, cores);
   const fast = onOneCore(cluster, own);
-  const { request, reply, append, vote, store, relay } = workOf(cluster, leader, fast.batch);
+  const { request, reply, append, vote, store, relay } = workOf(cluster, own, fast.batch);
   const [rest, copies] = [cores - 1, (own.quorum || majority(cluster.delays.length)) - 1];
   return {
     ...fast,
@@ -147,29 +169,40 @@ function solve(stated: Cluster, own: Own): Terms {
   };
 }
 
-function onOneCore(cluster: Cluster, { leader, quorum, batchMax }: Own): Terms {
+function onOneCore(cluster: Cluster, own: Own): Terms {
+  const { leader, quorum, batchMax } = own;
   const { rate, costs, delays, disk, order } = cluster;
-  const open = openTime(cluster, leader, batchMax);
+  const open = openTime(cluster, own);
   const batch = Math.min(batchMax, 1 + rate * open);
-  const { links, request, reply, append, vote, store, relay, relaying, cpu, egress } = workOf(
-    cluster,
-    leader,
-    batch,
-  );
+  const {
+    links,
+    request,
+    reply,
+    append,
+    vote,
+    store,
+    relay,
+    announce,
+    notices,
+    notice,
+    relaying,
+    cpu,
+    egress,
+  } = workOf(cluster, own, batch);
   // A request is more likely to join a batch that stays open for longer than the mean.
-  const perRequest = workOf(cluster, leader, batchMax).cpu / rate;
+  const perRequest = workOf(cluster, own, batchMax).cpu / rate;
   const joined = open + (rate * perRequest ** 2) / (1 - (rate * perRequest) ** 2);
   const seen = (open + (batch - 1) * joined) / batch;
   const typical = Math.min(batchMax, 2 + rate * seen - 1 / batch);
-  const own = workOf(cluster, leader, typical);
-  const arriving = cpu - (rate * links.length * append) / batch;
+  const ownBatch = workOf(cluster, own, typical);
+  const arriving = cpu - (rate * links.length * (append + notices * announce)) / batch;
   const untilClosed = (open / batch + seen) / 2;
   const cpuWait = Math.max(0, (open - request + ((batch - 1) * joined * (1 + arriving)) / 2) / batch);
-  const transmission = own.bytes * costs.egressPerByte;
+  const transmission = ownBatch.bytes * costs.egressPerByte;
   const linkWait = Math.max(0, constantWait(egress, egress / rate) - cpuWait);
-  const relayWait = constantWait(relaying, relay / 2) / (1 - (rate * store) / batch);
+  const relayWait = constantWait(relaying, relay / 2) / (1 - (rate * (store + notice)) / batch);
   const slowerIngress =
-    (own.bytes + costs.headerBytes) * Math.max(0, costs.ingressPerByte - costs.egressPerByte);
+    (ownBatch.bytes + costs.headerBytes) * Math.max(0, costs.ingressPerByte - costs.egressPerByte);
   const needed = quorum || majority(delays.length);
   const round = quorumRound(links, disk, order !== "datagram", {
     messageRate: rate / batch,
@@ -177,11 +210,11 @@ function onOneCore(cluster: Cluster, { leader, quorum, batchMax }: Own): Terms {
     arrivalScv: 1,
     quorum: needed,
     slotWaits: [],
-    recordBytes: own.bytes,
-    send: own.append,
+    recordBytes: ownBatch.bytes,
+    send: ownBatch.append,
     inOrderAnswers: true,
     transmission,
-    overhead: linkWait + own.store + relayWait + costs.headerBytes * costs.egressPerByte + slowerIngress,
+    overhead: linkWait + ownBatch.store + relayWait + costs.headerBytes * costs.egressPerByte + slowerIngress,
     tcp: { splitBytes: costs.splitBytes ?? 0, tcpWindow: 0, egressQueue: linkWait },
   });
   const voted = round.times.reduce((sum, time, i) => sum + time * round.weights[i], 0);
@@ -191,7 +224,7 @@ function onOneCore(cluster: Cluster, { leader, quorum, batchMax }: Own): Terms {
   // Votes that return while the leader is still sending wait for it, and then for each other.
   const counted = Math.max(
     voted + cpuWait + (1 + earlier) * vote,
-    links.length * own.append + (needed - 1) * vote,
+    links.length * ownBatch.append + (needed - 1) * vote,
   );
   return {
     batch,
@@ -248,12 +281,15 @@ export const naturalBatchLatency = defineCycleModel({
   fromSystem(system, workload) {
     const { settings } = system;
     const entry = entryOf(WHERE, system);
-    requireModeledOptions(WHERE, system);
+    const commitMessages =
+      settings.commitMessages === "acknowledged" ? ("acknowledged" as const) : ("piggybacked" as const);
+    requireModeledOptions(WHERE, system, { ...TO_ALL, commitMessages, syncCommit: false });
     if (workload.reads > 0) requireModeledOptions(WHERE, system, { reads: "log" });
     return {
       ...readCluster(WHERE, entry, system, workload),
       leader: leaderOf(system),
       quorum: Number(settings.quorum),
+      commitMessages,
       batchMax: Number(settings.batchMax),
     };
   },

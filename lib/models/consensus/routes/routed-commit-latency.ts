@@ -5,6 +5,7 @@ import { majority, type SystemSpec, type WorkloadSpec } from "../../../core/spec
 import type { ModelGiven } from "../../../formula/model.ts";
 import {
   announcing,
+  type CommitCosts,
   commitInputs,
   executing,
   executingEarlier,
@@ -53,6 +54,23 @@ const [MAX_DEFERRED, MAX_DEFERRED_BYTES] = [64, 16_384];
 const BATCHING_UTILIZATION = 0.5;
 const READ_PATHS = ["log", "lease", "readIndex"] as const;
 
+const COMMIT_INPUTS = commitInputs("piggybacked");
+
+/** How the followers in and outside a thrifty quorum learn of a commit. The latter get the value in bulk. */
+const NOTICES = {
+  piggybacked: { near: "piggybacked", far: "piggybacked" },
+  separate: { near: "separate", far: "separate" },
+  "with-value": { near: "with-value", far: "separate" },
+  acknowledged: { near: "separate", far: "piggybacked" },
+} as const;
+
+type LeaderCosts = Omit<CommitCosts, "commitMessages"> & { readonly commitMessages: keyof typeof NOTICES };
+
+const costsAt = (costs: LeaderCosts, followers: "near" | "far"): CommitCosts => ({
+  ...costs,
+  commitMessages: NOTICES[costs.commitMessages][followers],
+});
+
 /**
  * Returns the flow of an entry that node `at` receives.
  *
@@ -66,26 +84,26 @@ function logged(
   voters: readonly number[],
   needed: number,
   entry: Carried,
-  costs = FREE_COMMITS,
+  costs: LeaderCosts = FREE_COMMITS,
   far: readonly number[] = [],
   further: readonly Action[] = [],
 ): Flow {
   const [leader, ...near] = voters;
-  const piggybacked = costs.commitMessages === "piggybacked";
   const vote = { vote: "acks" };
   const append = [
     { persist: entry },
     { send: HEADER, to: leader, does: [vote] },
-    ...executingEarlier(costs, entry.operations),
+    ...executingEarlier(costsAt(costs, "near"), entry.operations),
   ];
   const appends = [...sendAll(near, entry, () => append), ...further, { persist: entry }, vote];
+  const acknowledgment =
+    costs.commitMessages === "acknowledged" ? [{ send: HEADER, to: leader, does: [] }] : [];
   const does = [
     ...executing(costs),
     ...forwardTo(leader, at, entry === HEADER ? OPERATION : HEADER, ANSWER),
-    ...syncing(costs, HEADER),
-    ...announcing(costs, near, entry),
-    // The other followers get the value in bulk.
-    ...announcing(piggybacked ? costs : { ...costs, commitMessages: "separate" }, far, entry),
+    ...syncing(costsAt(costs, "near"), HEADER),
+    ...announcing(costsAt(costs, "near"), near, entry, () => acknowledgment),
+    ...announcing(costsAt(costs, "far"), far, entry),
   ];
   return {
     at,
@@ -232,7 +250,12 @@ export const routedCommitLatency = defineFlowModel({
       ),
       min: 0,
     },
-    ...commitInputs("piggybacked"),
+    ...COMMIT_INPUTS,
+    commitMessages: {
+      ...COMMIT_INPUTS.commitMessages,
+      choices: [...COMMIT_INPUTS.commitMessages.choices, "acknowledged"],
+      meaning: `${COMMIT_INPUTS.commitMessages.meaning}, or in an empty append that is acknowledged`,
+    },
     arrivalRate: FLOW_INPUTS.arrivalRate,
     cpuReceive: FLOW_INPUTS.cpuReceive,
     cpuSend: FLOW_INPUTS.cpuSend,
@@ -253,17 +276,19 @@ export const routedCommitLatency = defineFlowModel({
     const catchUp = sendAll(far, bulk, () => [
       { persist: bulk },
       { send: HEADER, to: leader, does: [] },
-      ...executingEarlier(costs, deferred),
+      ...executingEarlier(costsAt(costs, "far"), deferred),
     ]);
     const withBulk = deferred === 0 ? 0 : (1 - reads) / deferred;
     const trips = voters.slice(1).map((node) => trip(node) + 2 * (costs.cpuReceive + costs.cpuSend));
     const toQuorum = trips.sort((a, b) => a - b)[needed - 2] ?? 0;
     const held = untilDurable(storage, arrivalRate * (1 - reads));
     const readsAt = (at: number): Flow[] => {
-      const serve = [...executing(costs), ...forwardTo(leader, at, OPERATION, ANSWER)];
       if (readsFrom === "log") return [logged(at, reads, voters, needed, HEADER, costs, far)];
+      const atLeader = [...executing(costs), ...forwardTo(leader, at, OPERATION, ANSWER)];
       if (readsFrom === "lease")
-        return [{ at, share: reads, does: forwardTo(at, leader, HEADER, serve), quorums: [] }];
+        return [{ at, share: reads, does: forwardTo(at, leader, HEADER, atLeader), quorums: [] }];
+      // The contacted node gets only an index, and reads its own copy.
+      const serve = forwardTo(leader, at, HEADER, [...executing(costs), ...ANSWER]);
       return confirmedReads({ at, share: reads }, voters, needed, serve, toQuorum, held, arrivalRate * reads);
     };
     return ringFrom(0, nodes, nodes).flatMap((at) => [

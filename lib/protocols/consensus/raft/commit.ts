@@ -7,10 +7,10 @@ import { commitsAreFree, piggybacks, repeatsValue } from "../commit-messages.ts"
 import { commitFor, noteReply } from "../thrifty.ts";
 import { including, nodesAtLeast } from "../vote-sets.ts";
 import { refreshConfiguration } from "./config.ts";
-import { replyToClient } from "./forwarding.ts";
+import { releaseReads, replyToClient } from "./forwarding.ts";
 import { onCommitAdvanced, onMatchAdvanced } from "./membership.ts";
 import { resumeReads } from "./reads.ts";
-import { backtrack, endProbing, flush, thriftyQuorum } from "./replication.ts";
+import { backtrack, endProbing, flush, sendCommitIndex, thriftyQuorum } from "./replication.ts";
 import {
   type AppendEntries,
   type AppendEntriesReply,
@@ -24,6 +24,7 @@ import {
   NO_ENTRIES,
   type RaftNode,
   REPEATED,
+  type ReadIndex,
   termAt,
 } from "./state.ts";
 import { follow, observeTerm, save } from "./term.ts";
@@ -50,6 +51,7 @@ function advanceCommit(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   }
   if (commit === before) return;
   applyUpTo(node, commit, ctx);
+  releaseReads(node, ctx);
   if (!commitsAreFree(ctx.settings)) {
     let valueBytes = 0;
     if (repeatsValue(ctx.settings))
@@ -61,20 +63,36 @@ function advanceCommit(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   onCommitAdvanced(node, lead, before, ctx);
 }
 
-/**
- * Syncs and announces the leader's own commit, or applies an announced one. A follower that has the committed entry
- * also has all entries before it (Log Matching, §5.3).
- */
+/** Syncs and announces the leader's own commit, or applies an announced one. */
 export function handleCommit(node: RaftNode, m: Commit, from: NodeId, ctx: Ctx): void {
   if (from === node.id) {
     if (ctx.settings.syncCommit) ctx.persist(ctx.rules.record(node, 0, NO_ENTRIES));
     if (piggybacks(ctx.settings) || node.lead === null) return;
-    const quorum = m.valueBytes > 0 ? thriftyQuorum(node, node.lead, ctx) : null;
-    for (const peer of node.lead.peers) ctx.send(peer, commitFor(m, peer, quorum));
-  } else if (node.lead === null && termAt(node, m.index) === m.term) {
-    const writes = applyUpTo(node, m.index, ctx);
-    ctx.execute?.(writes);
+    if (ctx.settings.commitMessages === "acknowledged") sendCommitIndex(node, node.lead, ctx);
+    else sendCommitNotices(node, node.lead, m, ctx);
+  } else {
+    applyAnnounced(node, m, ctx);
+    releaseReads(node, ctx);
   }
+}
+
+function sendCommitNotices(node: RaftNode, lead: LeaderState, m: Commit, ctx: Ctx): void {
+  const quorum = m.valueBytes > 0 ? thriftyQuorum(node, lead, ctx) : null;
+  for (const peer of lead.peers) ctx.send(peer, commitFor(m, peer, quorum));
+}
+
+/** Applies the log through a committed entry, if this follower has it. Log Matching (§5.3) covers the earlier entries. */
+function applyAnnounced(node: RaftNode, { index, term }: Commit | ReadIndex, ctx: Ctx): void {
+  if (node.lead !== null || termAt(node, index) !== term) return;
+  const writes = applyUpTo(node, index, ctx);
+  ctx.execute?.(writes);
+}
+
+/** Serves a forwarded read as soon as this node has applied the leader's commit index. */
+export function handleReadIndex(node: RaftNode, m: ReadIndex, _from: NodeId, ctx: Ctx): void {
+  applyAnnounced(node, m, ctx);
+  node.heldReads.push(m);
+  releaseReads(node, ctx);
 }
 
 /**
@@ -190,6 +208,7 @@ export function handleAppend(node: RaftNode, m: AppendEntries, from: NodeId, ctx
   if (ctx.settings.durableReplies && match > node.stored)
     ctx.send(node.id, { kind: "stored", term: node.term, match });
   ctx.execute?.(writes);
+  releaseReads(node, ctx);
 }
 
 /** Handles a follower's reply to AppendEntries or InstallSnapshot. */

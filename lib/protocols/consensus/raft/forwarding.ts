@@ -1,7 +1,7 @@
 /** Forwarding of client requests from a follower to the leader, and of replies back (thesis §6.2). */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { replierOf } from "../batching.ts";
-import type { Ctx, ForwardReply, RaftNode } from "./state.ts";
+import type { Ctx, ForwardReply, RaftNode, ReadIndex } from "./state.ts";
 
 /** Remembers that a request came through the follower `via`. */
 export function noteForwarded({ lead }: RaftNode, { id }: Operation, via: NodeId): void {
@@ -23,6 +23,31 @@ export function replyToClient(node: RaftNode, operation: Operation, ctx: Ctx): v
     reply: (_, value, _seen, answer) =>
       ctx.send(via, { kind: "forwardReply", operation, value, answer, after }),
   });
+}
+
+/** Serves a confirmed read. If a follower forwarded it, sends only the commit index, because the follower has the value. */
+export function serveConfirmedRead(node: RaftNode, operation: Operation, ctx: Ctx): void {
+  const via = node.lead?.forwardedBy?.get(operation.id);
+  if (via === undefined || ctx.settings.reads !== "readIndex") {
+    replyToClient(node, operation, ctx);
+    return;
+  }
+  node.lead?.forwardedBy?.delete(operation.id);
+  ctx.send(via, { kind: "readIndex", operation, index: node.commit, term: node.term });
+}
+
+/** Serves the forwarded reads whose index this node has applied, from its own copy. */
+export function releaseReads(node: RaftNode, ctx: Ctx): void {
+  const { heldReads } = node;
+  while (heldReads.length > 0 && heldReads[0].index <= node.commit) {
+    const { operation, index } = heldReads.shift() as ReadIndex;
+    const after = ctx.settings.durableReplies ? index : 0;
+    ctx.execute?.(1);
+    node.machine.answer(operation, {
+      reply: (_, value, _seen, answer) =>
+        passReply(node, { kind: "forwardReply", operation, value, answer, after }, ctx),
+    });
+  }
 }
 
 /** Passes the leader's reply to the client, or holds it until this node has stored the entries that it reflects. */

@@ -37,7 +37,13 @@ import { greatestIn, leaderIn } from "../final-state.ts";
 import { pipelineDemand } from "../pipeline-use.ts";
 import { noteReply } from "../thrifty.ts";
 import { including } from "../vote-sets.ts";
-import { handleAppend, handleAppendReply, handleCommit, updateMatchIndex } from "./commit.ts";
+import {
+  handleAppend,
+  handleAppendReply,
+  handleCommit,
+  handleReadIndex,
+  updateMatchIndex,
+} from "./commit.ts";
 import { applyConfiguration, initialConfiguration } from "./config.ts";
 import { durable, type RaftDurable, type RaftRecord, recordBytes } from "./durable.ts";
 import {
@@ -224,6 +230,7 @@ function newNode(ctx: Ctx, config: Configuration): RaftNode {
     waiting: [],
     stored: 0,
     heldReplies: [],
+    heldReads: [],
     batching: newBatching(),
     happened: 0,
     timesLed: 0,
@@ -351,6 +358,7 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
     },
     forward: handleForward,
     forwardReply: (node, m, _from, ctx) => passReply(node, m, ctx),
+    readIndex: handleReadIndex,
     timeoutNow: (node, m, _from, ctx) => handleTimeoutNow(node, m.term, ctx),
     requestBatch(node, { operations }, from, ctx) {
       if (node.lead === null) return;

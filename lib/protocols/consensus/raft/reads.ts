@@ -8,16 +8,12 @@
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { includes, including, type NodeSet, singleton } from "../vote-sets.ts";
-import { replyToClient } from "./forwarding.ts";
+import { serveConfirmedRead } from "./forwarding.ts";
 import { thriftyQuorum } from "./replication.ts";
 import { type Ctx, LEASE_READ, type LeaderState, type RaftNode, READ_INDEX_READ, termAt } from "./state.ts";
 
 /** Relative tolerance for floating-point rounding, which can make a timer fire slightly early. */
 const TIMER_TOLERANCE = 1e-9;
-
-function serveRead(node: RaftNode, operation: Operation, ctx: Ctx): void {
-  replyToClient(node, operation, ctx);
-}
 
 /**
  * Starts a confirmation round. Does nothing until the leader has committed an entry in its current term,
@@ -55,7 +51,7 @@ function maybeFinishRound(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   if (ctx.settings.reads === "lease" && !lead.leaseDisabled)
     lead.leaseUntil = lead.roundStartedAt + ctx.rules.leaseLength(ctx.settings);
   if (lead.reads.length > 0) node.happened |= READ_INDEX_READ;
-  for (const operation of lead.reads.splice(0)) serveRead(node, operation, ctx);
+  for (const operation of lead.reads.splice(0)) serveConfirmedRead(node, operation, ctx);
   if (lead.laterReads.length > 0) startRound(node, lead, ctx);
 }
 
@@ -63,7 +59,7 @@ function maybeFinishRound(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
 export function read(node: RaftNode, lead: LeaderState, operation: Operation, ctx: Ctx): void {
   if (ctx.settings.reads === "lease" && ctx.rules.holdsLease(node, ctx.rules.leaseTime(ctx))) {
     node.happened |= LEASE_READ;
-    serveRead(node, operation, ctx);
+    serveConfirmedRead(node, operation, ctx);
     return;
   }
   lead.laterReads.push(operation);

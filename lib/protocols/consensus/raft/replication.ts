@@ -152,6 +152,21 @@ export function sendHeartbeat(node: RaftNode, lead: LeaderState, peer: NodeId, c
 }
 
 /**
+ * Announces a commit with an empty AppendEntries. Sends nothing if an open batch will carry the commit index, and skips
+ * the peers that need repair.
+ */
+export function sendCommitIndex(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
+  if (lead.unsent > 0) return;
+  const quorum = thriftyQuorum(node, lead, ctx);
+  for (const peer of lead.peers) {
+    const next = lead.nextIndex[peer];
+    // A message to a peer outside a thrifty quorum would postpone the heartbeat that carries its entries.
+    if (lead.probing[peer] || next < node.log.first || (quorum !== null && !includes(quorum, peer))) continue;
+    sendAppend(node, lead, peer, appendRequest(node, next - 1, NO_ENTRIES), ctx);
+  }
+}
+
+/**
  * Sends a heartbeat to each peer that has been sent nothing for a full interval (§5.2). Returns the seconds
  * until the next heartbeat is due.
  *

@@ -4,7 +4,7 @@ import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { SystemFacts } from "../../../simulation/protocol.ts";
 import { flagged } from "../../setting-shapes.ts";
-import { piggybackedCommits } from "../commit-messages.ts";
+import { raftCommits } from "../commit-messages.ts";
 import {
   checkGroup,
   deriveCommon,
@@ -41,7 +41,7 @@ export const parameters = {
   ...leaderBatchSettings,
   pipeline: pipelineSetting,
   thrifty: thriftySetting,
-  ...piggybackedCommits,
+  ...raftCommits,
   heartbeatInterval: heartbeatIntervalSetting,
   electionTimeoutMin: flagged(["zeroIsAutomatic", "isTimeout"], {
     dimension: "time",
@@ -106,7 +106,7 @@ export const parameters = {
     kind: "boolean",
     default: false,
     meaning:
-      "clients use their nearest node, which forwards requests to the leader over its own link and passes replies back; otherwise, clients connect to the leader",
+      "clients use their nearest node, which forwards requests to the leader over its own link and passes replies back; otherwise, clients connect to the leader. With reads=readIndex, the nearest node gets only an index, and serves the read from its own copy",
     source: `${THESIS}, §6.2`,
   },
   durableReplies: {

@@ -2,6 +2,7 @@
 import { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { applyConfiguration } from "./config.ts";
+import { releaseReads } from "./forwarding.ts";
 import {
   type Ctx,
   dropUpTo,
@@ -59,4 +60,5 @@ export function handleInstallSnapshot(node: RaftNode, m: InstallSnapshot, from: 
   const match = stale ? 0 : m.index;
   const answer = { kind: "appended", term: node.term, success: !stale, match } as const;
   ctx.send(from, { previousIndex: m.index, ...answer });
+  releaseReads(node, ctx);
 }

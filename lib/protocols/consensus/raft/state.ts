@@ -113,6 +113,15 @@ export interface ForwardReply {
   readonly after: number;
 }
 
+/** Tells a follower how much of the log it must apply before it serves a forwarded read (thesis §6.4). */
+export interface ReadIndex {
+  readonly kind: "readIndex";
+  readonly operation: Operation;
+  /** The leader's commit index, and the term of that entry. */
+  readonly index: number;
+  readonly term: number;
+}
+
 export type RaftMessage =
   | AppendEntries
   | Commit
@@ -131,6 +140,7 @@ export type RaftMessage =
   /** A client's request that a follower passes to the leader, and the leader's reply to it. */
   | { readonly kind: "forward"; readonly operation: Operation }
   | ForwardReply
+  | ReadIndex
   /** Makes the target of a leadership transfer start an election immediately (thesis §3.10). */
   | { readonly kind: "timeoutNow"; readonly term: number };
 
@@ -251,6 +261,8 @@ export interface RaftNode {
   /** With `durableReplies`, the last log index on this node's disk, and the replies that wait for a later one. */
   stored: number;
   readonly heldReplies: ForwardReply[];
+  /** The forwarded reads whose index this node has not yet applied. */
+  readonly heldReads: ReadIndex[];
   /** Events that have occurred since the node booted, as bit flags such as `TRUNCATED`. */
   happened: number;
   /** Number of elections won since the node booted. */

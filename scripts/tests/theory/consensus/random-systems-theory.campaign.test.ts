@@ -28,7 +28,7 @@ const draw: Draw = (one, random) => {
   );
   const order = one("stream", "stream", "datagram");
   const jitter = one(0, 0.1, 0.3);
-  const protocol = order === "stream" ? one(raft, multiPaxos) : multiPaxos;
+  const protocol = order === "stream" && one(true, false) ? raft : multiPaxos;
   const load = workload.poisson(one(20, 200, 1000, 2500), {
     payload: Object.keys(ports).length > 0 ? one(0, 1000, 5000) : 0,
     reads: one(0, 0.5),
