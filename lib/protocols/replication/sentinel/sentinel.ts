@@ -27,8 +27,10 @@ import {
   copy,
   emptyDisk,
   follow,
+  handleCheck,
   handleFullSync,
   handleOffsetReport,
+  handleResync,
   isPrimary,
   missingWrites,
   newServer,
@@ -153,6 +155,12 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
     },
     held(node, message, from, ctx) {
       if (node.kind === "server") handleOffsetReport(node, message, from, ctx);
+    },
+    check(node, message, from, ctx) {
+      if (node.kind === "server") handleCheck(node, message, from, ctx);
+    },
+    resync(node, message, from, ctx) {
+      if (node.kind === "server") handleResync(node, message, from, ctx);
     },
     data(node, message, from, ctx) {
       if (node.kind === "server") handleFullSync(node, message, from, ctx);

@@ -1,14 +1,12 @@
 /** The Redis server role of `sentinel`. The primary replies immediately and replicates asynchronously. */
 
 import { StateMachine } from "../../../semantics/state-machine.ts";
-import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { versionAt } from "../primary-backup/state.ts";
 import type { Ctx, Durable, SentinelMessage, ServerNode } from "./state.ts";
 
 /** Seconds between a replica's offset reports (Redis 7.0, src/replication.c, replicationCron). */
 const REPORT_INTERVAL = 1;
-const NEVER = Number.NEGATIVE_INFINITY;
 const HISTORIES = 2 ** 31;
 /** The history of a replica that has switched to a new primary but has not yet synchronized with it. */
 const NO_HISTORY = -1;
@@ -34,7 +32,7 @@ export function newServer(ctx: Ctx, disk: Durable | null): ServerNode {
       at: ctx.localTime(),
       offset: 0,
       due: 0,
-      checkedAt: NEVER,
+      copies: 0,
     })),
     answered: [],
     timesLed: 0,
@@ -63,7 +61,7 @@ function becomePrimary(node: ServerNode, history: number, ctx: Ctx): void {
   Object.assign(node, { history, era: node.epoch });
   node.timesLed++;
   const at = ctx.localTime();
-  for (const report of node.reports) Object.assign(report, { at, offset: -1, due: 0, checkedAt: NEVER });
+  for (const report of node.reports) Object.assign(report, { at, offset: -1, due: 0, copies: 0 });
   ctx.claim("leader", node.epoch, node.id);
 }
 
@@ -119,9 +117,32 @@ export function copy(node: ServerNode, message: MessageOf<"copy">, from: NodeId,
   ctx.persist({ kind: "write", offset, write });
 }
 
+function sendFullCopy(node: ServerNode, to: NodeId, ctx: Ctx): void {
+  const { history, offset, era, machine } = node;
+  node.reports[to].copies++;
+  ctx.send(to, { kind: "data", history, offset, era, machine: machine.copy() });
+}
+
+/** Requests a full copy if the replica lacks data that the primary sent before this check. */
+export function handleCheck(node: ServerNode, message: MessageOf<"check">, from: NodeId, ctx: Ctx): void {
+  const { history, offset, copies } = message;
+  if (from === node.primary && (history !== node.history || node.offset < offset))
+    ctx.send(from, { kind: "resync", copies });
+}
+
+/** Sends a full copy, unless one was sent after the check that the replica failed. */
+export function handleResync(
+  node: ServerNode,
+  { copies }: MessageOf<"resync">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
+  if (isPrimary(node) && copies === node.reports[from].copies) sendFullCopy(node, from, ctx);
+}
+
 /**
- * Handles a replica's offset report. Starts a full resynchronization if the replica has diverged or missed a
- * write.
+ * Handles a replica's offset report. A replica that is behind may only be late, so it is asked to check for missing data.
+ * A diverged replica gets its first full copy at once.
  */
 export function handleOffsetReport(
   node: ServerNode,
@@ -130,18 +151,14 @@ export function handleOffsetReport(
   ctx: Ctx,
 ): void {
   if (!isPrimary(node)) return;
-  const { id, history, offset, era, machine, reports, answered } = node;
+  const { id, history, offset, reports, answered } = node;
   const report = reports[from];
   const sameHistory = message.history === history;
-  const now = ctx.localTime();
-  Object.assign(report, { at: now, offset: sameHistory ? message.offset : -1 });
-  // Redis does not resynchronize a replica whose writes are still in transit.
-  const timeout = adaptiveTimeout(REPORT_INTERVAL, ctx);
-  if (timeout === REPORT_INTERVAL || now - report.checkedAt >= timeout) {
-    if (report.offset < report.due)
-      ctx.send(from, { kind: "data", history, offset, era, machine: machine.copy() });
-    Object.assign(report, { due: offset, checkedAt: now });
-  }
+  Object.assign(report, { at: ctx.localTime(), offset: sameHistory ? message.offset : -1 });
+  if (!sameHistory && report.copies === 0) sendFullCopy(node, from, ctx);
+  else if (report.offset < report.due)
+    ctx.send(from, { kind: "check", history, offset, copies: report.copies });
+  report.due = offset;
   const everywhere = Math.min(...reports.filter((_, server) => server !== id).map((one) => one.offset));
   const first = answered.findIndex((one) => one.offset > everywhere);
   answered.splice(0, first < 0 ? answered.length : first);

@@ -75,6 +75,12 @@ export type SentinelMessage =
    */
   | { readonly kind: "held"; readonly history: number; readonly offset: number }
   | ({ readonly kind: "data" } & Data)
+  /**
+   * A `check` follows the writes up to `offset`, so a replica that lacks one on its arrival has missed it. That replica
+   * replies with `resync`. Both carry the number of full copies that the primary had sent to it.
+   */
+  | { readonly kind: "check"; readonly history: number; readonly offset: number; readonly copies: number }
+  | { readonly kind: "resync"; readonly copies: number }
   /** Sentinels monitor servers with Redis's PING and INFO commands. */
   | { readonly kind: "ping" }
   | { readonly kind: "pong" }
@@ -148,10 +154,10 @@ export interface ServerNode extends Data {
   order: number;
   /**
    * The primary's record of each replica. `at` and `offset` are the time and offset of the replica's last
-   * report. `due` is the offset that the replica must reach by the next check, and `checkedAt` is the time of
-   * the last check.
+   * report. `due` is the primary's own offset at that report, and `copies` counts the full copies that it
+   * has sent to the replica.
    */
-  readonly reports: { at: number; offset: number; due: number; checkedAt: number }[];
+  readonly reports: { at: number; offset: number; due: number; copies: number }[];
   /**
    * The writes that this server acknowledged as primary. They are kept only to count the writes lost in a
    * failover.
