@@ -16,6 +16,7 @@ import {
   type Action,
   ANSWER,
   allBut,
+  type Carried,
   type Flow,
   forwardTo,
   HEADER,
@@ -59,6 +60,7 @@ function writeAt(
   voters: readonly number[],
   execute: readonly Action[],
   isDurable: boolean,
+  logged: Carried,
 ): Flow {
   const answer: Action =
     entry === primary ? { answer: true } : { send: HEADER, to: entry, does: [{ answer: true }] };
@@ -67,17 +69,13 @@ function writeAt(
     to: primary,
     does: voters.length === 0 || voters.includes(from) ? [{ vote: "copies" }] : [],
   });
-  const copies = sendAll(allBut(primary, nodes), OPERATION, (backup) => [
+  const copies = sendAll(allBut(primary, nodes), logged, (backup) => [
     ...(acks > 0 && !isDurable ? [ack(backup)] : []),
-    { persist: OPERATION },
+    { persist: logged },
     ...(acks > 0 && isDurable ? [ack(backup)] : []),
     ...execute,
   ]);
-  const take: readonly Action[] = [
-    { persist: OPERATION },
-    ...copies,
-    ...(acks > 0 ? [] : [...execute, answer]),
-  ];
+  const take: readonly Action[] = [{ persist: logged }, ...copies, ...(acks > 0 ? [] : [...execute, answer])];
   return {
     at: entry,
     does: entry === primary ? take : [{ send: OPERATION, to: primary, does: take }],
@@ -128,6 +126,13 @@ export const primaryBackupLatency = defineFlowModel({
       tex: "\\mathit{sync}",
       meaning: "whether a backup acknowledges a write only after its disk has stored it",
     },
+    logHeaderBytes: {
+      tex: "h_l",
+      dimension: "size",
+      min: 0,
+      default: 0,
+      meaning: "size that the log adds to each write",
+    },
     reads: READS,
     readsFrom: {
       kind: "choice",
@@ -139,9 +144,19 @@ export const primaryBackupLatency = defineFlowModel({
     ...EXECUTION,
     ...MAY_BE_ALONE,
   },
-  flows: (nodes, { primary, acks, voters, backupSync, reads, readsFrom, ...costs }) =>
+  flows: (nodes, { primary, acks, voters, backupSync, logHeaderBytes, reads, readsFrom, ...costs }) =>
     Array.from({ length: nodes }, (_, entry) => {
-      const write = writeAt(entry, nodes, primary, acks, voters, executing(costs), backupSync === "true");
+      const logged = { ...OPERATION, bytes: logHeaderBytes };
+      const write = writeAt(
+        entry,
+        nodes,
+        primary,
+        acks,
+        voters,
+        executing(costs),
+        backupSync === "true",
+        logged,
+      );
       const server = readsFrom === "primary" ? primary : entry;
       const serve = [...executing(costs), ...forwardTo(server, entry, OPERATION, ANSWER)];
       return withReads(reads, write, forwardTo(entry, server, HEADER, serve));
@@ -157,6 +172,7 @@ export const primaryBackupLatency = defineFlowModel({
     acks: system.settings.mode === "asynchronous" ? 0 : Number(system.settings.acks),
     voters: votersOf(system),
     backupSync: system.settings.backupSync === false ? ("false" as const) : ("true" as const),
+    logHeaderBytes: Number(system.settings.logHeaderBytes ?? 0),
     ...readExecution(system),
   }),
 });

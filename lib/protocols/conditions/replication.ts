@@ -76,6 +76,8 @@ const primaryBackupConditions: ConditionsOf<typeof primaryBackup> = {
   ackFrom: [semiSynchronous],
   backupTimeout: [rejecting(given("ackFrom=first", (s) => s.ackFrom === "first"))],
   backupSync: [rejecting(given("writes wait for a backup (mode)", (s) => s.acks > 0)), rejecting(disk)],
+  idleInterval: [rejecting(given("failover=false", (s) => !s.failover)), rejecting(peers)],
+  logHeaderBytes: [rejecting(writes), rejecting(anyOf(peers, disk))],
   // A restarted node serves local reads before it is the primary again.
   reads: [reads, anyOf(peers, faults)],
 };

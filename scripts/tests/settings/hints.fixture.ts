@@ -233,6 +233,7 @@ export const HINTS: Table<Table<string>> = {
     ackFrom: `mode=semi-synchronous; ${SILENT}`,
     backupTimeout: `mode=semi-synchronous; ackFrom=first; backupTimeout=0.2 s; ${SILENT}`,
     backupSync: "fsync=1 ms",
+    idleInterval: "failover=false; idleInterval=1 s; rate=2/s",
     clockDriftBound: "clockDriftBound=0.6",
   },
   sentinel: {

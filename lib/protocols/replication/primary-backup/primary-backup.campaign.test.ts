@@ -19,6 +19,7 @@ test("primary-backup: stays safe and recovers in random walks and fault schedule
     assertSafe(protocol, { walks: 2000, schedules: 50, settings: { mode: "semi-synchronous", detector } });
   const loose = { mode: "asynchronous", reads: "nearest" };
   assertSafe(protocol, { walks: 2000, schedules: 50, settings: loose });
+  assertSafe(protocol, { walks: 2000, schedules: 200, settings: { failover: false, idleInterval: 10 } });
 });
 
 test("primary-backup: every mutant is caught", () => {

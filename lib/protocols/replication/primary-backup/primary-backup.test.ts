@@ -5,6 +5,7 @@ import { disk } from "../../../core/spec/machines.ts";
 import { networks } from "../../../core/spec/networks.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { ms } from "../../../core/units.ts";
+import type { AnyProtocol } from "../../../simulation/protocol.ts";
 import { simulateRun } from "../../../simulation/timed/run.ts";
 import { primaryBackup } from "../../builders.ts";
 import { protocolNamed } from "../../index.ts";
@@ -126,4 +127,53 @@ test("invalid settings are rejected", () => {
     "primary-backup: failoverTimeout must be > heartbeatInterval 1 s, got 1 s",
   );
   refused({ initialLeader: 3 }, "primary-backup: initialLeader must be < nodes 3, got 3");
+});
+
+const WITHOUT_FAILOVER = { network: networks.lan({ nodes: 3, oneWay: ms(1) }), failover: false };
+
+test("a backup that missed the last write is repaired as fast with an idleInterval as without", () => {
+  const writes = workload.replay([0, 2, 8], { clients: "node 0", timeout: 1 });
+  const missed = [
+    fault.isolation({ node: 2, at: 1, lasts: 2 }),
+    fault.crash({ node: 2, at: 1, lasts: 2 }),
+    // The backup has reported the write, which its disk does not yet hold.
+    fault.crash({ node: 2, at: 2.7, lasts: 0.3 }),
+  ];
+  for (const one of missed) {
+    const [usual, idle] = [0, 10].map((idleInterval) => {
+      const given = { mode: "asynchronous", disk: disk.fsync(0.5), faults: [one], idleInterval } as const;
+      const system = primaryBackup({ ...WITHOUT_FAILOVER, ...given });
+      let repairedAt = Number.NaN;
+      const base = protocolNamed("primary-backup");
+      const watched: AnyProtocol = {
+        ...base,
+        messages: {
+          ...base.messages,
+          copy(node, message, from, ctx) {
+            if (ctx.self === 2) repairedAt = ctx.localTime();
+            base.messages["copy"](node, message, from, ctx);
+          },
+          state(node, message, from, ctx) {
+            repairedAt = ctx.localTime();
+            base.messages["state"](node, message, from, ctx);
+          },
+        },
+      };
+      simulateRun(watched, system, writes, { seed: 1, operations: 3, maxSeconds: 6 });
+      return repairedAt;
+    });
+    assert.ok(usual >= 3 && usual < 3.1, `${one.fault}: ${usual}`);
+    assert.ok(Math.abs(idle - usual) <= 0.051, `${one.fault}: ${idle}, not ${usual}`);
+  }
+});
+
+test("an idle backup stays connected if backupTimeout is shorter than idleInterval", () => {
+  const given = { mode: "semi-synchronous", ackFrom: "first", backupTimeout: 1, idleInterval: 10 } as const;
+  const { history } = simulateRun(
+    protocolNamed("primary-backup"),
+    primaryBackup({ ...WITHOUT_FAILOVER, ...given }),
+    workload.replay([0, 5.01], { clients: "node 0" }),
+    { seed: 1, operations: 2, history: "keep" },
+  );
+  near(history[1].completed - history[1].invoked, 0.002);
 });

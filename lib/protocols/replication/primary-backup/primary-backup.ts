@@ -34,7 +34,15 @@ import { leaderMeasures, stalenessMeasures } from "../../measure-shapes.ts";
 import { deriveDetector, hear, newWatch } from "../../membership/heartbeat-watch.ts";
 import { lostWrites, withMissingWrites } from "../lost-writes.ts";
 import { deriveBackups } from "./backup-names.ts";
-import { accept, advance, becomePrimary, extendLease, repair, sendHeartbeat, stepDown } from "./primary.ts";
+import {
+  accept,
+  advance,
+  becomePrimary,
+  extendLease,
+  handleHeartbeatTimer,
+  repair,
+  stepDown,
+} from "./primary.ts";
 import { primaryBackupRules } from "./rules.ts";
 import {
   addWrite,
@@ -54,6 +62,7 @@ import {
   parameters,
   recordBytes,
   type Settings,
+  skipsHeartbeats,
   storeRecord,
   trimLog,
   versionAt,
@@ -153,10 +162,15 @@ const serve = (node: PrimaryBackupNode, lead: PrimaryState, operation: Operation
   else accept(node, lead, [operation], ctx);
 };
 
+/** Asks an idle primary for a heartbeat, until one arrives. */
+function reconnect(node: PrimaryBackupNode, ctx: Ctx): void {
+  ctx.send(node.primary, { kind: "reconnect" });
+  ctx.setTimer("reconnect", ctx.settings.heartbeatInterval);
+}
+
 const timers: Handlers["timers"] = {
-  beat(node, ctx) {
-    if (node.lead !== null) sendHeartbeat(node, node.lead, ctx);
-  },
+  beat: handleHeartbeatTimer,
+  reconnect,
   watch(node, ctx) {
     const { failoverTimeout } = ctx.settings;
     const now = ctx.localTime();
@@ -199,6 +213,7 @@ const messages: Handlers["messages"] = {
   beat(node, { epoch, since, end, sent, held }, from, ctx) {
     if (!follow(node, epoch, from, ctx)) return;
     recordHeartbeat(node, sent, ctx);
+    if (skipsHeartbeats(ctx.settings)) ctx.clearTimer("reconnect");
     if (node.epoch !== epoch && ctx.rules.isPrefix(node, since)) {
       enterEpoch(node, epoch, since.end);
       ctx.rules.savePromise(node, ctx);
@@ -222,6 +237,7 @@ const messages: Handlers["messages"] = {
       lead.held[from] = end;
       advance(node, lead, ctx);
     }
+    if (sent !== null) lead.reported[from] = end;
     if (sent !== null && end >= lead.since.end) extendLease(node, lead, from, sent, ctx);
     // Ignore a reply if its heartbeat was sent before the primary last resent missing writes. Such a reply
     // cannot show whether those writes arrived.
@@ -266,6 +282,9 @@ const messages: Handlers["messages"] = {
     const stands = node.lead !== null || node.candidateEpoch >= 0;
     stepDown(node);
     if (stands) startElection(node, epoch, ctx);
+  },
+  reconnect(node, _message, from) {
+    if (node.lead !== null) node.lead.reported[from] = -1;
   },
   closed(node, _message, from, ctx) {
     if (node.lead === null || ctx.settings.ackFrom !== "first") return;
@@ -337,6 +356,7 @@ function boot(ctx: Ctx, disk: History | null): PrimaryBackupNode {
   };
   if (ctx.settings.failover) ctx.setTimer("watch", ctx.settings.failoverTimeout);
   if (node.primary === node.id) becomePrimary(node, { epoch: node.epoch, end: 0 }, ctx.localTime(), ctx);
+  else if (disk !== null && skipsHeartbeats(ctx.settings)) reconnect(node, ctx);
   return node;
 }
 

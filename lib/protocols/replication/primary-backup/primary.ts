@@ -11,6 +11,7 @@ import {
   type Position,
   type PrimaryBackupNode,
   type PrimaryState,
+  skipsHeartbeats,
   trimLog,
   versionAt,
 } from "./state.ts";
@@ -35,6 +36,8 @@ export const becomePrimary = (node: PrimaryBackupNode, since: Position, contact:
     held,
     contact: new Array<number>(ctx.nodes).fill(contact),
     repairedAt: new Array<number>(ctx.nodes).fill(Number.NEGATIVE_INFINITY),
+    reported: new Array<number>(ctx.nodes).fill(-1),
+    heartbeatAt: Number.NEGATIVE_INFINITY,
     confirmedAt: ctx.nodes === 1 ? Number.POSITIVE_INFINITY : contact,
     waiting: new Map(),
   };
@@ -44,8 +47,27 @@ export const becomePrimary = (node: PrimaryBackupNode, since: Position, contact:
   sendHeartbeat(node, node.lead, ctx);
 };
 
-export const sendHeartbeat = (node: PrimaryBackupNode, { since, held }: PrimaryState, ctx: Ctx): void => {
+/** Whether the primary may skip a heartbeat, because no backup needs repair and no timeout depends on it. */
+function isIdle(node: PrimaryBackupNode, { reported, heartbeatAt }: PrimaryState, ctx: Ctx): boolean {
+  const { idleInterval, heartbeatInterval, ackFrom, backupTimeout } = ctx.settings;
+  if (!skipsHeartbeats(ctx.settings)) return false;
+  // PostgreSQL requests a reply after half of wal_sender_timeout.
+  const timesOut = ackFrom === "first" && backupTimeout > 0;
+  const interval = timesOut ? Math.min(idleInterval, backupTimeout / 2) : idleInterval;
+  const isDue = ctx.localTime() - heartbeatAt > interval - heartbeatInterval / 2;
+  return !isDue && reported.every((end, peer) => peer === node.id || end >= node.end);
+}
+
+export function handleHeartbeatTimer(node: PrimaryBackupNode, ctx: Ctx): void {
+  if (node.lead === null) return;
+  if (isIdle(node, node.lead, ctx)) ctx.setTimer("beat", ctx.settings.heartbeatInterval);
+  else sendHeartbeat(node, node.lead, ctx);
+}
+
+const sendHeartbeat = (node: PrimaryBackupNode, lead: PrimaryState, ctx: Ctx): void => {
   const { epoch } = node;
+  const { since, held } = lead;
+  lead.heartbeatAt = ctx.localTime();
   // Advertise only durable writes. Other writes are not sent until they are on disk, so the heartbeat would
   // arrive before them.
   const end = held[node.id];

@@ -14,7 +14,13 @@ import {
   quorumSetting,
 } from "../../consensus/settings.ts";
 import { detectorSettings, type Watch } from "../../membership/heartbeat-watch.ts";
-import { countSetting, flagged, nodeCountSetting, timeoutSetting } from "../../setting-shapes.ts";
+import {
+  countSetting,
+  flagged,
+  nodeCountSetting,
+  timeoutSetting,
+  timeSetting,
+} from "../../setting-shapes.ts";
 
 export const parameters = {
   mode: {
@@ -80,6 +86,14 @@ export const parameters = {
     ...heartbeatIntervalSetting,
     meaning: "time between the primary's heartbeats; 0 derives it from the longest round-trip time",
   }),
+  idleInterval: flagged(
+    ["zeroIsAutomatic"],
+    timeSetting(
+      "time between heartbeats while every backup has confirmed all writes, without failover; 0 means heartbeatInterval",
+      0,
+      "PostgreSQL, wal_receiver_status_interval",
+    ),
+  ),
   quorum: flagged(["zeroIsAutomatic"], {
     ...quorumSetting,
     meaning:
@@ -106,11 +120,21 @@ export const parameters = {
       "Gray, Cheriton, Leases, SOSP 1989, §5; the default is Protolab's choice, far above the drift of quartz clocks",
   },
   headerBytes: headerBytesSetting,
+  logHeaderBytes: {
+    dimension: "size",
+    min: 0,
+    default: 0,
+    meaning: "size that the log adds to each write, on the disks and in the messages to the backups",
+  },
   ...leaderBatchSettings,
 } as const;
 
 export type Settings = ValuesOf<typeof parameters>;
 export type Ctx = Context<Settings, PrimaryBackupMessage, PrimaryBackupRules>;
+
+/** Whether an idle primary sends fewer heartbeats. With failover, its lease needs all of them. */
+export const skipsHeartbeats = ({ idleInterval, failover }: Settings): boolean =>
+  idleInterval > 0 && !failover;
 
 /** A position in the write history. Writes are numbered from 1, and each epoch has one primary. */
 export interface Position {
@@ -153,6 +177,8 @@ export type PrimaryBackupMessage =
       readonly end: number;
       readonly machine: StateMachine;
     }
+  /** Sent by a restarted backup, which may have lost writes that it had confirmed. */
+  | { readonly kind: "reconnect" }
   | { readonly kind: "stand"; readonly epoch: number; readonly past: Position }
   | { readonly kind: "vote"; readonly epoch: number }
   | { readonly kind: "newer"; readonly epoch: number }
@@ -282,6 +308,9 @@ export interface PrimaryState {
   readonly contact: number[];
   /** The time at which missing writes were last resent to each node. */
   readonly repairedAt: number[];
+  /** Index of the last write that each node reported in reply to a heartbeat, or −1 if that report is void. */
+  readonly reported: number[];
+  heartbeatAt: number;
   /** Start of the lease: the latest time at which this node is known to have been the only primary. */
   confirmedAt: number;
   readonly waiting: Map<number, Waiting>;
@@ -323,9 +352,14 @@ export interface PrimaryBackupRules {
   savePromise(node: PrimaryBackupNode, ctx: Ctx): void;
 }
 
-export const messageBytes = (message: PrimaryBackupMessage, { headerBytes }: Settings): number => {
+/** Returns the size of a write or a batch in the log. */
+const loggedBytes = (write: Operation, { logHeaderBytes }: Settings): number =>
+  logHeaderBytes === 0 ? write.bytes : write.bytes + logHeaderBytes * operationsOf(write).length;
+
+export const messageBytes = (message: PrimaryBackupMessage, settings: Settings): number => {
+  const { headerBytes } = settings;
   if ("machine" in message) return headerBytes + message.machine.bytes;
-  if ("write" in message) return headerBytes + message.write.bytes;
+  if ("write" in message) return headerBytes + loggedBytes(message.write, settings);
   if (message.kind === "requestBatch" || message.kind === "replyBatch")
     return headerBytes + batchBytes(message);
   if (!("operation" in message)) return headerBytes;
@@ -333,7 +367,8 @@ export const messageBytes = (message: PrimaryBackupMessage, { headerBytes }: Set
   return headerBytes + (isCarried ? message.operation.bytes : 0);
 };
 
-export const recordBytes = (record: PrimaryBackupRecord, { headerBytes }: Settings): number => {
+export const recordBytes = (record: PrimaryBackupRecord, settings: Settings): number => {
+  const { headerBytes } = settings;
   if (record.kind === "epoch") return headerBytes;
-  return headerBytes + (record.kind === "state" ? record.machine.bytes : record.write.bytes);
+  return headerBytes + (record.kind === "state" ? record.machine.bytes : loggedBytes(record.write, settings));
 };
