@@ -9,6 +9,7 @@ export const SCOPES = {
   recovery: "recovery times",
   throughput: "throughput",
   rates: "utilizations and costs",
+  traffic: "bytes and messages",
   closed: "the throughput and utilizations of a closed loop",
   outcomes: "response times and failures",
   capacity: "capacity",
@@ -205,6 +206,10 @@ const BY_KIND = {
     "instant-disk": [
       "write latencies are lower bounds, because disk writes take no time",
       { scope: ["time", "rates", "closed", "capacity"], caption, terse: "latencies omit disk writes" },
+    ],
+    "small-messages": [
+      "the traffic of small values or of an idle product is approximate",
+      { scope: ["traffic"], caption, isCaveat: true },
     ],
     "not-simulated": "the answer depends on a part of a product that is left out",
     "product-setting": ["a product's setting is only approximated", { separate }],

@@ -3,7 +3,7 @@ import { DomainError } from "../core/errors.ts";
 import { nativeDuration, secondsIn } from "./durations.ts";
 import { sizeLimit } from "./limits.ts";
 import type { Assignments, Omission, Product, ProductSetting, SettingLookup } from "./product.ts";
-import { booleanAs, fixedPhase, freeBytes, hasFault } from "./shared.ts";
+import { booleanAs, fixedPhase, freeBytes, hasFault, smallMessages } from "./shared.ts";
 
 type Behavior = Pick<Product, "settings" | "simulated" | "notSimulated">;
 
@@ -193,6 +193,7 @@ export const HAPROXY_BEHAVIOR: Behavior = {
     HASH_INPUT,
     PAUSED_KERNEL,
     freeBytes(),
+    smallMessages("haproxy", "HTTP headers, and the opening of connections"),
     {
       code: "health-check-phase",
       ...fixedPhase(
@@ -363,6 +364,7 @@ export const NGINX_BEHAVIOR: Behavior = {
     HASH_INPUT,
     PAUSED_KERNEL,
     freeBytes(),
+    smallMessages("nginx", "HTTP headers, and the opening of connections"),
     {
       what: "least_time",
       effect: "it is simulated like least_conn",

@@ -50,13 +50,17 @@ const spread = (p50: number, p99: number): string =>
  *
  * A write at the leader is received or sent six times, three of them with its value. Going through a follower
  * adds four times, two of them with the value.
+ *
+ * @param afterReply the number of message times that the previous write's commit delays a lone client's next one.
+ *   They overlap with `requestDelay`, so they limit the time per message only if they would exceed it.
  */
-export function logCosts({ leader, follower, large }: LogMeasurements): Assignments {
+export function logCosts({ leader, follower, large }: LogMeasurements, afterReply = 0): Assignments {
   const overhead = ({ p50, fsync, bytes }: MeasuredWrites, trips: number): number =>
     p50 - fsync - trips * (RTT + pacingDelay(bytes));
   const perByte = Math.max(0, overhead(large, 1) - overhead(leader, 1)) / (3 * (large.bytes - leader.bytes));
   const atLeader = overhead(leader, 1) - 3 * perByte * leader.bytes;
-  const perMessage = (overhead(follower, 2) - 5 * perByte * follower.bytes - atLeader) / 4;
+  const forwarding = overhead(follower, 2) - 5 * perByte * follower.bytes - atLeader;
+  const perMessage = Math.min(forwarding / 4, atLeader / (6 + afterReply));
   const delay = atLeader - 6 * perMessage;
   const tail = (leader.p99 - leader.p50 + follower.p99 - follower.p50) / 2;
   const message = inMicroseconds(perMessage * MS);
@@ -96,6 +100,9 @@ const logSource = (large: string): string =>
 /** NATS and RabbitMQ accept writes at any server, and replicate all waiting writes in one message. */
 const RAFT_SERVER: Assignments = { forwarding: "true", batchMax: "1000" };
 
+/** After its reply, the leader sends two commit notices, and the next vote waits for one of their acknowledgments. */
+const ACKNOWLEDGED_COMMIT = 3;
+
 /** Returns the CPU time of a request and its reply, in milliseconds. */
 const requestCpu = (costs: Assignments): number => (2 * Number.parseFloat(costs["cpuRequest"])) / 1000;
 
@@ -105,10 +112,13 @@ const ofLog = (costs: Assignments, costsSource: string): Costs => ({
   calibration: ownClientCalibration(requestCpu(costs) * MS),
 });
 
-export const NATS_COSTS = ofLog({ ...logCosts(LOG_MEASUREMENTS.nats), ...RAFT_SERVER }, logSource("1 MB"));
+export const NATS_COSTS = ofLog(
+  { ...logCosts(LOG_MEASUREMENTS.nats, ACKNOWLEDGED_COMMIT), ...RAFT_SERVER },
+  logSource("1 MB"),
+);
 export const RABBITMQ_COSTS = ofLog(
-  { ...logCosts(LOG_MEASUREMENTS.rabbitmq), ...RAFT_SERVER },
-  logSource("10 kB"),
+  { ...logCosts(LOG_MEASUREMENTS.rabbitmq, ACKNOWLEDGED_COMMIT), ...RAFT_SERVER },
+  `${logSource("10 kB")}. The time per message is the largest with which the commit notices fit into a small write's latency`,
 );
 
 const zookeeperWrites = logCosts(LOG_MEASUREMENTS.zookeeper);

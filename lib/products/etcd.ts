@@ -9,6 +9,7 @@ import {
   fixedPhase,
   hasRestart,
   instantDisk,
+  smallMessages,
   unsyncedWrites,
 } from "./shared.ts";
 
@@ -16,6 +17,11 @@ const FLAGS = "etcd 3.5, configuration flags";
 
 /** The CPU time per byte, from values of 100 B and 10 kB. */
 const PER_BYTE = { cpuPerByte: "8.2e-9 s/B" };
+
+/** Bytes of a message without entries, in a packet capture of etcd 3.4.23. */
+const EMPTY_MESSAGE = 60;
+/** The streams between members are one-way, so each message causes a packet of this size in reverse. */
+const TCP_ACKNOWLEDGMENT = 90;
 
 export const etcd: Product = {
   name: "etcd",
@@ -71,16 +77,25 @@ export const etcd: Product = {
     ...sizeLimit("max-request-bytes", { default: "1572864", source: FLAGS }),
   },
   // ReadIndex since etcd 3.1 (etcd-io/etcd#6212). The server always sets raft.Config.CheckQuorum.
-  behavior: { reads: "readIndex", checkQuorum: "true", durableReplies: "true" },
+  behavior: {
+    reads: "readIndex",
+    checkQuorum: "true",
+    durableReplies: "true",
+    // In etcd's raft, stepLeader calls bcastAppend whenever the commit index advances.
+    commitMessages: "acknowledged",
+    headerBytes: `${EMPTY_MESSAGE + TCP_ACKNOWLEDGMENT} B`,
+  },
   simulated: [
     "writes through Raft, with batching and a disk write on each member",
     "replies that wait for the disks of the leader and of the client's member",
-    "linearizable reads with ReadIndex",
+    "an empty append after each commit, which the followers acknowledge",
+    "linearizable reads with ReadIndex, which the client's member serves from its own copy",
     "elections in ticks, with PreVote and CheckQuorum",
   ],
   notSimulated: [
     fixedPhase("heartbeats", "one heartbeat-interval"),
     extrapolatedBytes(PER_BYTE, 10_000),
+    smallMessages("etcd", "keys, and heartbeats between appends"),
     instantDisk((setting) => setting("unsafe-no-fsync") === "false"),
     {
       what: "startup and snapshot transfer",
@@ -105,13 +120,20 @@ export const etcd: Product = {
   costs: {
     cpuReceive: "12 us",
     cpuSend: "12 us",
-    cpuRequest: "54 us",
+    cpuRequest: "53 us",
     cpuReply: "23 us",
     ...PER_BYTE,
-    cpuDelay: "0.187 ms",
-    requestDelay: "lognormal(p50=0.374 ms, p99=1.57 ms)",
+    cpuDelay: "0.186 ms",
+    requestDelay: "lognormal(p50=0.372 ms, p99=1.57 ms)",
     batchMax: "1000",
     forwarding: "true",
+  },
+  formerly: {
+    commitMessages: "piggybacked",
+    headerBytes: "64 B",
+    cpuRequest: "54 us",
+    cpuDelay: "0.187 ms",
+    requestDelay: "lognormal(p50=0.374 ms, p99=1.57 ms)",
   },
   calibration: etcdCalibration,
   costsSource:

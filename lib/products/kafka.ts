@@ -5,7 +5,15 @@ import { longestRtt } from "../core/spec/longest-rtt.ts";
 import { windowOf } from "../core/spec/tcp.ts";
 import { sizeLimit } from "./limits.ts";
 import type { Assignments, Omission, Product, ProductQuestion, ProductSetting } from "./product.ts";
-import { fixedPhase, freeBytes, hasFault, hasRestart, instantDisk, mayLose } from "./shared.ts";
+import {
+  fixedPhase,
+  freeBytes,
+  hasFault,
+  hasRestart,
+  instantDisk,
+  mayLose,
+  smallMessages,
+} from "./shared.ts";
 
 const PRODUCER = "Kafka 4.0, ProducerConfig";
 const CONSUMER = "Kafka 4.0, ConsumerConfig";
@@ -137,6 +145,7 @@ function mayBeDetected(question: ProductQuestion): boolean {
 const notSimulated: readonly Omission[] = [
   instantDisk((setting) => Number(setting("log.flush.interval.messages")) === 1),
   freeBytes(),
+  smallMessages("kafka", "keys, and the framing of each record and batch"),
   fixedPhase("heartbeats", "one heartbeat interval", mayBeDetected),
   {
     what: "compression",

@@ -42,13 +42,15 @@ export function productWarnings(
   system: SystemSpec,
   workload: WorkloadSpec,
   metrics: readonly string[],
+  countsTraffic = false,
 ): Warning[] {
   const { name = "", stated = {}, config } = originOf(system, "settings").product ?? {};
   const product = productIndex.get(name);
   if (product === undefined) return [];
+  const question = { system, workload, metrics, countsTraffic };
   return [
-    ...valueWarnings(product, stated, { system, workload, metrics }),
-    ...omissionWarnings(product, stated, { system, workload, metrics }),
+    ...valueWarnings(product, stated, question),
+    ...omissionWarnings(product, stated, question),
     ...unusedDisk(product, stated),
     ...(config?.warnings ?? []).map((message): Warning => warningOf("config-file", message)),
   ];

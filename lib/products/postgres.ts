@@ -1,6 +1,7 @@
 /** Preset for PostgreSQL with streaming replication, covering the settings that control commit latency. */
 
 import { DomainError } from "../core/errors.ts";
+import { hasClients } from "../core/spec/no-clients.ts";
 import { originOf } from "../core/spec/origin.ts";
 import { realPlacement, realSiteNames } from "../core/spec/real-sites.ts";
 import { namedBackups, nodeOfBackup } from "../protocols/replication/primary-backup/backup-names.ts";
@@ -15,6 +16,7 @@ import {
   hasRestart,
   instantDisk,
   mayLose,
+  smallMessages,
   unsyncedWrites,
 } from "./shared.ts";
 
@@ -78,11 +80,21 @@ function guessedStandbys(value: string, { system, setting }: ProductQuestion): s
   return `it is assumed that ${guesses.join(", ")}; to choose, name the standbys s1, s2, or after their sites`;
 }
 
+const MESSAGES: Assignments = {
+  // A CopyData message has 5 B of framing, and XLogData adds 25 B (PostgreSQL's streaming replication protocol).
+  headerBytes: "30 B",
+  // The WAL of one INSERT into a table with a primary key, beyond its value, as measured on PostgreSQL 15.18.
+  logHeaderBytes: "172 B",
+  // The default of wal_receiver_status_interval.
+  idleInterval: "10 s",
+};
+
 /** Returns the defaults. Settings of the protocol's failover describe a tool such as Patroni, and enable it. */
 function behavior(setting: SettingLookup): Assignments {
   const waits = statesStandbys(setting) || namesStandbys(setting);
   const skipsStandbyDisk = waits && setting("synchronous_commit") === "remote_write";
   return {
+    ...MESSAGES,
     mode: statesStandbys(setting) ? "semi-synchronous" : "asynchronous",
     failover: String(["failoverTimeout", "detector", "quorum"].some((name) => setting(name) !== "")),
     ...(skipsStandbyDisk ? { backupSync: "false" } : {}),
@@ -181,6 +193,10 @@ export const postgres: Product = {
     },
     instantDisk((setting) => ![setting("synchronous_commit"), setting("pg_fsync")].includes("off")),
     freeBytes("postgres"),
+    smallMessages(
+      "postgres",
+      "up to three reports per commit from each standby, and whole pages in the WAL (payload stands for the WAL bytes of a transaction, less logHeaderBytes)",
+    ),
     fixedPhase(
       "the failover tool's heartbeats",
       "one heartbeatInterval",
@@ -196,6 +212,7 @@ export const postgres: Product = {
       effect:
         "writes to one row share a commit, but real ones take turns, so their throughput may be far lower",
       when: ({ workload }) =>
+        hasClients(workload) &&
         workload.reads < 1 &&
         !originOf(workload, "keys").isDefault &&
         (workload.popularity !== undefined || workload.keys < MANY_ROWS),
@@ -208,6 +225,7 @@ export const postgres: Product = {
     { what: "queries, checkpoints, and vacuum", effect: "every request is one short transaction" },
   ],
   ...POSTGRES_COSTS,
+  formerly: { headerBytes: "64 B" },
   measured:
     "9 of 9 medians within 6%, and 6 of 9 p99s within 10%: standbys 10 and 40 ms away; three other cases were used for calibration (npx protolab reproduce postgres_measured)",
 };

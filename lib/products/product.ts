@@ -58,6 +58,8 @@ export interface ProductQuestion {
   readonly workload: WorkloadSpec;
   /** The names of the metrics that the user asked for. */
   readonly metrics: readonly string[];
+  /** Whether one of these metrics counts bytes or messages. */
+  readonly countsTraffic: boolean;
   readonly setting: SettingLookup;
 }
 
@@ -91,6 +93,8 @@ export interface Product {
   readonly behavior?: Assignments | ((setting: SettingLookup) => Assignments);
   /** Simulation settings for the product's software overhead. */
   readonly costs: Assignments;
+  /** The values of the simulation settings before version 0.6.0 corrected them. Older calibrations assume these. */
+  readonly formerly?: Assignments;
   /**
    * Benchmarks for measuring the overhead on the user's own hardware. Absent if calibration is not supported.
    */

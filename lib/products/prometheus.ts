@@ -1,6 +1,7 @@
 /** Preset for Prometheus and Alertmanager, using the setting names from their configuration files. */
 import { nativeDuration, secondsIn } from "./durations.ts";
 import type { Product, ProductSetting } from "./product.ts";
+import { smallMessages } from "./shared.ts";
 
 const PROMETHEUS = "Prometheus, config/config.go";
 const ALERTMANAGER = "Alertmanager, dispatch/route.go";
@@ -82,6 +83,7 @@ export const prometheus: Product = {
     "several Alertmanagers that share a notification log",
   ],
   notSimulated: [
+    smallMessages("prometheus", "HTTP headers, and the samples in a scrape"),
     {
       what: "labels other than instance",
       effect: "all targets share one group, so set group_by=instance if a label differs for every target",

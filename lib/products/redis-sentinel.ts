@@ -4,7 +4,7 @@ import { redisCalibration } from "./calibration.ts";
 import { secondsIn } from "./durations.ts";
 import { connectionLimit, sizeLimit } from "./limits.ts";
 import type { Product, ProductSetting, SettingLookup } from "./product.ts";
-import { ASSUMED_FSYNC, assumedDisk, booleanAs, freeBytes, unsyncedWrites } from "./shared.ts";
+import { ASSUMED_FSYNC, assumedDisk, booleanAs, freeBytes, smallMessages, unsyncedWrites } from "./shared.ts";
 
 const SENTINEL = "Redis 7.0, src/sentinel.c and sentinel.conf";
 const SERVER = "Redis 7.0, redis.conf";
@@ -97,6 +97,8 @@ export const redisSentinel: Product = {
     ...connectionLimit("maxclients", { default: "10000", source: SERVER }),
     ...sizeLimit("proto-max-bulk-len", { default: "512mb", source: SERVER }, 1000),
   },
+  // RESP frames a SET of 100 B under a key of 16 B with 44 B. The protocol adds 16 B to each replicated write itself.
+  behavior: { headerBytes: "28 B" },
   simulated: [
     "asynchronous replication, and the writes that a failover loses",
     "failure detection, the sentinels' election, and the promotion of a replica",
@@ -110,6 +112,10 @@ export const redisSentinel: Product = {
     ),
     assumedDisk("appendfsync=always"),
     freeBytes("redis-sentinel"),
+    smallMessages(
+      "redis-sentinel",
+      "the text of INFO replies, and the sentinels' messages through the servers",
+    ),
     {
       what: "Redis Cluster",
       effect: "one primary holds all keys, and sentinels replace it",
@@ -145,6 +151,7 @@ export const redisSentinel: Product = {
     requestDelay: "19 us",
     loopback: "true",
   },
+  formerly: { headerBytes: "64 B" },
   calibration: redisCalibration,
   costsSource:
     "measured with redis-benchmark -t set on one machine. The CPU time per request was measured with 50 clients, both with two replicas and without replicas. The median latency was measured with a single client",

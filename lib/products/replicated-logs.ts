@@ -13,6 +13,7 @@ import {
   hasRestart,
   instantDisk,
   mayLose,
+  smallMessages,
   unsyncedWrites,
 } from "./shared.ts";
 
@@ -73,6 +74,7 @@ export const zookeeper: Product = {
     unsyncedWrites("forceSync=no", ({ setting }) => setting("forceSync") === "no"),
     instantDisk((setting) => setting("forceSync") === "yes"),
     freeBytes("zookeeper"),
+    smallMessages("zookeeper", "paths, and the pings of sessions"),
     fixedPhase("pings", "half a tickTime"),
     { what: "observers and weighted quorums", effect: "every server has one vote", settings: ["peerType"] },
     {
@@ -84,6 +86,20 @@ export const zookeeper: Product = {
   ],
   ...ZOOKEEPER_COSTS,
   measured: `4 of 4 medians within 8%: ${MEASURED}; the 11 s outage after partitioning the leader is predicted within 9% (zookeeper_failover_measured)`,
+};
+
+/** The constants in nats-server's server/raft.go. A user's own election timeout replaces all three. */
+const NATS_TIMERS: Assignments = {
+  heartbeatInterval: "1 s",
+  electionTimeoutMin: "4 s",
+  electionTimeoutMax: "9 s",
+};
+
+const NATS_MESSAGES: Assignments = {
+  // In server/raft.go, trackResponse sends a heartbeat after a commit unless proposals are waiting.
+  commitMessages: "acknowledged",
+  // An empty append, in a packet capture of NATS 2.9.10.
+  headerBytes: "97 B",
 };
 
 export const nats: Product = {
@@ -118,19 +134,20 @@ export const nats: Product = {
     ...sizeLimit("max_msg_size", { default: "-1", source: "NATS, stream configuration" }, 1000),
     ...connectionLimit("max_connections", { default: "65536", source: "NATS, server/const.go" }),
   },
-  // The constants in nats-server's server/raft.go. A user's own election timeout replaces all three.
-  behavior: (setting): Assignments =>
-    setting("electionTimeoutMin") + setting("electionTimeoutMax") === ""
-      ? { heartbeatInterval: "1 s", electionTimeoutMin: "4 s", electionTimeoutMax: "9 s" }
-      : {},
+  behavior: (setting): Assignments => ({
+    ...NATS_MESSAGES,
+    ...(setting("electionTimeoutMin") + setting("electionTimeoutMax") === "" && NATS_TIMERS),
+  }),
   simulated: [
     "acknowledged publishing to one stream, with a replica on every node",
+    "an empty append after a commit, which the followers acknowledge",
     "elections with the server's heartbeat of 1 s and timeout of 4 to 9 s",
   ],
   notSimulated: [
     unsyncedWrites("storage=memory or a periodic sync", ({ system }) => system.disk === null),
     assumedDisk("sync_interval=always"),
     extrapolatedBytes(NATS_COSTS.costs, LOG_MEASUREMENTS.nats.large.bytes),
+    smallMessages("nats", "subjects, and the metadata group's messages"),
     fixedPhase("heartbeats", "one heartbeat interval (1 s)"),
     {
       what: "streams that reject messages when they are full",
@@ -153,6 +170,7 @@ export const nats: Product = {
     },
   ],
   ...NATS_COSTS,
+  formerly: { commitMessages: "piggybacked", headerBytes: "64 B" },
   measured: `6 of 6 medians within 3%: ${MEASURED}`,
 };
 
@@ -162,7 +180,12 @@ export const rabbitmq: Product = {
   version: "3.10",
   protocol: "raft",
   settings: sizeLimit("max_message_size", { default: "134217728", source: "RabbitMQ 3.10, rabbitmq.conf" }),
-  simulated: ["publisher confirms for one quorum queue, with a replica and a disk write on every node"],
+  // In Ra's src/ra_server.erl, make_pipelined_rpc_effects also sends an append if only the commit index is new.
+  behavior: { commitMessages: "acknowledged" },
+  simulated: [
+    "publisher confirms for one quorum queue, with a replica and a disk write on every node",
+    "an empty append after a commit, which the followers acknowledge",
+  ],
   notSimulated: [
     extrapolatedBytes(RABBITMQ_COSTS.costs, LOG_MEASUREMENTS.rabbitmq.large.bytes),
     {
@@ -172,6 +195,7 @@ export const rabbitmq: Product = {
       when: (question) => mayLose(question, null),
     },
     instantDisk(),
+    smallMessages("rabbitmq", "the size of Erlang's terms, and the real failure detector's messages"),
     {
       what: "partition handling",
       effect: "nodes in a minority keep their connections",
@@ -189,6 +213,14 @@ export const rabbitmq: Product = {
     },
   ],
   ...RABBITMQ_COSTS,
+  formerly: {
+    commitMessages: "piggybacked",
+    cpuRequest: "108.3 us",
+    cpuReply: "108.3 us",
+    cpuReceive: "108.3 us",
+    cpuSend: "108.3 us",
+    requestDelay: "lognormal(p50=162.8 us, p99=2867 us)",
+  },
   measured:
     "not validated: all three measurements were used for calibration (npx protolab reproduce replicated_writes_measured)",
 };

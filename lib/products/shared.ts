@@ -89,6 +89,24 @@ export const extrapolatedBytes = (costs: Assignments, largest: number): Omission
     meanOf(workload.payload) > BEYOND_MEASURED * largest,
 });
 
+/** Mean payload in bytes from which the values account for most of the measured traffic. */
+const VALUES_DOMINATE = 4000;
+
+/**
+ * Declares that the traffic of small values, or of an idle product, depends on details of the wire.
+ * @param product the name that `fit` takes
+ * @param details the product's own omissions, as the end of a list
+ */
+export const smallMessages = (product: string, details: string): Omission => ({
+  what: `separate TCP acknowledgments, messages that share a packet, ${details}`,
+  code: "small-messages",
+  effect: `with payloads under 4 kB or no clients, real traffic can differ widely; to match one measurement, add its settings to npx protolab fit ${product} headerBytes --to sentDataRate=MEASURED`,
+  when: ({ workload, countsTraffic, setting }) =>
+    countsTraffic &&
+    setting("headerBytes") === "" &&
+    (!hasClients(workload) || meanOf(workload.payload) < VALUES_DOMINATE),
+});
+
 /** Declares that a product keeps acknowledged writes in memory, which the simulation treats as durable. */
 export const unsyncedWrites = (cause: string, applies: (question: ProductQuestion) => boolean): Omission => ({
   what: "the loss of unsynced writes in a crash",

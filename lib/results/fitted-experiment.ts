@@ -3,6 +3,7 @@ import { readParameters } from "../core/settings/parameters.ts";
 import { type Calibration, experimentOf } from "../core/spec/calibration.ts";
 import type { SystemSpec } from "../core/spec/system.ts";
 import type { Case } from "../measure/comparison/bound-inputs.ts";
+import { withFormerPreset } from "../products/former-preset.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { findProtocol } from "../protocols/index.ts";
 import { releasedSettings } from "./released-settings.ts";
@@ -27,9 +28,10 @@ export function isExperiment(
   const candidates = Array.isArray(settingNames)
     ? [settingNames]
     : [all, ...releasedSettings(system.protocol)];
+  const fitted = experiment.revision === undefined ? (withFormerPreset(system) ?? system) : system;
   return candidates.some((known) => {
     const covered = all.filter((name) => known.includes(name) || !hasDefault(system, name));
-    const settings = Object.fromEntries(covered.map((name) => [name, system.settings[name]]));
-    return experimentOf({ ...system, settings }, workload, metric).digest === digest;
+    const settings = Object.fromEntries(covered.map((name) => [name, fitted.settings[name]]));
+    return experimentOf({ ...fitted, settings }, workload, metric).digest === digest;
   });
 }

@@ -28,7 +28,12 @@ export interface Experiment {
   readonly digest: number;
   /** The protocol's settings that the digest covers. Absent in files from before version 0.5.0. */
   readonly settingNames?: readonly string[];
+  /** The revision of the product presets. Absent in files from before version 0.6.0. */
+  readonly revision?: number;
 }
+
+/** Counts the releases that corrected the messages of product presets, after which fitted costs may be out of date. */
+const PRESET_REVISION = 1;
 
 /** Identifies the setup in which a metric is measured. A capacity does not depend on the load. */
 export function experimentOf(system: SystemSpec, workload: WorkloadSpec, metric: string): Experiment {
@@ -42,7 +47,8 @@ export function experimentOf(system: SystemSpec, workload: WorkloadSpec, metric:
     ]),
   );
   const settingNames = Object.keys(system.settings);
-  return { protocol: system.protocol, nodes: system.network.placement.length, digest, settingNames };
+  const nodes = system.network.placement.length;
+  return { protocol: system.protocol, nodes, digest, settingNames, revision: PRESET_REVISION };
 }
 
 /** The calibration that a system was built with. */

@@ -36,6 +36,7 @@ const IS_IN: Readonly<
   rates: followsRate,
   utilization: ({ measure }) => measure === UTILIZATION && isLoad(measure),
   closed: (shown) => shown.isClosed && (shown.measure === "throughput" || followsRate(shown)),
+  traffic: ({ measure }) => metricInfo(measure, [])?.watches === "traffic",
   lag: ({ measure }) => metricInfo(measure, [])?.watches === "lag",
   timeAverage: ({ measure }) => metricInfo(measure, [])?.meanWord !== undefined,
   outcomes: ({ measure }) => isLatency(measure) || measure === "failedShare",

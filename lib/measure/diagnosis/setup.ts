@@ -16,7 +16,7 @@ import { findProtocol, protocolNamed } from "../../protocols/index.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import { replySemanticsOf } from "../../simulation/protocol.ts";
 import { NOTABLE } from "../estimation/transport-trials.ts";
-import { metricTitle } from "../metrics/metrics.ts";
+import { metricInfo, metricTitle } from "../metrics/metrics.ts";
 import { ROUNDING } from "./demand.ts";
 import type { Evidence } from "./evidence.ts";
 import { NOTABLE_DISTANCE } from "./node-sweep.ts";
@@ -39,8 +39,9 @@ export function settingWarnings(
 ): Warning[] {
   const idle = idleSettings(system, workload, maySaturate).filter(({ isFromFile }) => !isFromFile);
   const messages = [...new Set(idle.map(({ message }) => message))];
+  const countsTraffic = metrics.some((name) => metricInfo(name, [system.protocol])?.watches === "traffic");
   return [
-    ...productWarnings(system, workload, metrics),
+    ...productWarnings(system, workload, metrics, countsTraffic),
     ...messages.map((message): Warning => warningOf("idle-setting", message)),
   ];
 }

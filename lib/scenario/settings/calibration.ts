@@ -6,6 +6,7 @@ import { readFormat } from "../../core/file-format.ts";
 import type { Calibration, CalibrationOrigin } from "../../core/spec/calibration.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
+import { refitNotes } from "../../products/former-preset.ts";
 import { fileExists, fileText } from "../files.ts";
 import { plainValue } from "./structured-values.ts";
 
@@ -66,6 +67,7 @@ export function fittedCosts(
   const costs = Object.keys(all).filter((key) => has(key) && !(key in stated));
   const notes = [
     ...fits.map(({ text, metric, target }) => text ?? `Fitted to a ${metric} of ${target}`),
+    ...refitNotes(name, fits),
     ...Object.keys(all)
       .filter((key) => !costs.includes(key))
       .map(

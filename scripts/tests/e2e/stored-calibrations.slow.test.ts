@@ -9,7 +9,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { ParameterTable } from "../../../lib/core/settings/parameters.ts";
-import type { Calibration } from "../../../lib/core/spec/calibration.ts";
+import { type Calibration, calibrationOf, fittedNotes } from "../../../lib/core/spec/calibration.ts";
 import { defineProtocol, scenario, study } from "../../../lib/index.ts";
 import { sampleFiles } from "../../../lib/input/sample-files.fixture.ts";
 import { redefining } from "../../../lib/protocols/registry.ts";
@@ -52,6 +52,41 @@ test("every released system is still recognized by the digest that its release s
       `calibrations of ${release} lose their fitted points; a shared setting at its default must add no field to a spec`,
     );
   }
+});
+
+test("a fit from before a preset's messages were corrected keeps its costs and its point, and asks for a new fit", async () => {
+  const [experiment] = digestsOf("a37526f7")["etcd"] as Exclude<Stored, number>[];
+  const fit = {
+    settings: { cpuSend: 12e-6 },
+    metric: "throughput",
+    target: 1,
+    simulated: 1,
+    points: [],
+    experiment,
+  };
+  const asksForFit = (name: string, fits: readonly Calibration[]): boolean => {
+    const system = study(scenario(name, { calibration: JSON.stringify(fits) })).systemAt({});
+    assert.deepEqual(calibrationOf(system).costs, Object.keys(fits[0].settings));
+    return fittedNotes([{ system }]).some((note) => /fit it again/.test(note));
+  };
+  const fresh = await study(scenario("etcd", { rate: "10/s" }))
+    .calibrate("cpuSend", { commitLatency: "2 ms" })
+    .fitCosts(RUN);
+  assert.deepEqual(
+    [
+      asksForFit("etcd", [fit]),
+      asksForFit("raft", [fit]),
+      asksForFit("postgres", [fit]),
+      asksForFit("etcd", fresh),
+    ],
+    [true, false, false, false],
+  );
+  assert.deepEqual(
+    [{ cpuSend: "12 us" }, { headerBytes: "150 B" }].map((stated) =>
+      isRecognized("etcd", stated, experiment),
+    ),
+    [true, false],
+  );
 });
 
 test("a later setting that the user changed makes another experiment", () => {

@@ -1,0 +1,55 @@
+/** Relates calibrations from before version 0.6.0 to the presets whose messages that version corrected. */
+import { readParameters } from "../core/settings/parameters.ts";
+import { CPU_SETTINGS } from "../core/settings/shared-settings.ts";
+import type { Calibration } from "../core/spec/calibration.ts";
+import { cpu } from "../core/spec/machines.ts";
+import { originOf } from "../core/spec/origin.ts";
+import { type CpuSpec, canonicalJson, type SystemSpec } from "../core/spec/system.ts";
+import { protocolNamed } from "../protocols/index.ts";
+import { productIndex } from "./index.ts";
+import type { Product } from "./product.ts";
+
+/** Returns the former value of each CPU cost that still comes from the product. */
+function formerCosts(own: CpuSpec, { costs, formerly = {} }: Product): Partial<CpuSpec> {
+  const changed = CPU_SETTINGS.filter(({ key }) => key in formerly).flatMap(({ key, option }) => {
+    const field = option as keyof CpuSpec;
+    const read = (text: string): unknown => cpu({ [option]: text })[field];
+    const isPreset = canonicalJson(own[field] ?? null) === canonicalJson(read(costs[key]));
+    return isPreset ? [[field, read(formerly[key])]] : [];
+  });
+  return Object.fromEntries(changed);
+}
+
+/** Returns the system that the same settings gave before its preset was corrected, or undefined if it was not. */
+export function withFormerPreset(system: SystemSpec): SystemSpec | undefined {
+  const origin = originOf(system, "settings").product;
+  const product = productIndex.get(origin?.name ?? "");
+  if (origin === undefined || product?.formerly === undefined) return undefined;
+  const { parameters } = protocolNamed(product.protocol);
+  const settings = { ...system.settings };
+  for (const [name, text] of Object.entries(product.formerly)) {
+    if (!(name in parameters && origin.preset.includes(name))) continue;
+    const former = readParameters(
+      product.protocol,
+      { [name]: parameters[name] },
+      { [name]: text },
+      { text: true },
+    );
+    Object.assign(settings, former);
+  }
+  return { ...system, settings, cpu: { ...system.cpu, ...formerCosts(system.cpu, product) } };
+}
+
+/** Returns a note if a fit may have been made for the former messages of the product `name`. */
+export function refitNotes(name: string, fits: readonly Calibration[]): string[] {
+  const product = productIndex.get(name);
+  if (product?.formerly === undefined) return [];
+  const isStale = ({ experiment }: Calibration): boolean =>
+    experiment === undefined ||
+    (experiment.revision === undefined && experiment.protocol === product.protocol);
+  return fits.some(isStale)
+    ? [
+        `This calibration is older than version 0.6.0, which corrected the messages of ${name}. If it was fitted to ${name}, fit it again`,
+      ]
+    : [];
+}

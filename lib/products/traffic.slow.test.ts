@@ -1,0 +1,93 @@
+/** Tests the products' messages against real clusters, and the note on what their traffic leaves out. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { sampleFiles } from "../input/sample-files.fixture.ts";
+import { settingWarnings } from "../measure/diagnosis/setup.ts";
+import { scenario } from "../scenario/scenario.ts";
+import { readSystem } from "../scenario/systems.ts";
+import { study } from "../study/study.ts";
+import { productIndex } from "./index.ts";
+
+type Given = Readonly<Record<string, string | number>>;
+
+const write = sampleFiles();
+const RUN = { seed: 1, workers: 1, progress: false, runs: 5 };
+const SMALL_WRITES = { transport: "tcp", clients: "LAN", payload: "100 B", operations: 200, warmUp: 20 };
+
+async function meanOf(name: string, measure: string, given: Given): Promise<number> {
+  const { rows } = await study(scenario(name, { measure, ...given } as never)).run(RUN);
+  return rows[0].measures[measure]?.mean ?? Number.NaN;
+}
+
+function assertNear(actual: number, measured: number, tolerance: number): void {
+  assert.ok(Math.abs(actual / measured - 1) <= tolerance, `got ${actual}, measured ${measured}`);
+}
+
+test("etcd's leader sends no values for the reads at a follower", async () => {
+  const reads = { ...SMALL_WRITES, initialLeader: 1, readShare: 1, payload: "16 kB", rate: "150/s" };
+  const slowLeader = { ...reads, machine: "node 1: bandwidth=8Mbit/s" };
+  assertNear(await meanOf("etcd", "sentBytesPerOperation(node=1)", slowLeader), 762, 0.25);
+});
+
+test("etcd and NATS send as much for a small write as the real ones", async () => {
+  const writes = { ...SMALL_WRITES, rate: "20/s" };
+  assertNear(await meanOf("etcd", "sentBytesPerOperation", writes), 1651, 0.25);
+  assertNear(await meanOf("nats", "sentBytesPerOperation", writes), 1482, 0.25);
+});
+
+test("the followers of etcd, NATS, and RabbitMQ learn of a commit at once", async () => {
+  for (const name of ["etcd", "nats", "rabbitmq"]) {
+    const lag = await meanOf(name, "replicaLag.max", { ...SMALL_WRITES, rate: "4.7/s" });
+    assert.ok(lag < 0.02, `${name}: ${lag} s`);
+  }
+});
+
+test("PostgreSQL's WAL adds to its writes, but not to its reads", async () => {
+  assertNear(
+    await meanOf("postgres", "sentBytesPerOperation", { ...SMALL_WRITES, rate: "200/s" }),
+    1083,
+    0.25,
+  );
+  const reads = { ...SMALL_WRITES, rate: "50/s", readShare: 1 };
+  assertNear(await meanOf("postgres", "sentBytesPerOperation", reads), 228, 0.25);
+});
+
+test("an idle PostgreSQL exchanges one message with each standby every 10 s", async () => {
+  assertNear(await meanOf("postgres", "sentMessageRate", { clients: "none", duration: "200 s" }), 0.2, 0.1);
+});
+
+test("a Redis replica behind a slow link catches up without a full copy", async () => {
+  // 400 writes at 40/s, and then 50 at 5/s.
+  const times = Array.from({ length: 450 }, (_, i) => (i <= 400 ? i / 40 : 10 + (i - 400) / 5));
+  const burst = { replay: write(times.join("\n")), payload: "16 kB", keys: 100, operations: 450, warmUp: 0 };
+  const given = { ...SMALL_WRITES, ...burst, machine: "node 2: bandwidth=4Mbit/s" };
+  assertNear(await meanOf("redis-sentinel", "replicaLag.max", given), 3.99, 0.1);
+});
+
+function trafficNote(name: string, metric: string, ...texts: string[]): string | undefined {
+  const { system, workload } = readSystem("test", name, texts);
+  return settingWarnings(system, workload, true, [metric]).find(({ code }) => code === "small-messages")
+    ?.message;
+}
+
+test("the traffic of small values or of an idle product comes with a note that names the remedy", () => {
+  for (const name of [...productIndex.keys()].filter((one) => one !== "vllm"))
+    assert.ok(trafficNote(name, "dataRate")?.includes(`npx protolab fit ${name} headerBytes --to`), name);
+  assert.match(
+    String(trafficNote("postgres", "sentBytesPerOperation(node=1)")),
+    /WAL bytes of a transaction/,
+  );
+  assert.ok(trafficNote("redis-sentinel", "sentDataRate", "clients=none"));
+  assert.equal(trafficNote("etcd", "commitLatency"), undefined);
+  assert.equal(trafficNote("etcd", "dataRate", "payload=4kB"), undefined);
+  assert.equal(trafficNote("etcd", "dataRate", "headerBytes=100B"), undefined);
+});
+
+test("headerBytes can be fitted to one measured data rate", async () => {
+  const given = { ...SMALL_WRITES, rate: "200/s", arrivals: "deterministic" };
+  const calibration = await study(scenario("etcd", given as never))
+    .calibrate("headerBytes", { sentDataRate: "1838 kbit/s" })
+    .fitCosts(RUN);
+  const fitted = { ...given, calibration: JSON.stringify(calibration) };
+  assertNear(await meanOf("etcd", "sentDataRate", fitted), 1_838_000, 0.02);
+});
