@@ -111,6 +111,7 @@ const TOLERANCE_PHRASES: Readonly<Record<string, Tolerance>> = {
   "15% throughput": { relative: 0.15 },
   "10% on the time": { relative: 0.1 },
   "exact on the cap": { absolute: 0 },
+  "25% of the leader's sent bytes": { relative: 0.25 },
   "20%": { relative: 0.2 },
   "closed form 0.05pp": { absolute: 0.0005 },
   "sim 1e5 elections +-0.3pp": { absolute: 0.003 },

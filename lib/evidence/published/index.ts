@@ -76,6 +76,7 @@ import { supermarketMitzenmacher } from "./supermarket-mitzenmacher.ts";
 import { tailAtScaleFanout } from "./tail-at-scale-fanout.ts";
 import { tailTiedRequests } from "./tail-tied-requests.ts";
 import { tendermintSaturation } from "./tendermint.ts";
+import { trafficMeasured } from "./traffic-measured.ts";
 import { uslFits } from "./usl-fits.ts";
 import { zabLatency } from "./zab-latency.ts";
 import { zipfHotKeys } from "./zipf-hot-keys.ts";
@@ -112,6 +113,7 @@ export const REPRODUCTIONS: readonly Reproduction[] = [
   serverFailureMeasured,
   postgresMeasured,
   replicatedWritesMeasured,
+  trafficMeasured,
   raftTcpMeasured,
   redisFailoverMeasured,
   zookeeperFailoverMeasured,

@@ -11,6 +11,11 @@ export const REAL_SYSTEMS: readonly (readonly [name: string, cases: RegExp, limi
   ["EPaxos", /^epaxos/, "Median latency at three sites only"],
   ["Zab", /^zab/, "Only the change from three servers; five rows excluded"],
   [
+    "Traffic of etcd, NATS, PostgreSQL, and Redis",
+    /^traffic/,
+    "The leader's bytes only; presets corrected after seeing them; idle traffic misses widely",
+  ],
+  [
     "ZooKeeper",
     /^zookeeper|^\S+ zookeeper/,
     "Network model revised in hindsight; no stalls, so p99 can miss",
