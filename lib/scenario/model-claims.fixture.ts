@@ -98,6 +98,7 @@ export const pointsFor = (t: number): Partial<Record<Feature, Settings>> => ({
   "batches of a busy leader": { batchMax: 8, batchDelay: "0s", cpuSend: time(t / 4), rate: 1 / t },
   "batch delay": { batchDelay: time(t) },
   "limited pipeline": { pipeline: 1, rate: 2 / t },
+  "acknowledged commits": { commitMessages: "acknowledged", cpuSend: time(t / 4), rate: 0.3 / t },
   heartbeats: { heartbeatInterval: time(t) },
 });
 

@@ -26,6 +26,7 @@ const EVERYTHING: SystemSpec = {
     batchMax: 8,
     batchDelay: 0.001,
     pipeline: 2,
+    commitMessages: "acknowledged",
     heartbeatInterval: 0.1,
     durableReplies: true,
   },
@@ -189,6 +190,7 @@ test("unrepresented reports ignored and never-represented features, and rejects 
     "unequal machines",
     "one fsync per record",
     "replies that wait for the local disk",
+    "acknowledged commits",
   ]);
   assert.throws(() => unrepresented({ id: "m", ignores: ["disks" as never] }, PLAIN, workload.poisson(1)), {
     name: "UsageError",

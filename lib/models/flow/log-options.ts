@@ -23,6 +23,10 @@ const ASSUMED: Readonly<Record<string, Readonly<Record<string, unknown>> | undef
   "multi-raft": UNBATCHED,
 };
 
+/** Acknowledged commits are a feature, which a result names if its model leaves them out. */
+const isFeature = (name: string, value: unknown): boolean =>
+  name === "commitMessages" && value === "acknowledged";
+
 /** Throws a `DomainError` if a system uses an option that the model `where` does not cover. */
 export function requireModeledOptions(
   where: string,
@@ -30,6 +34,6 @@ export function requireModeledOptions(
   values = ASSUMED[protocol] ?? {},
 ): void {
   for (const [name, assumed] of Object.entries(values))
-    if ((settings[name] ?? assumed) !== assumed)
+    if ((settings[name] ?? assumed) !== assumed && !isFeature(name, settings[name]))
       throw new DomainError(`${where}: ${name} must be ${assumed} for this model, got ${settings[name]}`);
 }

@@ -29,7 +29,7 @@ import {
 } from "../../flow/flow-inputs.ts";
 import { bytesOf, receiveTime, replyBytes, replyTime, requestBytes, sendTime } from "../../flow/flow-load.ts";
 import { one, span } from "../../flow/flow-model.ts";
-import { requireModeledOptions, TO_ALL } from "../../flow/log-options.ts";
+import { requireModeledOptions } from "../../flow/log-options.ts";
 import { allBut } from "../../flow/message-flow.ts";
 import { residualFraction } from "../../queueing/cluster-wait.ts";
 import { LEADER_PROTOCOLS } from "../commit-inputs.ts";
@@ -269,6 +269,7 @@ export const naturalBatchLatency = defineCycleModel({
     "cost of requests",
     "batching",
     "batches of a busy leader",
+    "acknowledged commits",
   ],
   own: OWN,
   terms: TERMS,
@@ -283,7 +284,7 @@ export const naturalBatchLatency = defineCycleModel({
     const entry = entryOf(WHERE, system);
     const commitMessages =
       settings.commitMessages === "acknowledged" ? ("acknowledged" as const) : ("piggybacked" as const);
-    requireModeledOptions(WHERE, system, { ...TO_ALL, commitMessages, syncCommit: false });
+    requireModeledOptions(WHERE, system);
     if (workload.reads > 0) requireModeledOptions(WHERE, system, { reads: "log" });
     return {
       ...readCluster(WHERE, entry, system, workload),

@@ -229,6 +229,7 @@ export const routedCommitLatency = defineFlowModel({
     "forwarding",
     "requests timed by replies",
     "cost of execution",
+    "acknowledged commits",
   ],
   own: {
     leader: leaderInput(),

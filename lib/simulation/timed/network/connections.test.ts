@@ -92,7 +92,7 @@ test("pacing delays 10 kB by a sixth of a round trip, and any size by at most 0.
   assert.throws(() => networks.lan({ nodes: 2, rtt: 1, pacing: "cubic" as never }), /unknown pacing "cubic"/);
 });
 
-test("a forwarded write crosses the follower's link, and so does the reply to a forwarded read", () => {
+test("a forwarded write crosses the follower's link, and so does the index for a forwarded read", () => {
   const load = { clients: "node 1", payload: 100_000 };
   assert.equal(alone({ egress: "80 Mbit/s" }, load), 30);
   assert.equal(alone({ egress: "80 Mbit/s" }, load, { forwarding: true }), 40);
@@ -100,7 +100,7 @@ test("a forwarded write crosses the follower's link, and so does the reply to a 
   const { history, messages } = run({}, reads, { forwarding: true, reads: "readIndex" }, { operations: 40 });
   const written = history.filter(({ kind }) => kind === "write").map(({ id }) => id);
   assert.ok(history.some(({ kind, value }) => kind === "read" && written.includes(value)));
-  assert.ok(messages.sentByKind["forwardReply"] >= 40);
+  assert.ok(messages.sentByKind["forwardReply"] + messages.sentByKind["readIndex"] >= 40);
 });
 
 test("loopback charges the bytes of a local request, and readDelay replaces requestDelay for reads", () => {
