@@ -9,7 +9,7 @@ import type { SeriesLine } from "./series-input.ts";
 import { type Styling, styleOf } from "./series-style.ts";
 import { trace } from "./traces.ts";
 
-type Edges = Readonly<Record<"x" | "y", Axis> & Record<"xref" | "yref", string>>;
+type Edges = Readonly<Record<"x" | "y", Axis> & Record<"xref" | "yref", string> & { isSmall?: boolean }>;
 
 /**
  * Draws the triangles of a line's overloaded points.
@@ -76,13 +76,15 @@ export function boundMarks(
 const WORD = { width: 0.1, height: 0.095 } as const;
 
 /** Lists what a line writes on the edges: `n/a` for no value, and the values beyond the axis. */
-function wordsOf({ simulated, missing }: SeriesLine, y: Axis) {
+function wordsOf({ simulated, missing, model }: SeriesLine, { y, isSmall }: Edges) {
   const beyond = (test: (fraction: number) => boolean): { x: number; text: string }[] =>
     simulated
       .filter((point) => test(fractionAt(y, point.y / y.factor)))
       .map((point) => ({ x: point.x, text: `(${tickText(shortened(point.y / y.factor))})` }));
+  // A curve often leaves a small panel at the top just there, and the word would look like its label.
+  const free = isSmall && model.length > 0 ? 0 : 1;
   return [
-    { kind: "without a value", edge: 1, words: missing.map((x) => ({ x, text: "n/a" })) },
+    { kind: "without a value", edge: free, words: missing.map((x) => ({ x, text: "n/a" })) },
     { kind: "above the axis", edge: 1, words: beyond((fraction) => fraction > 1 + 1e-9) },
     { kind: "below the axis", edge: 0, words: beyond((fraction) => fraction < -1e-9) },
   ];
@@ -100,7 +102,7 @@ export function edgeWords(lines: readonly SeriesLine[], styling: Styling, axes: 
     overloaded.map((x) => ({ line: null, edge: 1, across: acrossAt(x) })),
   );
   return lines.flatMap((line) =>
-    wordsOf(line, axes.y).flatMap(({ kind, edge, words }) => {
+    wordsOf(line, axes).flatMap(({ kind, edge, words }) => {
       const placed = words.flatMap(({ x, text }) => {
         const across = acrossAt(x);
         const near = taken.filter((one) => one.edge === edge && Math.abs(one.across - across) < WORD.width);

@@ -32,3 +32,13 @@ test("a point's tooltip has its settings, its value with the interval, and the p
   const lines = ["a · simulated", "n = 3", "rate 2", "cost 4", "95% interval 3.9 to 4.1", "model 8"];
   assert.equal(drawnWith(2).tooltip, lines.join("<br>"));
 });
+
+test("a point without a value is marked at the bottom, away from the curve that rises there", () => {
+  const model = [1, 2, 3].map((x) => ({ x, y: x ** 4 }));
+  const panel = { series: [{ series: "a", simulated: model.slice(0, 2), model, missing: [3] }] };
+  const pairs = [{ heading: [], shortHeading: [], panels: [panel, panel] as const }];
+  const chart = pairedMultiples({ x: { name: "rate" }, y: [{ name: "cost" }, { name: "load" }], pairs });
+  const word = viewOf(chart).traces.find(({ name }) => name === "a without a value");
+  const top = Number(chart.layout.yaxis?.range?.[1]);
+  assert.ok(Number(word?.y[0]) < 0.1 * top, `${word?.y} of ${top}`);
+});

@@ -143,6 +143,21 @@ describe("outputs in the workbench", { skip }, () => {
     await page.close();
   });
 
+  test("a new notebook gives the figure and the formulas without a warning", async () => {
+    const page = await lab.open(lab.address);
+    await press(page, "New notebook");
+    await press(page, "Run all");
+    await ran(page);
+    assert.equal(await page.locator(".overview img").count(), 1);
+    assert.match(
+      await page.innerText(".overview"),
+      /latency: the derived formula agrees at 18 of 18.*agrees at 18/s,
+    );
+    assert.doesNotMatch(await page.innerText(".cells"), /warning/i);
+    assert.equal(await page.locator(".stderr, .error").count(), 0);
+    await page.close();
+  });
+
   test("a very long output is folded, and is saved whole", async () => {
     const page = await newEditor(lab, "long.ipynb", {
       a: "for (let i = 1; i <= 500; i++) console.log('line', String(i))",
