@@ -24,6 +24,7 @@ const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   },
   "docs/guides/sweeps.md": { ...command("rate=2000/s,10000/s"), ...script("seed: 1, operations: 2000") },
   "docs/guides/your-own-protocol.md": { ...command("raft,weighted.ts"), ...command("copies=1,3 nodes=5") },
+  "docs/reference/verdicts.md": script("seed: 1"),
   "docs/systems/consensus.md": { ...script("seed: 1"), ...script("seed: 1, operations: 2000") },
   "docs/systems/replication.md": { "precision=0.3": WORDS, "operations=1000": WORDS },
   "docs/systems/services.md": { "horizon=1d": "horizon=2h runs=5", ...script("seed: 1, precision: 0.1") },
