@@ -66,7 +66,9 @@ test("the library reference lists every value that is used in the manual, a note
     (file) => `scripts/cli/new-project/${file}`,
   );
   const [values, listed] = [new Set(Object.keys(library)), referenceEntries()];
-  const used = [...manualPages(), ...notebooks, ...template].flatMap((path) =>
+  // The changes of early releases name values that have since been retired.
+  const pages = manualPages().filter((path) => path !== "docs/earlier-changes.md");
+  const used = [...pages, ...notebooks, ...template].flatMap((path) =>
     namesUsedIn(path)
       .filter((name) => values.has(name))
       .map((name) => ({ name, path })),
