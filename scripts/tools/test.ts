@@ -10,6 +10,7 @@ import { SLOW_MARK } from "../../lib/slow.fixture.ts";
 import { precompiledModels, refreshSources } from "./test-runner/cached-steps.ts";
 import { currentRevision, openParts, readRecord, recordPart } from "./test-runner/campaign-record.ts";
 import { changedFiles } from "./test-runner/changed-files.ts";
+import { logPartCosts } from "./test-runner/ci-costs.ts";
 import { compileTests } from "./test-runner/compiled-tests.ts";
 import { costLines } from "./test-runner/costs.ts";
 import { distances, importGraph } from "./test-runner/import-graph.ts";
@@ -59,6 +60,9 @@ const timeout = Number(flags.timeout ?? TIMEOUTS[flags.campaign ? "campaign" : "
 if (!(timeout > 0)) reject(`--timeout must be a positive number of seconds, got ${flags.timeout}`);
 /** The source on which the parts are recorded. Runs with fewer seeds or tests are not recorded. */
 const revision = flags.campaign && !flags.ci && !flags.testNamePattern ? orExit(currentRevision) : undefined;
+/** The log of `.ci/run`, if this is one of its steps. Tests must not inherit it, or their own runs would count twice. */
+const costLog = process.env["PROTOLAB_COST_LOG"];
+delete process.env["PROTOLAB_COST_LOG"];
 const steps: string[] = [];
 const tests = testFiles().filter((file) => !file.endsWith(CAMPAIGN));
 const selected = orExit(flags.campaign ? campaignBatches : flags.changed ? changedBatches : testBatches);
@@ -121,7 +125,7 @@ function campaignBatches(): Batch[] {
   if (flags.ci) process.env["PROTOLAB_SEEDS"] = "few";
   const parts = matching(flags.ci ? ciParts() : campaignParts(), (part) => [titleOf(part), ...part.files]);
   if (revision === undefined) return parts;
-  const { unpassed, older } = openParts(parts.map(titleOf), readRecord(), revision.source);
+  const { unpassed, older } = openParts(parts.map(titleOf), readRecord(), revision);
   const open = [...unpassed, ...(flags.stale ? older : [])].map(({ part }) => part);
   return flags.resume || flags.stale ? parts.filter((part) => open.includes(titleOf(part))) : parts;
 }
@@ -165,6 +169,7 @@ async function run(batches: readonly Batch[]): Promise<boolean> {
       onResult: (result) => revision && recordPart(result, revision),
     }),
   );
+  if (costLog) logPartCosts(costLog, results);
   const { lines, isSuccess } = summarize(named, results, {
     maySkip: !process.env["PROTOLAB_NO_SKIPS"],
     mayBePartial: flags.changed === true && (!stop.signal.aborted || stop.signal.reason === "time limit"),

@@ -17,7 +17,7 @@ if (unknown !== undefined) {
 }
 const root = process.cwd().replaceAll("\\", "/");
 if (flags.includes("--release")) {
-  const { unpassed, older } = openParts(campaignParts().map(titleOf), readRecord(), currentRevision().source);
+  const { unpassed, older } = openParts(campaignParts().map(titleOf), readRecord(), currentRevision());
   for (const { part, commit } of older) console.log(`older   ${part} passed on ${commit}`);
   for (const { part, result } of unpassed) console.log(`${result.padEnd(7)} ${part}`);
   if (unpassed.length > 0) {

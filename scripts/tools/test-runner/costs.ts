@@ -18,8 +18,8 @@ const TIERS = {
 };
 export type Tier = keyof typeof TIERS;
 
-/** Number of tests in the list of the costliest ones. */
-const LISTED = 10;
+/** Number of entries in a list of the costliest tests or parts. */
+export const LISTED = 10;
 const TICKS_PER_SECOND = 100;
 
 /** Returns the fields of a file in Linux's `/proc`. There are none on other systems, or if the process has ended. */
@@ -48,6 +48,13 @@ export function cpuSeconds(): number {
   return ticksOf(`${process.pid}`) / TICKS_PER_SECOND || (user + system) / 1e6;
 }
 
+export const totalSeconds = (costs: readonly Cost[]): number =>
+  costs.reduce((sum, { seconds }) => sum + seconds, 0);
+
+/** Formats one line of a list of costs. */
+export const costLine = (seconds: number, label: string): string =>
+  `${seconds.toFixed(1).padStart(7)} s  ${label}`;
+
 const labelOf = ({ file, test = "(outside its tests)" }: Cost): string => `${file}: ${test}`;
 
 /** Reads the costs that a test process has logged, with one entry for each test. */
@@ -70,9 +77,7 @@ const tierOf = ({ file, test }: Cost): Tier =>
  */
 export function costLines(costs: readonly Cost[], tier?: Tier, listed = LISTED): string[] {
   const sorted = costs.filter(({ seconds }) => seconds >= 0.05).sort((a, b) => b.seconds - a.seconds);
-  const list = sorted
-    .slice(0, listed)
-    .map((one) => `${one.seconds.toFixed(1).padStart(7)} s  ${labelOf(one)}`);
+  const list = sorted.slice(0, listed).map((one) => costLine(one.seconds, labelOf(one)));
   const excessive = sorted.flatMap((one) => {
     const { budget, remedy } = TIERS[tier ?? tierOf(one)];
     return one.seconds > budget
