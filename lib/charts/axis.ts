@@ -337,10 +337,21 @@ export function shortened(value: number): number {
   return size >= 1000 && size < 1e5 ? Math.round(value) : Number(value.toPrecision(3));
 }
 
-/** Formats an SI value in the axis's unit, for tooltips and labels. */
-export function valueText(axis: Axis, si: number): string {
+/** The most digits of a value in a tooltip. */
+const MAX_DIGITS = 8;
+
+/**
+ * Formats an SI value in the axis's unit, for tooltips and labels.
+ *
+ * @param width the width of its confidence interval. The value then has the digits that show a tenth of it.
+ */
+export function valueText(axis: Axis, si: number, width = 0): string {
   if (!Number.isFinite(si)) return si > 0 ? "∞" : "−∞";
-  const text = tickText(shortened(si / axis.factor));
+  const digits = width > 0 ? Math.floor(Math.log10(Math.abs(si))) - Math.floor(Math.log10(width)) + 2 : 0;
+  const shown = si / axis.factor;
+  const text = tickText(
+    digits > 3 ? Number(shown.toPrecision(Math.min(digits, MAX_DIGITS))) : shortened(shown),
+  );
   return axis.unit === "%" ? `${text}%` : `${text} ${axis.unit}`.trimEnd().replace(" 1/s", "/s");
 }
 

@@ -265,7 +265,8 @@ export interface RunRequest {
 
 /** The way a request ended. `cell` is the id of the cell that failed. */
 export type RunOutcome =
-  | { readonly is: "done" | "stopped" }
+  | { readonly is: "done"; readonly skipped?: true }
+  | { readonly is: "stopped" }
   | { readonly is: "failed"; readonly cell: string };
 
 /** The outputs of a run, together with the code that made them. */
@@ -393,6 +394,8 @@ export type NotebookEvent =
       readonly isPartial: boolean;
       /** The id of the page whose run made the outputs. */
       readonly by: string | undefined;
+      /** True if that page has closed, so that only the other pages can save the outputs. */
+      readonly isOrphaned?: boolean;
       /** The server's time of the change. */
       readonly at: number;
     }

@@ -1,15 +1,16 @@
 /** Draws the dots, bars, error bars, and model marks of one series in a chart of categories. */
 
 import type { Dash, Data, PlotData } from "plotly.js";
-import { type Axis, coordinate, fractionAt, valueText } from "../axis.ts";
+import { type Axis, coordinate, fractionAt } from "../axis.ts";
 import { withOpacity } from "../color.ts";
 import { INK, type SeriesStyle } from "../palette.ts";
 import { hatchLines } from "../svg/marks.ts";
 import { escapeText } from "../text.ts";
 import { boundMarks, overloadMarks } from "./overload-marks.ts";
-import type { SeriesLine } from "./series-input.ts";
+import type { EstimatePoint, SeriesLine } from "./series-input.ts";
 import { hasPoints } from "./series-style.ts";
 import { byFitting, measuredMarker, rangeLine, type Styling, styleOf } from "./series-traces.ts";
+import { valueLines } from "./tooltips.ts";
 import { clamped, strokes, trace, whisker } from "./traces.ts";
 
 /** Diameter of a dot, in pixels. */
@@ -28,7 +29,12 @@ export interface Slot {
 
 export interface Rows {
   readonly x: Axis;
+  /** The parameter whose values are the `names`. */
+  readonly name: string;
   readonly names: readonly string[];
+  readonly lines: readonly SeriesLine[];
+  /** Confidence level in percent. */
+  readonly level: number;
   readonly styling: Styling;
   readonly form: "dots" | "bars";
   /** Width of a slot. A category is 1 wide. */
@@ -85,12 +91,19 @@ export function tracesOf(
   const { x, names, styling, form, width, across } = rows;
   const { style, fill } = styleOf(styling, line);
   const clamp = (end: number): number => clamped(x, end);
-  const head = [line.series, line.measure].filter((word) => word !== "").join(" · ");
-  const text = (row: number, values: string): string =>
-    [head, names[row], values]
+  const values = valueLines(
+    line,
+    isMeasured ? [] : rows.lines,
+    x,
+    isMeasured ? "interval" : `${rows.level}% interval`,
+  );
+  const tooltip = (point: EstimatePoint): string => {
+    const head = [point.settings ?? line.series, line.measure].filter((word) => word !== "").join(" · ");
+    return [head, `${rows.name} ${names[point.x]}`.trim(), ...values(point)]
       .filter((part) => part !== "")
       .map(escapeText)
       .join("<br>");
+  };
   const bars = line.simulated.filter((point) => point.low !== undefined && point.high !== undefined);
   const cap = form === "bars" ? Math.min(0.25 * width, (3.5 * names.length) / across) : 0;
   const dot = form === "bars" ? UNSEEN : dotOf(style, fill);
@@ -128,12 +141,7 @@ export function tracesOf(
         mode: "markers",
         marker: isMeasured ? star(points[0].fitted) : dot,
         hoverinfo: "text",
-        hovertext: points.map((point) =>
-          text(
-            point.x,
-            `${valueText(x, point.y)}${point.low === undefined ? "" : ` (${valueText(x, point.low)} to ${valueText(x, point.high ?? point.y)})`}`,
-          ),
-        ),
+        hovertext: points.map(tooltip),
       }),
     ),
     ...(form === "bars" ? [model] : []),

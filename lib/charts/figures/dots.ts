@@ -128,18 +128,29 @@ function draw(where: string, input: Framed<DotsFigureInput>): Figure {
   const plot = [area.width - area.left - area.right, area.height - area.top - area.bottom];
   const [length, breadth] = below ? plot.reverse() : plot;
   const rows: Rows = {
-    ...{ x, names, styling, form, length, missingSign },
+    x,
+    name: input.name ?? "",
+    names,
+    lines,
+    level,
+    styling,
+    form,
+    length,
+    missingSign,
     width: SPREAD[form] / across,
     across: breadth,
     isUpright: below !== undefined,
     hasDiamonds: hasDiamonds(form, lines, styling),
   };
   const positionIn = (slot: number) => (row: number) => -row - offsetOf(slots, slot, row) * rows.width;
+  // A click on a legend's entry hides its group.
+  const grouped = (line: SeriesLine, parts: readonly Data[]): Data[] =>
+    parts.map((part) => ({ ...part, legendgroup: styleOf(styling, line).name }));
   const traces = [
     ...slots.flatMap(({ line, isMeasured }, i) =>
-      input.bars && !isMeasured ? barsOf(line, positionIn(i), rows) : [],
+      input.bars && !isMeasured ? grouped(line, barsOf(line, positionIn(i), rows)) : [],
     ),
-    ...slots.flatMap((slot, i) => tracesOf(slot, positionIn(i), rows)),
+    ...slots.flatMap((slot, i) => grouped(slot.line, tracesOf(slot, positionIn(i), rows))),
   ];
   const axes = below ? axesIn(area, categories, x) : axesIn(area, x, categories, "x");
   const base = baseLayout(text, keys, area, needs);

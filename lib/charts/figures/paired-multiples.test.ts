@@ -29,7 +29,7 @@ test("points are joined only if no curve passes by them, and a wrong model is da
 });
 
 test("a point's tooltip has its settings, its value with the interval, and the prediction", () => {
-  const lines = ["a · simulated", "n = 3", "rate 2", "cost 4", "95% interval 3.9 to 4.1", "model 8"];
+  const lines = ["simulated", "n = 3", "rate 2", "cost 4", "95% interval 3.9 to 4.1", "model 8"];
   assert.equal(drawnWith(2).tooltip, lines.join("<br>"));
 });
 

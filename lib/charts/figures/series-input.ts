@@ -18,6 +18,8 @@ export interface EstimatePoint {
   readonly range?: readonly [low: number, high: number];
   /** The point's other settings for its tooltip, such as `n = 5, bandwidth = 1 Gbit/s`. */
   readonly settings?: string;
+  /** The prediction for its tooltip, if the model's line has another x at this point. */
+  readonly predicted?: number;
   /** Extra tooltip text, such as `90% got no reply`. */
   readonly note?: string;
   /** Whether a warning concerns this point. It is then circled. */
@@ -110,7 +112,7 @@ export interface SeriesLine {
 /** Maximum number of points in a line with error bars. More bars would merge, so they become a band. */
 export const MAX_ERROR_BARS = 40;
 
-const POINT_KEYS = ["x", "y", "low", "high", "range", "settings", "note", "warned", "fitted"];
+const POINT_KEYS = ["x", "y", "low", "high", "range", "settings", "predicted", "note", "warned", "fitted"];
 const SERIES_KEYS = [
   "name",
   "series",

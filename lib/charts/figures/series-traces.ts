@@ -19,6 +19,8 @@ import {
   stretchesOf,
 } from "./series-input.ts";
 import { hasSeveralSeries, labelOf, type Styling, styleOf } from "./series-style.ts";
+import type { ValueLines } from "./tooltips.ts";
+import { valueLines } from "./tooltips.ts";
 import { band, filled, trace } from "./traces.ts";
 import { LIMIT_LINE, shade, unstableRegions, verticalLine } from "./unstable-regions.ts";
 
@@ -85,7 +87,13 @@ export function drawPanel(
       ...lines.flatMap((line) => measuredTrace(line, axes, styling)),
       ...lines.flatMap((line, i) =>
         stretchesOf(line).flatMap((part) =>
-          simulatedTrace(part, axes, styling, spacingOf(i), predictionsOf(line, lines, axes)),
+          simulatedTrace(
+            part,
+            axes,
+            styling,
+            spacingOf(i),
+            valueLines(line, lines, axes.y, `${axes.level}% interval`),
+          ),
         ),
       ),
       ...lines.flatMap((line) => warningMarks(line, axes, styling)),
@@ -245,60 +253,24 @@ const atPoints = (points: readonly EstimatePoint[], axes: PanelAxes): object => 
   yaxis: axes.yref,
 });
 
-/** Returns the positions and tooltips of a trace of points. */
+/** Returns the positions and tooltips of a trace of points. Their settings name the series, if they have any. */
 function pointsTrace(
-  head: string,
+  line: SeriesLine,
+  source: string,
   points: readonly EstimatePoint[],
   axes: PanelAxes,
-  interval: string,
-  predictions: (x: number) => string[] = () => [],
+  values: ValueLines,
 ): object {
+  const headOf = ({ settings }: EstimatePoint): string =>
+    heading(settings === undefined ? line : { ...line, series: "" }, source);
   return {
     type: "scatter",
-    name: escapeText(head),
+    name: escapeText(heading(line, source)),
     ...atPoints(points, axes),
     showlegend: false,
-    text: points.map((p) =>
-      hoverText(
-        head,
-        axes,
-        p.x,
-        [
-          `${axes.y.name} ${valueText(axes.y, p.y)}`,
-          p.low === undefined || p.high === undefined
-            ? "no interval"
-            : `${interval} ${valueText(axes.y, p.low)} to ${valueText(axes.y, p.high)}`,
-          ...predictions(p.x),
-          p.note ?? "",
-        ],
-        p.settings,
-      ),
-    ),
+    text: points.map((point) => hoverText(headOf(point), axes, point.x, values(point), point.settings)),
     hoverinfo: "text",
   };
-}
-
-/** Returns a function that lists what a line's model, and the further models of its series, predict at a value of x. */
-function predictionsOf(
-  line: SeriesLine,
-  lines: readonly SeriesLine[],
-  { y }: PanelAxes,
-): (x: number) => string[] {
-  const rivals = lines.filter(
-    (other) =>
-      other.modelName !== "" &&
-      other.simulated.length === 0 &&
-      (other.series === line.series || other.isShared),
-  );
-  const curves = [line, ...rivals].map(({ modelName, model }) => ({
-    name: modelName || "model",
-    points: new Map(model.map((point) => [point.x, point])),
-  }));
-  return (x) =>
-    curves.flatMap(({ name, points }) => {
-      const point = points.get(x);
-      return point === undefined ? [] : `${name} ${"y" in point ? valueText(y, point.y) : "unstable"}`;
-    });
 }
 
 /** Number of points from which markers are small, so that they do not merge. */
@@ -322,20 +294,14 @@ function simulatedTrace(
   axes: PanelAxes,
   styling: Styling,
   { rank, isOnTop, shift }: Spacing,
-  predictions: (x: number) => string[],
+  values: ValueLines,
 ): Data[] {
   if (line.simulated.length === 0) return [];
   const { name, style, fill } = styleOf(styling, line);
   const connector = connectorOf(line, styling);
   return [
     {
-      ...pointsTrace(
-        heading(line, axes.points),
-        line.simulated,
-        axes,
-        `${axes.level}% interval`,
-        predictions,
-      ),
+      ...pointsTrace(line, axes.points, line.simulated, axes, values),
       ...(line.isBanded ? {} : errorBars(line.simulated, axes, style.color)),
       mode: connector.width === 0 ? "markers" : line.isBanded ? "lines" : "lines+markers",
       legendgroup: name,
@@ -362,7 +328,7 @@ function measuredTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Dat
   return byFitting(line.measured).map(
     (points, i) =>
       ({
-        ...pointsTrace(heading(line, line.measuredName), points, axes, "interval"),
+        ...pointsTrace(line, line.measuredName, points, axes, valueLines(line, [], axes.y, "interval")),
         ...errorBars(points, axes, INK.text),
         mode: "markers",
         legendgroup: name,
@@ -469,7 +435,9 @@ function warningMarks(line: SeriesLine, axes: PanelAxes, styling: Styling): Data
     line: { width: 0.8, color: INK.text },
   };
   const parts = { mode: "markers", marker, hoverinfo: "skip", legendgroup: styleOf(styling, line).name };
-  return points.length === 0 ? [] : [{ ...pointsTrace("warning", points, axes, ""), ...parts } as Data];
+  return points.length === 0
+    ? []
+    : [{ type: "scatter", name: "warning", showlegend: false, ...atPoints(points, axes), ...parts } as Data];
 }
 
 /** Distance within which one marker hides another, as a fraction of each axis. */

@@ -2,11 +2,12 @@
  * Lets Plotly take over a chart's still image when the user first points at it, for tooltips, zoom, and hidden
  * series. Opening a notebook thus loads no Plotly, and the notebook's outputs never change.
  */
-import type { HoverLabel, Layout, PlotData } from "plotly.js";
+import type { HoverLabel, PlotlyHTMLElement } from "plotly.js";
 import type { Figure } from "../../charts/figure.ts";
-import type { LineLabel } from "../../charts/line-labels.ts";
 import { messageOf } from "../../core/errors.ts";
 import { chartIn } from "../output-charts.ts";
+import { hideModelsByKey, seriesSwitches, withSeriesKey } from "./chart-series.ts";
+import { keepTicks } from "./chart-ticks.ts";
 import { element } from "./dom.ts";
 import { loadPlotly } from "./plotly.ts";
 
@@ -21,14 +22,15 @@ const TOOLTIP: Partial<HoverLabel> = {
 };
 
 /** The plots that the user has zoomed or changed, by the still image that they replace. */
-const changedPlots = new WeakMap<Element, HTMLElement>();
+const changedPlots = new WeakMap<Element, PlotlyHTMLElement>();
 
 /** Returns the SVG of a chart as the user has changed it, or undefined if it still looks like its image. */
 export async function changedSvg(image: Element): Promise<string | undefined> {
   const plot = changedPlots.get(image);
   if (plot === undefined) return undefined;
-  const size = { width: plot.offsetWidth, height: plot.offsetHeight };
-  const url = await (await loadPlotly()).toImage(plot, { format: "svg", ...size });
+  const layout = withSeriesKey(plot);
+  const size = { width: Number(layout.width), height: Number(layout.height) };
+  const url = await (await loadPlotly()).toImage({ data: plot.data, layout }, { format: "svg", ...size });
   return decodeURIComponent(url.slice(url.indexOf(",") + 1));
 }
 
@@ -88,10 +90,12 @@ async function takeOver(image: HTMLImageElement, figure: Figure): Promise<void> 
     showTips: false,
     modeBarButtonsToRemove: removed,
   };
+  // The strokes that lead to labels would not follow a zoom.
+  const shapes = (figure.layout.shapes ?? []).filter(({ name }) => name !== "leader");
   const drawn = await plotly.newPlot(
     plot,
     figure.data,
-    { ...figure.layout, width, height, hoverlabel: TOOLTIP },
+    { ...figure.layout, width, height, shapes, hoverlabel: TOOLTIP },
     config,
   );
   still.hidden = true;
@@ -100,38 +104,8 @@ async function takeOver(image: HTMLImageElement, figure: Figure): Promise<void> 
   new ResizeObserver(fit).observe(frame);
   // Plotly's types lack the last of these events.
   for (const change of ["plotly_relayout", "plotly_restyle", "plotly_update"])
-    drawn.on(change as "plotly_relayout", () => void changedPlots.set(image, plot));
-  frame.after(seriesSwitches(figure, plot));
-}
-
-/** Returns a checkbox for each series that is named at its line. Such a chart has no legend to click. */
-function seriesSwitches({ data, layout }: Figure, plot: HTMLElement): HTMLElement {
-  const traces = data as readonly (Partial<PlotData> & { readonly meta?: LineLabel })[];
-  const labeled = traces.filter(({ meta, legendgroup }) => meta?.label && !meta.isReference && legendgroup);
-  const groups = [...new Set(labeled.map(({ legendgroup }) => legendgroup))];
-  const hasLegend = layout.showlegend !== false && traces.some(({ showlegend }) => showlegend);
-  const switchOf = (group: string | undefined): HTMLElement => {
-    const labels = labeled.flatMap(({ legendgroup, meta }) => (legendgroup === group && meta) || []);
-    const box = element("input", { type: "checkbox", checked: true });
-    box.addEventListener("change", async () => {
-      const own = traces.flatMap(({ legendgroup }, i) => (legendgroup === group ? i : []));
-      const changes = labelChanges(layout, labels[0].color, box.checked);
-      await (await loadPlotly()).update(plot, { visible: box.checked }, changes, own);
-    });
-    return element("label", {}, box, labels[0].label);
-  };
-  return element("div", { class: "series" }, ...(hasLegend || groups.length < 2 ? [] : groups.map(switchOf)));
-}
-
-/** Returns the changes of a layout that show or hide the labels of one color, and the strokes that lead to them. */
-function labelChanges(
-  { annotations = [], shapes = [] }: Partial<Layout>,
-  color: string,
-  visible: boolean,
-): object {
-  const paths = [
-    ...annotations.flatMap(({ font }, i) => (font?.color === color ? `annotations[${i}]` : [])),
-    ...shapes.flatMap(({ line }, i) => (line?.color === color ? `shapes[${i}]` : [])),
-  ];
-  return Object.fromEntries(paths.map((path) => [`${path}.visible`, visible]));
+    drawn.on(change as "plotly_relayout", () => void changedPlots.set(image, drawn));
+  keepTicks(plotly, drawn);
+  hideModelsByKey(plotly, drawn);
+  frame.after(seriesSwitches(plotly, drawn));
 }

@@ -198,7 +198,7 @@ function handleCellEvent(event: Extract<NotebookEvent, { readonly cell: string }
     cell.isUnconfirmed ||= event.isPartial || event.result.source !== cell.result?.source;
     cell.show(event.html, event.result);
     if (!cell.isRunning) markCells();
-    if (event.by === notebook.page) notebook.changed();
+    if (event.by === notebook.page || event.isOrphaned) notebook.changed();
     else notebook.changedElsewhere();
   } else {
     cell.isSaved = false;
@@ -239,7 +239,8 @@ async function runCells(
     // The next request may come before the server's event.
     showQueue([...queue, ...cells]);
     const outcome = await connection.request<RunOutcome>({ ask: "run", cells, needs, page: notebook.page });
-    let { done = "" } = planned;
+    // A cell that was deleted while it waited may be back.
+    let done = outcome.is === "done" && outcome.skipped ? "" : (planned.done ?? "");
     // A cell may have written a file that another one reads.
     if (done === UP_TO_DATE && !update.hidden) done = "";
     status.textContent = { done, stopped: "Stopped", failed: "Stopped at a cell that failed" }[outcome.is];

@@ -58,7 +58,7 @@ export class CellQueue {
       if (isStopped(entry)) return { is: "stopped" };
       if (!ok) return { is: "failed", cell: entry.cell.id };
     }
-    return { is: "done" };
+    return entries.some(({ state }) => state === "skipped") ? { is: "done", skipped: true } : { is: "done" };
   }
 
   #remove(entries: readonly Entry[]): void {

@@ -78,7 +78,8 @@ export class OpenNotebooks {
     if (found !== undefined) return found;
     const sockets = new Set<WebSocket>();
     const broadcast = (event: NotebookEvent): void => {
-      const text = JSON.stringify(event);
+      const isOrphaned = "by" in event && !this.pagesOf(open.file).includes(event.by ?? "");
+      const text = JSON.stringify(isOrphaned ? { ...event, isOrphaned } : event);
       for (const socket of sockets) socket.send(text);
     };
     const live = new LiveKernel(dirname(file), broadcast, (page, ran, results) => {

@@ -145,11 +145,17 @@ function metricLines(context: SweepContext, group: readonly PlotRow[], metric: P
   // On a derived axis, a curve may bend back, so its points are connected in the order of the swept values.
   const swept = ({ point }: PlotRow): number => Number(point[context.x]);
   const inOrder = context.derived ? [...group].sort((a, b) => swept(a) - swept(b)) : group;
+  const predictedAt = (row: PlotRow): { predicted?: number } => {
+    const predicted = context.derived && isSimulated(row) ? evaluate(row, {}) : undefined;
+    return typeof predicted === "number" ? { predicted } : {};
+  };
   const pointsOf = (name?: string): EstimatePoint[] =>
     inOrder
       .filter((row) => row.experiment === name)
       .flatMap((row) =>
-        estimatePoint(context, row, metric).map((one) => (row.isFitted ? { ...one, fitted: true } : one)),
+        estimatePoint(context, row, metric).map((one) =>
+          row.isFitted ? { ...one, fitted: true } : { ...one, ...predictedAt(row) },
+        ),
       );
   const [first, ...further] = [...new Set(group.flatMap(({ experiment }) => experiment ?? []))]
     .map((measuredName) => ({ measuredName, measured: pointsOf(measuredName) }))

@@ -94,9 +94,43 @@ describe("outputs in the workbench", { skip }, () => {
     await plot.locator(".point").nth(5).waitFor();
     await plot.getByLabel("n = 7", { exact: true }).uncheck();
     await plot.locator(".point").nth(3).waitFor({ state: "detached" });
-    assert.deepEqual((await downloaded(plot, "Save SVG")).match(/>n = \d</g), [">n = 3<"]);
+    assert.deepEqual((await downloaded(plot, "Save SVG")).match(/n = \d</g), ["n = 3<"]);
     await save(page);
     assert.equal(readFileSync(pathOf("charts.ipynb"), "utf8"), saved);
+    await page.close();
+  });
+
+  test("a zoom keeps numbers on the axes and names in the download, and a legend hides bars", async () => {
+    const rows = `import { plot } from "protolab";
+      const rows = ["a", "b"].flatMap((kind, i) => [1, 2, 3].map((x) => ({ kind, x, y: x * 10 ** i })));`;
+    const page = await newEditor(lab, "own.ipynb", {
+      a: `${rows} plot(rows, { x: "x", y: "y", series: "kind", xScale: "log" })`,
+      b: 'plot(rows, { x: "x", y: "y", series: "kind", bars: true })',
+    });
+    await run(page, 1);
+    const lines = cellAt(page, 0);
+    await lines.locator(".picture").hover();
+    for (let i = 0; i < 2; i++) await zoomIn(lines);
+    await lines.locator(".xtick >> text=/\\./").first().waitFor();
+    assert.match(await downloaded(lines, "Save SVG"), /a<\/tspan>.*b<\/tspan>/);
+    const bars = cellAt(page, 1);
+    await bars.locator(".picture").hover();
+    await bars.locator(".js-fill").nth(5).waitFor();
+    await bars.locator(".legendtoggle").first().click();
+    await bars.locator(".js-fill").nth(3).waitFor({ state: "detached" });
+    await page.close();
+  });
+
+  test("a tab that opens during a closed tab's run has its outputs as unsaved work", async () => {
+    const first = await newEditor(lab, "orphan.ipynb", { a: `${waitsFor("later")} 7` });
+    await press(first, "Run all");
+    await first.waitForSelector('.kernel:text-is("Kernel busy")');
+    await close(first);
+    const page = await openEditor(lab, "orphan.ipynb");
+    await page.waitForSelector(".running");
+    writeFileSync(pathOf("later"), "");
+    await idle(page);
+    assert.equal(await page.getByText("Not saved").count(), 1);
     await page.close();
   });
 

@@ -16,6 +16,7 @@ export class Folding {
     if (this.#isOpen) return;
     for (const text of outputs.querySelectorAll("pre")) this.#foldText(text);
     for (const body of outputs.querySelectorAll("tbody")) this.#foldRows(body);
+    this.#foldParts(outputs);
   }
 
   #button(label: string, unfold: () => void): HTMLElement {
@@ -45,6 +46,21 @@ export class Folding {
       this.#button(label, () => box.replaceChildren(...whole)),
       end,
     );
+  }
+
+  /** Folds many short outputs, such as lines that alternate between two streams. */
+  #foldParts(outputs: HTMLElement): void {
+    if (outputs.children.length <= MAX_LINES) return;
+    const middle = [...outputs.children].slice(FIRST, -LAST);
+    const show = (isShown: boolean): void => {
+      for (const part of middle) part.classList.toggle("folded", !isShown);
+    };
+    const button = this.#button(`Show all ${outputs.children.length} outputs`, () => {
+      show(true);
+      button.remove();
+    });
+    middle[0].before(button);
+    show(false);
   }
 
   #foldRows(body: HTMLTableSectionElement): void {

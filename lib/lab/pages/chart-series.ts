@@ -1,0 +1,90 @@
+/** Hides and names the series of a responding chart, where Plotly's legend does not. */
+import type * as Plotly from "plotly.js";
+import type { LineLabel } from "../../charts/line-labels.ts";
+import { escapeText } from "../../charts/text.ts";
+import { element } from "./dom.ts";
+
+type Plot = Plotly.PlotlyHTMLElement;
+type Trace = Partial<Plotly.PlotData> & { readonly meta?: LineLabel };
+
+const tracesOf = (plot: Plot): readonly Trace[] => plot.data as Trace[];
+const indexesIn = (plot: Plot, test: (trace: Trace) => boolean): number[] =>
+  tracesOf(plot).flatMap((trace, i) => (test(trace) ? i : []));
+
+/** Returns the labels of each series that is named at its line, by legend group. A chart with a legend has none. */
+function labelsOf(plot: Plot): Map<string, LineLabel[]> {
+  const labels = new Map<string, LineLabel[]>();
+  if (plot.layout.showlegend !== false && tracesOf(plot).some(({ showlegend }) => showlegend)) return labels;
+  for (const { meta, legendgroup } of tracesOf(plot))
+    if (meta?.label && !meta.isReference && legendgroup)
+      labels.set(legendgroup, [...(labels.get(legendgroup) ?? []), meta]);
+  return labels;
+}
+
+/** Returns a checkbox for each series that is named at its line. */
+export function seriesSwitches(plotly: typeof Plotly, plot: Plot): HTMLElement {
+  const switches = [...labelsOf(plot)].map(([group, labels]) => {
+    const box = element("input", { type: "checkbox", checked: true });
+    box.style.accentColor = labels[0].color;
+    box.addEventListener("change", () => {
+      const texts = labels.map(({ label }) => escapeText(label));
+      const notes = (plot.layout.annotations ?? []).flatMap(({ text = "" }, i) =>
+        texts.includes(text) ? [[`annotations[${i}].visible`, box.checked]] : [],
+      );
+      const own = indexesIn(plot, ({ legendgroup }) => legendgroup === group);
+      void plotly.update(plot, { visible: box.checked }, Object.fromEntries(notes), own);
+    });
+    return element("label", {}, box, labels[0].label);
+  });
+  return element("div", { class: "series" }, ...(switches.length < 2 ? [] : switches));
+}
+
+/** Lets the legend's entry of a model hide its lines, which belong to the groups of their series. */
+export function hideModelsByKey(plotly: typeof Plotly, plot: Plot): void {
+  plot.on("plotly_legendclick", ({ curveNumber }) => {
+    const { legendgroup, line, visible } = tracesOf(plot)[curveNumber];
+    if (indexesIn(plot, (trace) => trace.legendgroup === legendgroup).length > 1) return true;
+    const alike = indexesIn(
+      plot,
+      (trace) => line?.dash !== undefined && trace.line?.dash === line.dash && !trace.showlegend,
+    );
+    if (alike.length > 0)
+      void plotly.restyle(plot, { visible: visible === "legendonly" || "legendonly" }, [
+        curveNumber,
+        ...alike,
+      ]);
+    return false;
+  });
+}
+
+/** Height of the line that names the series below a downloaded chart, in pixels. */
+const KEY_HEIGHT = 24;
+
+/** Returns a plot's layout with a line that names its visible series, because a zoom can cut off their labels. */
+export function withSeriesKey(plot: Plot): Partial<Plotly.Layout> {
+  const { height = 0, margin = {}, annotations = [] } = plot.layout;
+  const isShown = (group: string): boolean =>
+    tracesOf(plot).some(({ legendgroup, visible }) => legendgroup === group && visible !== false);
+  const names = [...labelsOf(plot)]
+    .filter(([group]) => isShown(group))
+    .map(([, [{ label, color }]]) => `<span style="color:${color}">— ${escapeText(label)}</span>`);
+  if (names.length < 2) return plot.layout;
+  const { b = 0 } = margin;
+  const key: Partial<Plotly.Annotations> = {
+    text: names.join("   "),
+    showarrow: false,
+    xref: "paper",
+    yref: "paper",
+    x: 0,
+    y: 0,
+    xanchor: "left",
+    yanchor: "top",
+    yshift: -b,
+  };
+  return {
+    ...plot.layout,
+    height: height + KEY_HEIGHT,
+    margin: { ...margin, b: b + KEY_HEIGHT },
+    annotations: [...annotations, key],
+  };
+}
