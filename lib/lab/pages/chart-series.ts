@@ -42,6 +42,8 @@ export function seriesSwitches(plotly: typeof Plotly, plot: Plot): HTMLElement {
 /** Lets the legend's entry of a model hide its lines, which belong to the groups of their series. */
 export function hideModelsByKey(plotly: typeof Plotly, plot: Plot): void {
   plot.on("plotly_legendclick", ({ curveNumber }) => {
+    // The legend's heading stands for no series.
+    if (!(curveNumber in plot.data)) return false;
     const { legendgroup, line, visible } = tracesOf(plot)[curveNumber];
     if (indexesIn(plot, (trace) => trace.legendgroup === legendgroup).length > 1) return true;
     const alike = indexesIn(

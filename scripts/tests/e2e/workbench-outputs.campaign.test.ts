@@ -116,7 +116,7 @@ describe("outputs in the workbench", { skip }, () => {
     const bars = cellAt(page, 1);
     await bars.locator(".picture").hover();
     await bars.locator(".js-fill").nth(5).waitFor();
-    await bars.locator(".legendtoggle").first().click();
+    await bars.locator(".legendtoggle").last().click();
     await bars.locator(".js-fill").nth(3).waitFor({ state: "detached" });
     await page.close();
   });
