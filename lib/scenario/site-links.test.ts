@@ -144,7 +144,7 @@ slow("a busy link keeps each connection in order and never exceeds its bandwidth
 });
 
 test("a message uses the idle time before and between earlier bookings", () => {
-  const link = new SiteLink("");
+  const link = new SiteLink("", 1);
   const bookings = [
     [4, 1],
     [7, 1],

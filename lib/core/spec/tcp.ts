@@ -17,7 +17,7 @@ export const ETHERNET = { payload: PACKET, overhead: 90 } as const;
 /** Bytes in flight with Linux's default send buffer of 4 MiB, as measured. The buffer also holds metadata. */
 export const DEFAULT_WINDOW = 3 * 2 ** 20;
 /** An estimate of the packets that a connection queues at once, and that are therefore not interleaved. */
-const UNSPLIT_PACKETS = 4;
+export const UNSPLIT_PACKETS = 4;
 /** The initial congestion window of 10 packets (RFC 6928), in bytes. */
 export const INITIAL_WINDOW = 10 * PACKET;
 /** Bytes that a paced connection sends at once. A message of at most this size is not delayed. */

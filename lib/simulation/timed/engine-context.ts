@@ -31,7 +31,13 @@ const { ANSWER, INTS, MESSAGE, REFUSAL, THINKING, TRACE, WRITTEN } = slotColumns
 
 /** Implements `Context` for the timed engine. */
 export abstract class EngineContext extends EngineTimers implements HandlerContext<Settings, MessageShape> {
-  protected readonly departures = new Departures(this.slots, this.queue, this.tracer, this.nagle);
+  protected readonly departures = new Departures(
+    this.network,
+    this.slots,
+    this.queue,
+    this.tracer,
+    this.nagle,
+  );
 
   readonly oracle = createOracle({
     time: () => this.now,
@@ -104,8 +110,8 @@ export abstract class EngineContext extends EngineTimers implements HandlerConte
     // With a per-byte CPU cost, allow for the time to copy the message once for every node.
     const perByte = this.ownCpus?.[this.self]?.perByte ?? this.perByte;
     const { egressWait, transmission } = this.network;
-    // On an interleaved link between sites, the wait is only a lower bound.
-    const shared = departure?.crossing ? departure.crossing.link.free - this.clock : 0;
+    // If several limits apply on fair links, the wait is only a lower bound.
+    const shared = departure?.transmission.listeners ? this.network.paths.backlogEnd - this.clock : 0;
     const delay = Math.max(egressWait + transmission, shared) + this.nodes * perByte * bytes;
     this.transfers.record(this.self, to, delay, this.clock);
   }
@@ -359,8 +365,8 @@ export abstract class EngineContext extends EngineTimers implements HandlerConte
     const slot = this.slots.take(type, place, from, operation, commit, value);
     if (this.tracer !== null) this.setTrace(slot, isColocated ? this.tracer.current : this.traceSend(true));
     const { connections } = this.network;
-    const departure =
-      connections?.isTcp === true && type === ANSWER && !isColocated ? connections.latest : null;
+    const latest = type === ANSWER && !isColocated ? (connections?.latest ?? null) : null;
+    const departure = connections?.isTcp === true || latest?.transmission.listeners ? latest : null;
     if (departure === null) this.queue.push(arrival, slot);
     else this.departures.addReply(slot, departure, this.clock);
   }

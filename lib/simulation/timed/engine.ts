@@ -21,7 +21,7 @@ import type { Cores } from "./cores.ts";
 import type { Disk, Held } from "./disk.ts";
 import { EngineClients } from "./engine-clients.ts";
 import * as slotColumns from "./event-slots.ts";
-import type { Connections } from "./network/connections.ts";
+import type { FairRates } from "./network/fair-rates.ts";
 import type { Due, ValueTimer } from "./timers.ts";
 import type { Tracer } from "./tracer.ts";
 
@@ -39,6 +39,7 @@ const {
   MESSAGE,
   PASSED,
   REALS,
+  RATES,
   REPLYING,
   REQUEST,
   REQUEST_PASSED,
@@ -188,7 +189,10 @@ export class TimedEngine extends EngineClients {
         return;
       case SENDING:
       case REPLYING:
-        this.departures.due(slot, this.now, this.network.connections as Connections);
+        this.departures.due(slot, this.now);
+        return;
+      case RATES:
+        (this.slots.takeBody(slot) as FairRates).advance(this.now);
         return;
       case DEAD:
         this.slots.release(slot);

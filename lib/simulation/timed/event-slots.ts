@@ -45,8 +45,10 @@ export const CHECKPOINT = 17;
 export const EXECUTE = 18;
 /** An action is due that belongs to no node, such as waking a process. */
 export const RESUME = 19;
+/** The rates of the transfers on some fair links may change. */
+export const RATES = 20;
 /** An unused slot. */
-const IDLE = 20;
+const IDLE = 21;
 
 /**
  * Event queue entries at or above this value are not slot numbers. The entry `THINKING + user` marks the end

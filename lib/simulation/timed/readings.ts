@@ -129,12 +129,14 @@ export function watchLoad(
 
 /** Reads the traffic up to `time`, in a run that counts it. Bytes that are still queued at a link do not count yet. */
 export function trafficUntil(engine: TimedEngine, clients: Clients | null, time: number): TrafficCounts {
-  const { traffic, egressBusy, ingressBusy, siteLinks, held } = engine.network;
+  const { traffic, egressBusy, ingressBusy, siteLinks, paths } = engine.network;
   const { egress, ingress } = engine.busyUntil(time);
   const queued = siteLinks?.queuedBytes(time);
   return (traffic as Traffic).totals(time, sum(clients?.ended ?? []), (direction, at, bytes) => {
     const [done, booked] = direction === "received" ? [ingress, ingressBusy] : [egress, egressBusy];
-    const exact = direction === "received" ? undefined : held?.[at]?.fractionSent(time);
+    const use = direction === "received" ? null : paths.joint.useAt(at, time);
+    const offered = (traffic as Traffic).offeredBy(at);
+    const exact = use && offered > 0 ? Math.max(0, 1 - use.queued / offered) : null;
     const passed = exact ?? (at < engine.nodes && booked[at] > 0 ? done[at] / booked[at] : 1);
     return direction === "crossed" && queued?.[at] ? Math.min(passed, 1 - queued[at] / bytes) : passed;
   });

@@ -1,52 +1,14 @@
 /** The law "traffic", under faults: a link never carries more bytes than the integral of its bandwidth. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { protocolNamed, scenario, simulation, study } from "protolab";
+import { scenario, simulation, study } from "protolab";
 import { cases } from "../../../lib/cases.fixture.ts";
 import { sum } from "../../../lib/core/math/sum.ts";
-import { simulateRun } from "../../../lib/simulation/timed/run.ts";
 import { slow } from "../../../lib/slow.fixture.ts";
 import { choices } from "./laws.fixture.ts";
+import { SPEED, transfer } from "./transfers.fixture.ts";
 
 const QUIET = { seed: 1, runs: 5, workers: 1, progress: false } as const;
-/** Bytes per second of every link. */
-const SPEED = 12.5e6;
-
-/** Simulates transfers, each given as `[from, to, start, bytes]`. Returns their ends and sizes in order, and the faults. */
-function transfer(
-  list: readonly number[][],
-  settings: Readonly<Record<string, string>>,
-  faults: readonly string[],
-  seed: number,
-  ingress = SPEED,
-) {
-  const own = { nodes: 4, bandwidth: "100 Mbit/s", duration: "2000 s" };
-  const copies = simulation("copies", own, (sim) => {
-    for (const [i, [from, to, start, bytes]] of list.entries())
-      sim.onNode(from, function* () {
-        yield* sim.sleep(start);
-        function* arrive() {
-          sim.result(`end${i}`, sim.now);
-          yield* sim.sleep(0);
-        }
-        yield* sim.call(to, arrive(), { bytes });
-      });
-  });
-  const usual = study(scenario(copies, settings, faults)).systemAt({});
-  const system = { ...usual, network: { ...usual.network, ingress: 8 * ingress } };
-  const run = simulateRun(protocolNamed(system.protocol), system, null, {
-    seed,
-    operations: 1,
-    maxSeconds: Number.parseFloat(settings.duration ?? own.duration),
-  });
-  const ends = list.map((one, i) => [run.own[`end${i}`], one[3]]).sort((a, b) => a[0] - b[0]);
-  return {
-    ends,
-    spans: run.faults?.spans ?? [],
-    spared: run.sparedSeconds ?? 0,
-    busy: run.utilisation.egress[0],
-  };
-}
 
 /** Returns the seconds that a link would normally need for the bytes that it can carry until a time. */
 const carriedBy = (time: number, spans: ReturnType<typeof transfer>["spans"], factor: number): number =>
@@ -178,15 +140,24 @@ test("a small message passes a copy that waits for its window and for a slowed l
   assert.ok(small[0] < 10.1 && large[0] > 80, String([small, large]));
 });
 
-test("a fault on a random node reports the time that it spares the bytes that another limit holds back", () => {
+test("a fault on a random node slows the bytes that another limit holds back, or reports the time that it spares them", () => {
   const list = [0, 1, 2, 3].map((from) => [from, (from + 1) % 4, 0, 20e6]);
-  for (const [limit] of LIMITS) {
-    const spared = (factor: number): number =>
-      transfer(list, limit, [`bandwidth node=random factor=${factor} at=4s`], 1).spared;
-    // The last 10 MB need 80 s instead of 4 s.
-    assert.ok(Math.abs(spared(0.01) - 76) < 3, String(spared(0.01)));
-    assert.equal(spared(0.5), 0);
-  }
+  for (const [limit] of LIMITS)
+    for (const linkSharing of ["fifo", "fair"]) {
+      const under = (factor: number): ReturnType<typeof transfer> =>
+        transfer(
+          list,
+          { ...limit, linkSharing },
+          [`bandwidth node=random factor=${factor} at=4s`],
+          1,
+          1000 * SPEED,
+        );
+      const { spared, ends } = under(0.01);
+      // The last 10 MB need 80 s instead of 4 s.
+      assert.ok(Math.abs(ends[3][0] + spared - 84) < 5, `${ends[3][0]} + ${spared}`);
+      assert.equal(spared === 0, linkSharing === "fair");
+      assert.equal(under(0.5).spared, 0);
+    }
 });
 
 test("slowing the link of a paused receiver does not speed up a copy", () => {

@@ -52,13 +52,22 @@ export class BandwidthChanges {
     else this.changes.push(new Change(factor, times));
   }
 
+  /** An upper bound on the speed at any time. */
+  get topSpeed(): number {
+    return this.changes.reduce((speed, { factor }) => speed * Math.max(1, factor), 1);
+  }
+
   /** Returns the first time after `time` at which the speed may change. */
   steadyUntil(time: number): number {
-    return this.changes.reduce((first, one) => Math.min(first, one.nextSwitch(time)), Infinity);
+    let first = Number.POSITIVE_INFINITY;
+    for (const one of this.changes) first = Math.min(first, one.nextSwitch(time));
+    return first;
   }
 
   speedAt(time: number): number {
-    return this.changes.reduce((speed, one) => (one.switchesBy(time) % 2 ? speed * one.factor : speed), 1);
+    let speed = 1;
+    for (const one of this.changes) if (one.switchesBy(time) % 2 === 1) speed *= one.factor;
+    return speed;
   }
 
   /** Returns the duration of a transmission that begins at `start` and would normally take `seconds`. */

@@ -8,7 +8,6 @@
  *
  * Leaves out: BBR's later phases, and the first round trips of a connection, in which the rate grows.
  */
-import { sum } from "../../../core/math/sum.ts";
 import type { RandomStream } from "../../../core/random/random.ts";
 import type { NetworkSpec } from "../../../core/spec/system.ts";
 import {
@@ -20,24 +19,24 @@ import {
   windowOf,
 } from "../../../core/spec/tcp.ts";
 import type { BandwidthChanges } from "./bandwidth-changes.ts";
-import type { Release } from "./held-bytes.ts";
 import { connectionKey, type Lane } from "./lanes.ts";
-import type { PacedMessage } from "./paced-link.ts";
 import { SharedLink, type Transmission } from "./shared-link.ts";
-import type { Crossing, SiteLinks } from "./site-links.ts";
+import type { SiteLinks } from "./site-links.ts";
 import { TcpWindow } from "./tcp-window.ts";
 
-interface Connection {
+export interface Connection {
   /** The round-trip time, or 0 for the connections to clients, which have neither pacing nor a window. */
   readonly rtt: number;
   /** Null if the window cannot limit the connection. */
-  readonly window: TcpWindow | null;
+  window: TcpWindow | null;
   /** When pacing and the window have released every byte that was sent so far. */
   heldUntil: number;
   /** For pacing: the start of the current round trip, the bytes sent in it, and the most sent in any round. */
   roundStart: number;
   roundBytes: number;
   largestRound: number;
+  /** A lower bound on the time at which the latest message leaves a shared link. */
+  earliestEnd: number;
   /** Arrival time of the latest message that has left a shared link. */
   lastArrival: number;
   /** Number of messages whose arrival the engine has yet to schedule. Later ones must not overtake them. */
@@ -49,13 +48,9 @@ export interface Departure {
   readonly link: SharedLink;
   readonly transmission: Transmission;
   readonly connection: Connection;
-  heldUntil: number;
+  readonly heldUntil: number;
   /** Seconds that the message would take on an otherwise idle link. */
-  seconds: number;
-  /** Null unless the message also shares a link between sites. */
-  crossing: Crossing | null;
-  /** Null unless a fault changes the link's speed and another limit can hold bytes back. */
-  paced: PacedMessage | null;
+  readonly seconds: number;
   /** Seconds from the last bit's departure to its arrival. */
   flight: number;
   /** The arrival time, assuming that no later message shares the link. */
@@ -82,11 +77,13 @@ export class Connections {
   /** By node: messages up to this size need no state, until the node sends a larger one. From then on, -1. */
   private readonly statelessBytes: Float64Array;
   readonly isTcp: boolean;
-  /** True if a window can be smaller than the bandwidth-delay product. */
-  readonly hasWindows: boolean;
   private current: Connection | null = null;
-  private readonly links: SharedLink[] | null;
-  private readonly unsplit: number;
+  /** Null if links are FIFO. */
+  readonly links: SharedLink[] | null;
+  /** The size of the largest message that is not interleaved on an idle link. */
+  readonly unsplit: number;
+  /** By node: the highest multiple of its usual speed that its link can have. */
+  private readonly topSpeed: Float64Array;
   private readonly isPaced: boolean;
   private readonly isOrdered: boolean;
   /** By sender, and by the `connectionKey` of the receiver. The rows are sparse. */
@@ -108,125 +105,89 @@ export class Connections {
     this.isOrdered = order === "stream";
     this.byPair = placement.map(() => []);
     this.windowFree = new Float64Array(placement.length);
-    this.hasWindows = placement.some((_, node) => this.needsWindow(node, longestRtt));
+    this.topSpeed = new Float64Array(placement.length).fill(1);
+    const hasWindows = placement.some((_, node) => this.needsWindow(node, longestRtt));
     this.statelessBytes = new Float64Array(placement.length).fill(
-      this.isPaced || this.hasWindows || paths.siteLinks?.isFair ? -1 : this.unsplit,
+      this.isPaced || hasWindows || paths.siteLinks ? -1 : this.unsplit,
     );
   }
 
-  /** Begins a message. Returns false if it leaves as on a FIFO link, so that `send` and `expect` can be skipped. */
+  /** Begins a message. Returns false if it leaves as on a FIFO link, so that the other steps can be skipped. */
   tracks(from: number, bytes: number): boolean {
     this.latest = null;
     return bytes > this.statelessBytes[from];
   }
 
-  /**
-   * Sends a message at `time` and returns when its last bit is expected to leave.
-   *
-   * @param seconds the message's transmission time
-   * @param inTurn when the last bit would leave a FIFO link
-   * @param usual its transmission time without faults
-   */
-  send(
-    from: number,
-    to: number,
-    bytes: number,
-    time: number,
-    seconds: number,
-    inTurn: number,
-    usual: number,
-    lane: Lane,
-  ): number {
+  /** Passes a message through its connection's pacing and window, and returns that connection. */
+  release(from: number, to: number, bytes: number, time: number, lane: Lane): Connection {
+    const { paths } = this;
     const key = connectionKey(to, lane);
     const connection = this.byPair[from][key] ?? this.connect(from, to, key);
-    const perByte = this.paths.secondsPerByte(from);
     this.statelessBytes[from] = -1;
     this.current = connection;
     this.repair = 0;
     if (this.isPaced === true && connection.rtt > 0) pace(connection, bytes, time);
     const { window } = connection;
-    if (window !== null) {
-      window.send(bytes, time);
-      this.repair = window.repair;
-      if (window.last.sentAt > time) {
-        connection.heldUntil = Math.max(
-          connection.heldUntil,
-          window.last.sentAt +
-            window.last.bytes * Math.max(perByte, this.paths.siteLinks?.secondsPerByte(from, to) ?? 0),
-        );
-        this.windowFree[from] = Math.max(this.windowFree[from], window.last.sentAt);
-      }
+    if (window === null) return connection;
+    window.send(bytes, time);
+    this.repair = window.repair;
+    const { sentAt } = window.last;
+    if (sentAt > time) {
+      const usual = window.last.bytes * paths.secondsPerByte(from);
+      const own = paths.changes?.[from]?.stretch(sentAt, usual) ?? usual;
+      const crossing = window.last.bytes * (paths.siteLinks?.secondsPerByte(from, to) ?? 0);
+      connection.heldUntil = Math.max(connection.heldUntil, sentAt + Math.max(own, crossing));
+      this.windowFree[from] = Math.max(this.windowFree[from], sentAt);
     }
-    const { heldUntil } = connection;
-    if (this.links === null || perByte === 0) return Math.max(inTurn, heldUntil);
+    return connection;
+  }
+
+  /**
+   * Puts the released message on its sender's link, and returns when its last bit is expected to leave that link.
+   *
+   * @param key the `connectionKey` of the receiver
+   * @param seconds the message's transmission time
+   * @param inTurn when the last bit would leave a FIFO link
+   * @param usual its transmission time without faults
+   */
+  share(
+    from: number,
+    key: number,
+    bytes: number,
+    time: number,
+    seconds: number,
+    inTurn: number,
+    usual: number,
+  ): number {
+    if (this.links === null || this.paths.secondsPerByte(from) === 0) return inTurn;
     const link = this.links[from];
     link.changes = this.paths.changes?.[from];
     let transmission: Transmission;
     if (this.unsplit < 0 || link.isBusyAt(time)) transmission = link.start(key, usual, time);
     // Sharing begins once the small messages that are already queued have left.
     else if (bytes > this.unsplit) transmission = link.start(key, usual, inTurn - seconds);
-    else if (connection.pending > 0) transmission = { tag: 0, finishedAt: inTurn, next: null };
-    else return Math.max(inTurn, heldUntil);
-    this.latest = {
-      link,
-      transmission,
-      connection,
-      heldUntil,
-      seconds,
-      crossing: null,
-      paced: null,
-      flight: 0,
-      expected: 0,
-    };
-    return Math.max(link.finishOf(transmission, time), heldUntil);
+    else if ((this.current as Connection).pending > 0)
+      transmission = { tag: 0, finishedAt: inTurn, next: null, listeners: null };
+    else return inTurn;
+    this.awaitEnd(from, transmission, seconds);
+    return link.finishOf(transmission, time);
   }
 
-  /**
-   * Holds the message that was sent last until it has crossed a link between sites.
-   *
-   * @param crossing null if `crossed` is final, and not just a lower bound
-   */
-  crossSites(from: number, crossing: Crossing | null, crossed: number, seconds: number): void {
-    const departure = this.holdUntil(from, crossing, crossed, seconds);
-    if (departure !== null) departure.crossing = crossing;
+  /** Declares that the released message's arrival is known only once its transmission has finished. */
+  awaitEnd(from: number, transmission: Transmission, seconds: number): void {
+    const connection = this.current as Connection;
+    const link = (this.links as SharedLink[])[from];
+    const { heldUntil } = connection;
+    this.latest = { link, transmission, connection, heldUntil, seconds, flight: 0, expected: 0 };
   }
 
-  /** Like `crossSites`, for the sender's own link under a bandwidth fault (see `HeldBytes`). */
-  crossOwnLink(from: number, paced: PacedMessage | null, crossed: number, seconds: number): void {
-    const departure = this.holdUntil(from, paced, crossed, seconds);
-    if (departure !== null) departure.paced = paced;
-  }
-
-  private holdUntil(
-    from: number,
-    crossing: Crossing | PacedMessage | null,
-    time: number,
-    seconds: number,
-  ): Departure | null {
-    if (this.latest !== null) {
-      this.latest.heldUntil = time;
-      this.latest.seconds = seconds;
-    } else if (crossing !== null) {
-      this.latest = {
-        link: (this.links as SharedLink[])[from],
-        transmission: { tag: 0, finishedAt: crossing.start, next: null },
-        connection: this.current as Connection,
-        heldUntil: time,
-        seconds,
-        crossing: null,
-        paced: null,
-        flight: 0,
-        expected: 0,
-      };
-    }
-    return this.latest;
-  }
-
-  /** Returns how its window releases the message that was sent last, at `time`. */
-  releaseOfLatest(time: number): Release {
-    const { window, heldUntil, rtt } = this.current as Connection;
-    if (window === null) return { end: time, seconds: 0, lead: 0 };
-    return { end: Math.max(time, heldUntil), seconds: window.seconds, lead: rtt };
+  /** Allows for a link that can be faster by a factor, so that windows can limit more of its connections. */
+  speedUp(node: number, factor: number): void {
+    if (factor <= this.topSpeed[node] || !this.isTcp) return;
+    this.topSpeed[node] = factor;
+    this.statelessBytes[node] = -1;
+    for (const connection of Object.values(this.byPair[node]))
+      connection.window ??= this.windowFor(node, connection.rtt);
   }
 
   /** Returns the expected arrival of the message that was sent last, which must not overtake an earlier one. */
@@ -252,11 +213,6 @@ export class Connections {
     );
   }
 
-  /** Estimates the bytes that still wait for a node's windows at `time`. */
-  bytesAfter(node: number, time: number): number {
-    return sum(Object.values(this.byPair[node]).map(({ window }) => window?.bytesAfter(time) ?? 0));
-  }
-
   private inOrder(connection: Connection, arrival: number): number {
     if (this.isOrdered === false) return arrival;
     connection.lastArrival = Math.max(connection.lastArrival, arrival);
@@ -267,19 +223,26 @@ export class Connections {
   private needsWindow(from: number, rtt: number): boolean {
     const { spec, paths } = this;
     const canShrink = spec.tcpSlowStart === true || spec.packetLoss !== undefined;
-    return this.isTcp && rtt > (canShrink ? 0 : windowOf(spec) * paths.secondsPerByte(from));
+    return (
+      this.isTcp &&
+      rtt > (canShrink ? 0 : (windowOf(spec) * paths.secondsPerByte(from)) / this.topSpeed[from])
+    );
+  }
+
+  private windowFor(from: number, rtt: number): TcpWindow | null {
+    return this.needsWindow(from, rtt) ? new TcpWindow(this.spec, rtt, this.random) : null;
   }
 
   private connect(from: number, to: number, key: number): Connection {
     const rtt = to < this.paths.nodes ? this.paths.roundTrip(from, to) : 0;
-    const window = this.needsWindow(from, rtt) ? new TcpWindow(this.spec, rtt, this.random) : null;
     const added: Connection = {
       rtt,
-      window,
+      window: this.windowFor(from, rtt),
       heldUntil: 0,
       roundStart: 0,
       roundBytes: 0,
       largestRound: 0,
+      earliestEnd: 0,
       lastArrival: 0,
       pending: 0,
     };

@@ -3,23 +3,31 @@ import type { EventQueue } from "../../../core/collections/event-queue.ts";
 import * as slotColumns from "../event-slots.ts";
 import type { Tracer } from "../tracer.ts";
 import type { Connections, Departure } from "./connections.ts";
+import type { FairRates } from "./fair-rates.ts";
+import type { Network } from "./network.ts";
 import type { SmallMessages } from "./small-messages.ts";
 
-const { ANSWER, FIRST_BIT, INTS, MESSAGE, REALS, REPLYING, SENDING, TRACE } = slotColumns;
+const { ANSWER, FIRST_BIT, INTS, MESSAGE, RATES, REALS, REPLYING, SENDING, TRACE } = slotColumns;
 
 export class Departures {
   private readonly bySlot: (Departure | null)[] = [];
+  private readonly network: Network;
   private readonly slots: slotColumns.EventSlots;
   private readonly queue: EventQueue;
   private readonly tracer: Tracer | null;
   private readonly nagle: SmallMessages | null;
 
   constructor(
+    network: Network,
     slots: slotColumns.EventSlots,
     queue: EventQueue,
     tracer: Tracer | null,
     nagle: SmallMessages | null,
   ) {
+    this.network = network;
+    network.setAlarm((time: number, rates: FairRates) =>
+      queue.push(time, slots.take(RATES, 0, 0, rates, 0, 0)),
+    );
     this.slots = slots;
     this.queue = queue;
     this.tracer = tracer;
@@ -37,20 +45,16 @@ export class Departures {
   }
 
   /** Schedules a message's arrival if its last bit has left the link. Otherwise, checks again later. */
-  due(slot: number, now: number, connections: Connections): void {
-    const { slots, queue } = this;
+  due(slot: number, now: number): void {
+    const { slots, queue, network } = this;
     const departure = this.bySlot[slot] as Departure;
-    const { link, transmission, crossing, paced } = departure;
-    const finish = Math.max(
-      link.finishOf(transmission, now),
-      crossing?.link.finishOf(crossing, now) ?? 0,
-      paced?.link.finishOf(paced, now) ?? 0,
-    );
+    if (this.listens(slot, departure)) return;
+    const finish = departure.link.finishOf(departure.transmission, now);
     if (finish > now) {
       queue.push(finish, slot);
       return;
     }
-    let arrival = connections.arrivalOf(departure, now);
+    let arrival = (network.connections as Connections).arrivalOf(departure, now);
     this.bySlot[slot] = null;
     departure.connection.pending--;
     this.tracer?.lengthen(slots.ints[slot * INTS + TRACE], arrival - departure.expected);
@@ -59,7 +63,9 @@ export class Departures {
       arrival = Math.max(now, arrival + slots.reals[slot * REALS + FIRST_BIT]);
       this.nagle?.moved(slot, arrival);
       slots.setType(slot, MESSAGE);
-      slots.reals[slot * REALS + FIRST_BIT] = arrival - departure.seconds;
+      const seconds = Math.max(departure.seconds, now - (departure.transmission.startedAt ?? now));
+      network.longest = Math.max(network.longest, seconds);
+      slots.reals[slot * REALS + FIRST_BIT] = arrival - seconds;
     }
     queue.push(arrival, slot);
   }
@@ -68,6 +74,14 @@ export class Departures {
     this.slots.setType(slot, type);
     this.bySlot[slot] = departure;
     departure.connection.pending++;
-    this.queue.push(departure.link.finishOf(departure.transmission, time), slot);
+    if (!this.listens(slot, departure))
+      this.queue.push(departure.link.finishOf(departure.transmission, time), slot);
+  }
+
+  /** Waits for the end of a message that `FairRates` is still carrying. Returns false for any other message. */
+  private listens(slot: number, { transmission }: Departure): boolean {
+    if (transmission.listeners === null || !Number.isNaN(transmission.finishedAt)) return false;
+    transmission.listeners.push(() => this.due(slot, transmission.finishedAt));
+    return true;
   }
 }

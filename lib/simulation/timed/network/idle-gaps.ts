@@ -38,19 +38,11 @@ export class IdleGaps {
     return Math.max(0, left);
   }
 
-  /** Like `fill`, but leaves the idle time after `until` alone. */
-  fillBetween(since: number, until: number, seconds: number): number {
-    const { times, size } = this;
-    while (this.size > 0 && times[this.size - 1] > until) this.size -= 2;
-    const later = times.slice(this.size, size);
-    if (later[0] < until) {
-      later[0] = until;
-      times[this.size + 1] = until;
-      this.size += 2;
-    }
-    const left = this.fill(since, seconds);
-    for (const time of later) times[this.size++] = time;
-    return left;
+  list(): { readonly from: number; readonly to: number }[] {
+    return Array.from({ length: this.size / 2 }, (_, i) => ({
+      from: this.times[2 * i],
+      to: this.times[2 * i + 1],
+    }));
   }
 
   private forget(horizon: number): void {

@@ -4,9 +4,10 @@
  * A message of s bytes waits in the sender's FIFO egress queue and takes 8s / bandwidth to transmit. It then
  * travels for a one-way delay drawn from the link's distribution and enters the receiver's NIC. Ingress is
  * cut-through, so it adds no delay unless it is slower than the sender's NIC or busy with another message.
- * A message can use all of the time since its first bit in which that link was idle (see `IdleGaps`).
+ * A message can use all of the time since its first bit in which that link was idle (see `IdleGaps` and
+ * `BookedIngress`).
  * Clients have unlimited bandwidth. `Connections` adds links that are shared fairly, windows, and pacing.
- * `SiteLinks` adds the bandwidth between sites.
+ * `SiteLinks` adds the bandwidth between sites. Where several of these limits apply, `JointLimits` sets the rate.
  */
 
 import type { Distribution } from "../../../core/distributions.ts";
@@ -16,13 +17,16 @@ import type { RandomStream } from "../../../core/random/random.ts";
 import { longestRtt } from "../../../core/spec/longest-rtt.ts";
 import { realSite } from "../../../core/spec/real-sites.ts";
 import type { NetworkSpec, NodeMachine } from "../../../core/spec/system.ts";
-import { sharesLinks } from "../../../core/spec/tcp.ts";
+import { PACKET, sharesLinks, UNSPLIT_PACKETS } from "../../../core/spec/tcp.ts";
 import { BandwidthChanges } from "./bandwidth-changes.ts";
-import { ROUNDING, receiveAtChangingSpeed } from "./changing-ingress.ts";
+import { BookedIngress } from "./booked-ingress.ts";
 import { Connections } from "./connections.ts";
-import { HeldBytes, type Release } from "./held-bytes.ts";
+import type { Alarm } from "./fair-rates.ts";
 import { IdleGaps } from "./idle-gaps.ts";
-import { connectionKey, type Lane } from "./lanes.ts";
+import { FairJointLimits, FifoJointLimits } from "./joint-limits.ts";
+import type { Lane } from "./lanes.ts";
+import { LimitedPaths } from "./limited-paths.ts";
+import { ROUNDING } from "./limits.ts";
 import { LinkOrder } from "./link-order.ts";
 import { simpleDelays } from "./simple-delays.ts";
 import { SiteLinks } from "./site-links.ts";
@@ -30,6 +34,8 @@ import { SlowDelays } from "./slow-delays.ts";
 import { Traffic } from "./traffic.ts";
 
 const BITS_PER_BYTE = 8;
+/** A message of at most this many bytes passes an incoming link in one piece, however slowly it arrives. */
+const ONE_PIECE = UNSPLIT_PACKETS * PACKET;
 
 /** The distribution of the extra software delay on each message between nodes, with its random stream. */
 interface SoftwareDelay {
@@ -46,7 +52,7 @@ interface PerNodeNics {
 export class Network {
   readonly nodes: number;
   readonly endpoints: number;
-  /** Busy seconds of each endpoint's NIC, by direction. `sentUntil` corrects the egress under a fault. */
+  /** Busy seconds of each endpoint's NIC, by direction. `sentUntil` allows for bytes that another limit holds back. */
   readonly egressBusy: Float64Array;
   readonly ingressBusy: Float64Array;
   /**
@@ -110,12 +116,9 @@ export class Network {
   private readonly random: RandomStream;
   /** Null unless traffic has a price, or a metric asks for it. */
   traffic: Traffic | null = null;
-  /** By node. Null unless a fault changes a bandwidth. */
+  /** By node. Null until a fault or `paths` needs them. */
   changes: (BandwidthChanges | undefined)[] | null = null;
-  /** By node. Null unless a fault changes a bandwidth, and windows or links between sites can hold bytes back. */
-  held: (HeldBytes | undefined)[] | null = null;
-  /** True if the connections of a node share its outgoing link equally. */
-  private readonly isShared: boolean;
+  readonly paths: LimitedPaths;
   /** Seconds by which messages arrived too early, because they were queued before their link's fault was known. */
   sparedSeconds = 0;
   /** Extra software delay added to each message between nodes. The delay occupies no resource. */
@@ -126,6 +129,8 @@ export class Network {
   private readonly perPacket: number;
   /** The idle periods of each node's incoming link. Empty if no such link is limited. */
   readonly gaps: readonly IdleGaps[];
+  /** By node. Null until an incoming link needs more than its `gaps`. */
+  private incoming: (BookedIngress | undefined)[] | null = null;
   /** The longest transmission so far, in seconds. No message can use a gap that is older than this. */
   longest = -0;
 
@@ -158,8 +163,9 @@ export class Network {
     const isHeld = spec.pacing === "bbr" || spec.transport === "tcp";
     this.siteLinks = spec.siteLinks === undefined ? null : new SiteLinks(spec, spec.siteLinks, this.siteOf);
     const hasLimit = spec.egress !== null || this.perNode !== null || this.siteLinks !== null;
-    this.isShared = sharesLinks(spec) && hasLimit;
-    this.connections = isHeld || this.isShared ? new Connections(spec, this, rttBound(spec), random) : null;
+    const isShared = sharesLinks(spec) && hasLimit;
+    this.connections = isHeld || isShared ? new Connections(spec, this, rttBound(spec), random) : null;
+    this.paths = new LimitedPaths(this, isShared);
     this.limited = hasLimit || spec.ingress !== null || isHeld;
     this.ingressLimited = spec.ingress !== null || this.perNode !== null;
     this.gaps = this.ingressLimited ? spec.placement.map(() => new IdleGaps()) : [];
@@ -183,45 +189,45 @@ export class Network {
     return this.secondsPerByte(node) + this.ingressPerByte > 0;
   }
 
+  /** Sets the function that schedules the changes of rates on fair links. */
+  setAlarm(alarm: Alarm): void {
+    const { joint } = this.paths;
+    if (joint instanceof FairJointLimits) joint.alarm = alarm;
+  }
+
   /**
-   * Multiplies a node's bandwidth from each start to the next end. Messages that are already queued keep their
-   * arrival times, so the later ones wait for the time that they would have needed.
+   * Multiplies a node's bandwidth from each start to the next end. Messages whose arrival is already scheduled keep
+   * it, so the later ones wait for the time that they would have needed.
    */
   scaleBandwidth(node: number, factor: number, times: Iterable<number>, now: number): void {
-    this.changes ??= [];
-    const changes = this.changes[node] ?? new BandwidthChanges();
-    this.changes[node] = changes;
-    const queuedUntil = this.egressFree[node];
-    const busyBefore = this.egressBusy[node] - Math.max(0, queuedUntil - now);
-    const links = [
-      [this.egressFree, this.egressBusy],
-      [this.ingressFree, this.ingressBusy],
-    ];
-    const backlogs = links.map(([free]) => changes.carried(now, free[node]));
+    const { joint } = this.paths;
+    const changes = this.changesOf(node);
+    const outgoing = changes.carried(now, this.egressFree[node]);
+    const incoming = changes.carried(now, this.ingressFree[node]);
+    const held = (joint.useAt(node, now)?.queued ?? 0) * this.secondsPerByte(node);
     changes.add(factor, times, now);
-    for (const [i, [free, busy]] of links.entries()) {
-      const owed = backlogs[i] > 0 ? Math.max(0, now + changes.stretch(now, backlogs[i]) - free[node]) : 0;
-      free[node] += owed;
-      busy[node] += owed;
-      this.sparedSeconds += owed;
-    }
-    const { connections, siteLinks } = this;
-    const known = this.held?.[node];
-    if (known !== undefined) known.extend(queuedUntil, this.egressFree[node]);
-    else if (this.secondsPerByte(node) > 0 && (siteLinks !== null || connections?.hasWindows)) {
-      const added = new HeldBytes(changes, this.isShared, busyBefore);
-      added.inherit(now, this.egressFree[node]);
-      this.held ??= [];
-      this.held[node] = added;
-    }
-    const held = Math.max(connections?.bytesAfter(node, now) ?? 0, siteLinks?.bytesAfter(node, now) ?? 0);
-    if (held === 0) return;
-    const due = Math.max(
-      this.egressFree[node],
-      connections?.windowFree[node] ?? 0,
-      siteLinks?.free[node] ?? 0,
-    );
-    this.sparedSeconds += Math.max(0, now + changes.stretch(now, held * this.secondsPerByte(node)) - due);
+    this.connections?.speedUp(node, changes.topSpeed);
+    const lateBy = (work: number, due: number): number =>
+      work > 0 ? Math.max(0, now + changes.stretch(now, work) - due) : 0;
+    const owedOut = lateBy(outgoing, this.egressFree[node]);
+    const owedIn = lateBy(incoming, this.ingressFree[node]);
+    this.egressFree[node] += owedOut;
+    this.egressBusy[node] += owedOut;
+    this.ingressFree[node] += owedIn;
+    this.ingressBusy[node] += owedIn;
+    const link = this.incoming?.[node];
+    if (owedIn > 0) link?.fill(link.free, this.ingressFree[node]);
+    if (!joint.covers(node)) this.sparedSeconds += owedOut;
+    else if (joint instanceof FairJointLimits) joint.replan(node, now);
+    else this.sparedSeconds += Math.max(owedOut, lateBy(held, joint.freeAt(node)));
+    this.sparedSeconds += owedIn;
+  }
+
+  /** Returns the speeds of a node's link over time. */
+  changesOf(node: number): BandwidthChanges {
+    this.changes ??= [];
+    this.changes[node] ??= new BandwidthChanges();
+    return this.changes[node];
   }
 
   /** Returns the seconds that a node's outgoing link takes per byte, or 0 if it is unlimited. */
@@ -279,24 +285,13 @@ export class Network {
       this.egressWait = 0;
     }
     const { connections } = this;
-    const held = this.held?.[from];
-    const isTracked =
-      connections !== null && from < this.nodes && (connections.tracks(from, bytes) || held !== undefined);
-    if (isTracked) {
-      left = connections.send(from, to, bytes, time, transmission, left, usual, lane);
-      this.egressWait = Math.max(0, left - time - transmission);
-    }
-    if (this.siteLinks !== null) {
-      left = this.crossSites(this.siteLinks, from, to, bytes, time, left, transmission, lane);
-      transmission = this.transmission;
-    }
-    if (held !== undefined) {
-      const release = this.releaseOf(from, to, bytes, time, lane);
-      left = Math.max(left, held.send(connectionKey(to, lane), time, usual, release));
-      // A faster link does not shorten a message that its window spreads out.
-      transmission = Math.max(transmission, Math.min(usual, release.seconds - release.lead));
-      this.longest = Math.max(this.longest, transmission);
-      connections?.crossOwnLink(from, held.latest, left, transmission);
+    const isTracked = connections !== null && from < this.nodes && connections.tracks(from, bytes);
+    if (isTracked || this.siteLinks !== null) {
+      const connection = isTracked ? connections.release(from, to, bytes, time, lane) : null;
+      const { paths } = this;
+      left = paths.send(connection, from, to, bytes, time, left, transmission, usual, lane);
+      transmission = paths.transmission;
+      this.longest = Math.max(this.longest, transmission, paths.backlogEnd - time);
       this.egressWait = Math.max(0, left - time - transmission);
     }
     const link = this.linkOf(from, to);
@@ -320,55 +315,9 @@ export class Network {
     return arrival;
   }
 
-  /** Returns how its window and the link between sites release the latest message. */
-  private releaseOf(from: number, to: number, bytes: number, time: number, lane: Lane): Release {
-    const release: Release = this.connections?.releaseOfLatest(time) ?? { end: time, seconds: 0, lead: 0 };
-    const seconds = this.wireBytes(bytes) * (this.siteLinks?.secondsPerByte(from, to) ?? 0);
-    if (seconds > 0) {
-      const links = this.siteLinks as SiteLinks;
-      if (links.crossed >= release.end && seconds >= release.seconds)
-        release.unused = links.idleBetween(from, to, lane, time, links.crossed - seconds);
-      release.end = Math.max(release.end, links.crossed);
-      release.seconds = Math.max(release.seconds, seconds);
-    }
-    return release;
-  }
-
   private orderOfSecond(): LinkOrder {
     this.secondOrder ??= new LinkOrder(this.endpoints);
     return this.secondOrder;
-  }
-
-  /**
-   * Passes a message through the link between two sites, and returns when its last bit is expected to leave.
-   *
-   * @param left when the last bit leaves the sender's own link
-   * @param own the message's transmission time on that link
-   */
-  private crossSites(
-    links: SiteLinks,
-    from: number,
-    to: number,
-    bytes: number,
-    time: number,
-    left: number,
-    own: number,
-    lane: Lane,
-  ): number {
-    const perByte = links.secondsPerByte(from, to);
-    const seconds = this.wireBytes(bytes) * perByte;
-    this.transmission = Math.max(own, seconds);
-    if (perByte === 0) return left;
-    const connections = from < this.nodes ? this.connections : null;
-    // On a link that is shared fairly, the first bit does not wait for other connections.
-    const turn = own > 0 && !connections?.latest ? this.egressFree[from] - own : time;
-    // Held bytes do not fill a slowed link, so `HeldBytes` decides how much longer the message waits for it.
-    const start = Math.min(turn, Math.max(time, this.held?.[from]?.usualFree ?? turn));
-    const crossed = Math.max(left, links.send(from, to, start, seconds, lane));
-    connections?.crossSites(from, links.latest, crossed, this.transmission);
-    this.longest = Math.max(this.longest, seconds);
-    this.egressWait = Math.max(0, crossed - time - this.transmission);
-    return crossed;
   }
 
   /** Declares that no future send is earlier than `now`. */
@@ -376,7 +325,9 @@ export class Network {
     this.order?.pass(now);
     this.secondOrder?.pass(now);
     for (const link of this.siteLinks?.links.values() ?? []) link.pass(now);
-    for (const held of this.held ?? []) held?.pass(now);
+    const { joint } = this.paths;
+    if (joint instanceof FifoJointLimits) joint.pass(now);
+    for (const link of this.incoming ?? []) link?.forget(now - this.longest);
   }
 
   /**
@@ -385,8 +336,8 @@ export class Network {
    * that the NIC idles between those messages as much as it has so far.
    */
   sentUntil(time: number, node: number, cpuFree: number, cpuBusy: number): number {
-    const held = this.held?.[node];
-    if (held !== undefined) return held.busyUntil(time);
+    const use = this.paths.joint.useAt(node, time);
+    if (use) return use.busy;
     const [free, busy] = [this.egressFree[node], this.egressBusy[node]];
     if (free <= time) return busy;
     const ahead = Math.max(0, Math.min(free, cpuFree) - time);
@@ -398,6 +349,11 @@ export class Network {
   private wireBytes(bytes: number): number {
     if (this.packet === 0) return bytes;
     return bytes + this.perPacket * Math.max(1, Math.ceil(bytes / this.packet));
+  }
+
+  /** Returns the bytes that a message takes on the sender's link. */
+  sentBytes(_from: number, _to: number, bytes: number): number {
+    return this.wireBytes(bytes);
   }
 
   /** Fast version of `send` for networks with unlimited bandwidth and no ordering to enforce. */
@@ -455,14 +411,20 @@ export class Network {
     if (this.traffic !== null && to < this.nodes) this.traffic.receive(to, bytes, this.wireBytes(bytes));
     const perByte = this.perNode === null ? this.ingressPerByte : this.perNode.ingress[to];
     if (perByte === 0 || to >= this.nodes) return lastBit;
-    const time = this.wireBytes(bytes) * perByte;
     const changes = this.changes?.[to];
-    if (changes !== undefined) return receiveAtChangingSpeed(this, to, time, firstBit, lastBit, changes);
+    const usual = this.wireBytes(bytes) * perByte;
+    const time = changes === undefined ? usual : usual / changes.speedAt(firstBit);
     const free = this.ingressFree[to];
+    const horizon = lastBit - this.longest;
+    if (
+      this.incoming?.[to] !== undefined ||
+      (bytes > ONE_PIECE && lastBit - firstBit > time + ROUNDING && firstBit > horizon - ROUNDING) ||
+      (changes !== undefined && changes.steadyUntil(firstBit) < Math.max(free, lastBit) + time)
+    )
+      return this.receiveBooked(to, this.wireBytes(bytes), perByte, firstBit, lastBit);
     const start = free > firstBit ? free : firstBit;
     const rest = free > firstBit ? this.gaps[to].fill(firstBit, time) : time;
     const passed = start + rest;
-    const horizon = lastBit - this.longest;
     // A slower sender leaves part of the link idle. A message that waited for a paused process does not.
     const isSlower = passed < lastBit - ROUNDING && firstBit > horizon - ROUNDING;
     const idleUntil = isSlower ? lastBit - rest : start;
@@ -471,6 +433,23 @@ export class Network {
     this.ingressFree[to] = done;
     this.ingressBusy[to] += time;
     return done;
+  }
+
+  private receiveBooked(
+    to: number,
+    bytes: number,
+    perByte: number,
+    firstBit: number,
+    lastBit: number,
+  ): number {
+    const { ingressFree } = this;
+    this.incoming ??= [];
+    this.incoming[to] ??= new BookedIngress(perByte, this.changesOf(to), this.gaps[to], ingressFree[to]);
+    const link = this.incoming[to];
+    const { booked } = link;
+    ingressFree[to] = Math.max(ingressFree[to], link.receive(bytes, firstBit, lastBit, this.longest));
+    this.ingressBusy[to] += link.booked - booked;
+    return ingressFree[to];
   }
 }
 

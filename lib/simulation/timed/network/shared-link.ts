@@ -14,6 +14,17 @@ export interface Transmission {
   /** When the last bit left, or NaN while the message is still being sent. */
   finishedAt: number;
   next: Transmission | null;
+  /** When the first bit left. Present only on a link between sites. */
+  startedAt?: number;
+  /** Null unless `FairRates` carries the message. It then calls these functions when the last bit leaves. */
+  listeners: (() => void)[] | null;
+}
+
+/** A message that has yet to leave, with the seconds that the link would normally need for the rest of it. */
+export interface Unfinished {
+  readonly connection: number;
+  readonly message: Transmission;
+  readonly seconds: number;
 }
 
 /** The unfinished messages of one connection, as a linked list. */
@@ -29,7 +40,8 @@ const SHORTEST = 1e-9;
 export class SharedLink {
   /** Undefined unless a fault changes the bandwidth. */
   changes: BandwidthChanges | undefined = undefined;
-  private time = 0;
+  /** The time up to which the link has transmitted. */
+  time = 0;
   /** Seconds of the link that a connection has received if it has been sending since the link was last idle. */
   private virtualTime = 0;
   private readonly backlogs: Backlog[] = [];
@@ -39,7 +51,7 @@ export class SharedLink {
     this.advance(time);
     const backlog = this.backlogs.find((one) => one.connection === connection);
     const tag = (backlog?.last.tag ?? this.virtualTime) + Math.max(SHORTEST, seconds);
-    const added: Transmission = { tag, finishedAt: Number.NaN, next: null };
+    const added: Transmission = { tag, finishedAt: Number.NaN, next: null, listeners: null };
     if (backlog === undefined) this.backlogs.push({ connection, first: added, last: added });
     else {
       backlog.last.next = added;
@@ -68,6 +80,19 @@ export class SharedLink {
   isBusyAt(time: number): boolean {
     if (this.backlogs.length > 0) this.advance(time);
     return this.backlogs.length > 0;
+  }
+
+  /** Removes and returns the unfinished messages, in the order of each connection. */
+  drain(): Unfinished[] {
+    const unfinished: Unfinished[] = [];
+    for (const { connection, first } of this.backlogs.splice(0)) {
+      let done = this.virtualTime;
+      for (let message: Transmission | null = first; message !== null; message = message.next) {
+        unfinished.push({ connection, message, seconds: Math.max(0, message.tag - done) });
+        done = message.tag;
+      }
+    }
+    return unfinished;
   }
 
   /** Removes a backlog. Unlike `splice`, this allocates nothing. */

@@ -1,24 +1,11 @@
 /**
  * The links between sites, if they have a bandwidth.
  *
- * A message occupies such a link from the time at which its first bit leaves the sender, and has left once both
- * this link and the sender's own have carried it. The slower of the two therefore decides, as with packets.
+ * Each link books whole messages in turn, from the time at which their first bit leaves the sender. The bookings give
+ * its load and its backlog, and a FIFO link delivers no message before its booking ends. `JointLimits` sets the rates.
  */
 import type { NetworkSpec, SiteLinksSpec } from "../../../core/spec/system.ts";
-import { sharesLinks } from "../../../core/spec/tcp.ts";
-import type { BandwidthChanges } from "./bandwidth-changes.ts";
-import { connectionKey, LANES, type Lane } from "./lanes.ts";
-import { SharedLink, type Transmission } from "./shared-link.ts";
-
-/** A message on a link whose connections are interleaved. */
-export interface Crossing {
-  readonly link: SiteLink;
-  readonly connection: number;
-  readonly start: number;
-  readonly seconds: number;
-  /** Null until the simulation has reached `start`. */
-  transmission: Transmission | null;
-}
+import { connectionKey, type Lane } from "./lanes.ts";
 
 /**
  * One direction of a link. Handlers run ahead of the event clock, so a busy node can book the link for a later time
@@ -26,63 +13,37 @@ export interface Crossing {
  */
 export class SiteLink {
   readonly label: string;
+  /** The seconds that a byte takes. */
+  readonly perByte: number;
   busy = 0;
   /** When the last booking ends. */
   free = 0;
   /** The idle periods before `free` that a message can still use, in order. */
   private gaps: { readonly from: number; to: number }[] = [];
-  private readonly shared = new SharedLink();
-  private readonly changes: BandwidthChanges | undefined;
-  /** The interleaved messages that have not started, in the order in which they will. */
-  private readonly waiting: Crossing[] = [];
 
-  constructor(label: string, changes?: BandwidthChanges) {
+  constructor(label: string, perByte: number) {
     this.label = label;
-    this.changes = changes;
+    this.perByte = perByte;
   }
 
   /** Books the earliest `seconds` of idle time from `start` on, and returns when they end. */
   book(start: number, seconds: number): number {
-    const { gaps, changes } = this;
+    const { gaps } = this;
     this.busy += seconds;
     let left = seconds;
     for (let at = firstAfter(gaps, start, (gap) => gap.to); at < gaps.length; ) {
       const { from, to } = gaps[at];
       const begin = Math.max(from, start);
-      const end = begin + (changes?.stretch(begin, left) ?? left);
+      const end = begin + left;
       if (from < start) gaps[at++].to = start;
       else gaps.splice(at, 1);
       if (end < to) gaps.splice(at, 0, { from: end, to });
-      const rest = end <= to ? 0 : (changes?.carried(to, end) ?? end - to);
-      if (changes !== undefined) this.busy += Math.min(end, to) - begin - (left - rest);
       if (end <= to) return end;
-      left = rest;
+      left = end - to;
     }
     if (start > this.free) gaps.push({ from: this.free, to: start });
-    this.free = Math.max(this.free, start);
-    const stretched = changes?.stretch(this.free, left) ?? left;
-    this.busy += stretched - left;
-    this.free += stretched;
+    this.free = Math.max(this.free, start) + left;
     return this.free;
-  }
-
-  /** Returns the idle seconds between two times. Stops counting once there are `enough`. */
-  idleBetween(start: number, end: number, enough: number): number {
-    const { gaps } = this;
-    let idle = Math.max(0, end - Math.max(start, this.free));
-    for (let at = firstAfter(gaps, start, (gap) => gap.to); idle < enough && gaps[at]?.from < end; at++)
-      idle += Math.min(gaps[at].to, end) - Math.max(gaps[at].from, start);
-    return idle;
-  }
-
-  /** Returns the seconds that the link would normally need for the bytes that are booked after `time`. */
-  workAfter(time: number): number {
-    const work = (from: number, to: number): number =>
-      this.changes?.carried(from, to) ?? Math.max(0, to - from);
-    return this.gaps.reduce(
-      (left, { from, to }) => left - work(Math.max(from, time), to),
-      work(time, this.free),
-    );
   }
 
   /** Returns the seconds that are booked after `time`. */
@@ -94,22 +55,6 @@ export class SiteLink {
   /** Declares that no message will start before `now`. */
   pass(now: number): void {
     this.gaps = this.gaps.filter(({ to }) => to > now);
-  }
-
-  interleave(connection: number, start: number, seconds: number): Crossing {
-    const added: Crossing = { link: this, connection, start, seconds, transmission: null };
-    const at = firstAfter(this.waiting, start, (one) => one.start);
-    this.waiting.splice(at, 0, added);
-    return added;
-  }
-
-  /** Returns when an interleaved message's last bit leaves. A result after `now` is a lower bound. */
-  finishOf(crossing: Crossing, now: number): number {
-    const { waiting, shared } = this;
-    const started = firstAfter(waiting, now, (one) => one.start);
-    for (const one of waiting.splice(0, started))
-      one.transmission = shared.start(one.connection, one.seconds, one.start);
-    return crossing.transmission === null ? crossing.start : shared.finishOf(crossing.transmission, now);
   }
 }
 
@@ -125,15 +70,13 @@ function firstAfter<Item>(items: readonly Item[], time: number, timeOf: (item: I
 }
 
 /** The traffic of one connection. */
-interface Route {
+export interface Route {
   readonly link: SiteLink;
   readonly from: number;
-  readonly to: number;
   /** The time that it has booked on the link. */
   busy: number;
-  /** When its latest message starts, and when that message would end if the link carried nothing else. */
+  /** When its latest message starts. */
   start: number;
-  end: number;
 }
 
 export class SiteLinks {
@@ -141,12 +84,6 @@ export class SiteLinks {
   readonly links = new Map<string, SiteLink>();
   /** By endpoint: when all of its messages are expected to have crossed their links. */
   readonly free: Float64Array;
-  /** Whether the connections between nodes share a link equally, instead of sending whole messages in turn. */
-  readonly isFair: boolean;
-  /** The message that was sent last, or null if the time at which it leaves is final. */
-  latest: Crossing | null = null;
-  /** The result of the last `send`. */
-  crossed = 0;
   private readonly routes = new Map<number, Route>();
   private readonly spec: SiteLinksSpec;
   private readonly nodes: number;
@@ -162,7 +99,6 @@ export class SiteLinks {
     this.rows = Array.from(siteOf, (site) => origins[site]);
     this.names = this.rows.map((row) => network.sites[origins.indexOf(row)]);
     this.free = new Float64Array(siteOf.length);
-    this.isFair = spec.sharing === "shared" && sharesLinks(network);
   }
 
   /** Returns the seconds that a byte takes between two endpoints' sites, or 0 if there is no limit. */
@@ -171,52 +107,36 @@ export class SiteLinks {
     return bandwidth ? 8 / bandwidth : 0;
   }
 
-  /** Sends a message that takes `seconds` on an idle link. Returns when it leaves, or a lower bound (see `latest`). */
-  send(from: number, to: number, start: number, seconds: number, lane: Lane): number {
+  /** Returns the same number for all endpoints that send over the same links. */
+  groupOf(endpoint: number): number {
+    return this.spec.sharing === "shared" ? this.rows[endpoint] : endpoint;
+  }
+
+  /** Returns the route of a connection, or null if no link between sites limits it. */
+  routeOf(from: number, to: number, lane: Lane): Route | null {
+    if (this.secondsPerByte(from, to) === 0) return null;
     const connection = connectionKey(from * this.rows.length + to, lane);
-    const route = this.routes.get(connection) ?? {
-      link: this.linkOf(from, to, lane),
-      from,
-      to,
-      busy: 0,
-      start: 0,
-      end: 0,
-    };
+    const known = this.routes.get(connection);
+    if (known !== undefined) return known;
+    const route: Route = { link: this.linkOf(from, to, lane), from, busy: 0, start: 0 };
     this.routes.set(connection, route);
+    return route;
+  }
+
+  /** Books a message that takes `seconds` on an idle link, and returns when the booking ends. */
+  book(route: Route, start: number, seconds: number): number {
     route.busy += seconds;
     route.start = Math.max(route.start, start);
-    route.end = Math.max(route.end, route.start) + seconds;
-    const inTurn = route.link.book(route.start, seconds);
-    this.free[from] = Math.max(this.free[from], inTurn);
-    const crossing = this.isFair ? route.link.interleave(connection, route.start, seconds) : null;
-    // The messages of clients slow the others, but nothing corrects their own arrival times later.
-    this.latest = from < this.nodes && to < this.nodes ? crossing : null;
-    this.crossed = this.latest === null ? inTurn : route.end;
-    return this.crossed;
-  }
-
-  /** Returns the seconds for which the link between two endpoints is idle between two times. */
-  idleBetween(from: number, to: number, lane: Lane, start: number, end: number): number {
-    return end > start ? this.linkOf(from, to, lane).idleBetween(start, end, end - start) : 0;
-  }
-
-  /** Estimates the bytes of a node that have yet to cross their links at `time`. */
-  bytesAfter(from: number, time: number): number {
-    let bytes = 0;
-    for (const to of this.rows.keys())
-      for (const lane of LANES) {
-        const route = this.routes.get(connectionKey(from * this.rows.length + to, lane));
-        if (route !== undefined) bytes += Math.max(0, route.end - time) / this.secondsPerByte(from, to);
-      }
-    return bytes;
+    const end = route.link.book(route.start, seconds);
+    this.free[route.from] = Math.max(this.free[route.from], end);
+    return end;
   }
 
   /** Returns each sender's bytes that have not crossed by `time`. A link's backlog is divided like its traffic. */
   queuedBytes(time: number): Float64Array {
     const queued = new Float64Array(this.rows.length);
-    for (const { link, from, to, busy } of this.routes.values())
-      if (busy > 0)
-        queued[from] += ((busy / link.busy) * link.bookedAfter(time)) / this.secondsPerByte(from, to);
+    for (const { link, from, busy } of this.routes.values())
+      if (busy > 0) queued[from] += ((busy / link.busy) * link.bookedAfter(time)) / link.perByte;
     return queued;
   }
 
@@ -228,7 +148,9 @@ export class SiteLinks {
     );
     const key = isShared ? `${rows[from]} ${rows[to]}` : `${from} ${to} ${lane}`;
     const kind = isShared || lane === 0 ? "link" : "second connection";
-    const link = this.links.get(key) ?? new SiteLink(`${kind} from ${source} to ${target}`);
+    const link =
+      this.links.get(key) ??
+      new SiteLink(`${kind} from ${source} to ${target}`, this.secondsPerByte(from, to));
     this.links.set(key, link);
     return link;
   }

@@ -5,18 +5,31 @@
  * The window follows Reno (RFC 5681), and shrinks while the connection is nearly idle (RFC 2861). BBR keeps its window
  * after losses and idle periods.
  *
- * Leaves out: handshakes, the bytes of acknowledgments and retransmissions, and retransmission timeouts. Every
- * loss is repaired in one round trip.
+ * Leaves out: handshakes, the bytes of acknowledgments, and retransmission timeouts. Every loss is repaired in one
+ * round trip.
  */
 import type { RandomStream } from "../../../core/random/random.ts";
 import type { NetworkSpec } from "../../../core/spec/system.ts";
 import { INITIAL_WINDOW, PACKET, windowOf } from "../../../core/spec/tcp.ts";
+import { Bucket, type Part } from "./limits.ts";
 
 /** Linux's retransmission timeout exceeds the round-trip time by at least this many seconds. */
 const MIN_TIMEOUT = 0.2;
 
 /** Bytes that are sent within this fraction of a round trip form one burst. This bounds the cost of a send. */
 const BURST_SPAN = 1 / 32;
+
+/** A message is split where its window has grown or shrunk by this factor. */
+const STAGE_FACTOR = 1.25;
+
+/** The bytes of a message that are sent while the window has about the same size. */
+interface Stage {
+  readonly start: number;
+  readonly size: number;
+  bytes: number;
+  /** The seconds that these bytes take at one window per round trip. */
+  seconds: number;
+}
 
 interface Burst {
   readonly sentAt: number;
@@ -30,6 +43,11 @@ export class TcpWindow {
   repair = 0;
   /** The seconds that the latest message takes at one window per round trip. */
   seconds = 0;
+  /** The limit that remains if a link delays the bytes beyond the times in this schedule. */
+  readonly bucket: Bucket;
+  /** The latest message's stages, and its bytes. */
+  private stages: Stage[] = [];
+  private bytes = 0;
   private readonly unacknowledged: Burst[] = [];
   private inFlight = 0;
   private roundStart = Number.NEGATIVE_INFINITY;
@@ -55,6 +73,7 @@ export class TcpWindow {
     this.spec = spec;
     this.rtt = rtt;
     this.random = random;
+    this.bucket = new Bucket(rtt);
     this.limit = windowOf(spec);
     this.packet = spec.framing?.payload ?? PACKET;
     // Under loss, Reno begins at its mean window of √(3/2p) packets. It would take many losses to get there.
@@ -71,6 +90,7 @@ export class TcpWindow {
     let left = Math.max(1, Math.ceil(bytes));
     this.free = Math.max(this.free, time);
     this.seconds = 0;
+    this.bytes = left;
     while (left > 0) {
       if (at >= this.roundStart + rtt) this.startRound(at);
       while (unacknowledged.length > 0 && unacknowledged[0].sentAt + rtt <= at)
@@ -90,9 +110,16 @@ export class TcpWindow {
     return Math.max(0, this.busy - Math.max(0, this.free - time));
   }
 
-  /** Estimates the bytes that still wait for the window at `time`. */
-  bytesAfter(time: number): number {
-    return (Math.max(0, this.last.sentAt - time) * this.size) / this.rtt;
+  /** Splits the latest message, which has `onWire` bytes with its headers. No part starts before `start`. */
+  partsOf(onWire: number, start: number): Part[] {
+    return this.stages.map((stage) => {
+      const bytes = (onWire * stage.bytes) / this.bytes;
+      return {
+        start: Math.max(start, stage.start),
+        bytes,
+        rate: bytes > 0 ? bytes / stage.seconds : Number.POSITIVE_INFINITY,
+      };
+    });
   }
 
   private carry(bytes: number, packets: number, time: number): void {
@@ -101,6 +128,7 @@ export class TcpWindow {
       this.unacknowledged.push(this.last);
     }
     const work = (this.rtt * bytes) / this.size;
+    this.addToStage(bytes, work, time);
     this.seconds += work;
     this.busy += work;
     this.free += work;
@@ -113,6 +141,18 @@ export class TcpWindow {
     this.repair = this.rtt;
     this.roundHasLoss = true;
     this.packetsToLoss = this.drawPacketsToLoss();
+  }
+
+  private addToStage(bytes: number, seconds: number, time: number): void {
+    const { stages, size } = this;
+    const stage = this.seconds === 0 ? null : stages[stages.length - 1];
+    if (stage === null) this.stages = [{ start: time, size, bytes, seconds }];
+    else if (Math.max(size / stage.size, stage.size / size) >= STAGE_FACTOR)
+      stages.push({ start: time, size, bytes, seconds });
+    else {
+      stage.bytes += bytes;
+      stage.seconds += seconds;
+    }
   }
 
   private drawPacketsToLoss(): number {

@@ -76,6 +76,11 @@ export class Traffic {
     this.add(this.counts.received, to, size, onWire);
   }
 
+  /** Returns the bytes that were handed to an endpoint's link. */
+  offeredBy(endpoint: number): number {
+    return this.counts.sent.bytes[endpoint];
+  }
+
   /**
    * Returns the totals since the start of the run.
    *
