@@ -87,6 +87,20 @@ slow("a formula for bytes that differs is said to omit the packet headers", asyn
   assert.ok(rows[0].predictions[0].notRepresented.includes("framing"));
 });
 
+slow("resent packets count as sent and take the link's time, but are received once", async () => {
+  const tcp = { nodes: 2, payload: "14 kB", rate: 20, transport: "tcp", bandwidth: "10 Mbit/s" };
+  const measure = ["sentBytesPerOperation", "receivedBytesPerOperation(node=1)", "utilization"];
+  const { rows } = await study(scenario("primary-backup", { ...tcp, arrivals: "deterministic" }))
+    .sweep({ packetLoss: [0, 0.1] })
+    .run({ ...RUN, measure });
+  const [sent, received, busy] = measure.map(
+    (name) => Number(rows[1].measures[name]?.mean) / Number(rows[0].measures[name]?.mean),
+  );
+  assertNear(sent, 1 / 0.9);
+  assertNear(received, 1);
+  assertNear(busy, 1 / 0.9);
+});
+
 slow("a write is copied to each follower, and once more if a follower forwards it", async () => {
   const measure = [
     "bytesPerOperation",

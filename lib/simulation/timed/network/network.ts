@@ -127,6 +127,8 @@ export class Network {
   private readonly packet: number;
   /** Header bytes per packet. */
   private readonly perPacket: number;
+  /** The mean number of times that a packet is sent until it is not lost. */
+  private readonly copies: number;
   /** The idle periods of each node's incoming link. Empty if no such link is limited. */
   readonly gaps: readonly IdleGaps[];
   /** By node. Null until an incoming link needs more than its `gaps`. */
@@ -149,6 +151,7 @@ export class Network {
     this.software = software;
     this.packet = spec.framing?.payload ?? 0;
     this.perPacket = spec.framing?.overhead ?? 0;
+    this.copies = 1 / (1 - (spec.packetLoss ?? 0));
     this.nodes = spec.placement.length;
     this.endpoints = this.nodes + places.length;
     this.oneWay = spec.oneWay;
@@ -265,8 +268,10 @@ export class Network {
    *   messages behind it.
    */
   send(from: number, to: number, bytes: number, time: number, extra = 0, lane: Lane = 0): number {
-    if (this.traffic !== null)
-      this.traffic.send(from, to, this.linkOf(from, to), bytes, this.wireBytes(bytes));
+    if (this.traffic !== null) {
+      const payload = bytes * this.copiesBetween(from, to);
+      this.traffic.send(from, to, this.linkOf(from, to), payload, this.sentBytes(from, to, bytes));
+    }
     let left = time;
     let transmission = 0;
     const perByte = this.secondsPerByte(from);
@@ -274,7 +279,7 @@ export class Network {
     if (perByte > 0 && from < this.nodes) {
       const free = this.egressFree[from];
       if (free > left) left = free;
-      usual = this.wireBytes(bytes) * perByte;
+      usual = this.sentBytes(from, to, bytes) * perByte;
       transmission = this.changes?.[from]?.stretch(left, usual) ?? usual;
       if (transmission > this.longest) this.longest = transmission;
       this.egressWait = left - time;
@@ -351,9 +356,14 @@ export class Network {
     return bytes + this.perPacket * Math.max(1, Math.ceil(bytes / this.packet));
   }
 
-  /** Returns the bytes that a message takes on the sender's link. */
-  sentBytes(_from: number, _to: number, bytes: number): number {
-    return this.wireBytes(bytes);
+  /** Returns the bytes that a message takes on the sender's link, including packet headers and resent packets. */
+  sentBytes(from: number, to: number, bytes: number): number {
+    return this.wireBytes(bytes) * this.copiesBetween(from, to);
+  }
+
+  /** Returns how often a packet is sent on average. Only those between nodes can be lost. */
+  private copiesBetween(from: number, to: number): number {
+    return this.copies !== 1 && from < this.nodes && to < this.nodes ? this.copies : 1;
   }
 
   /** Fast version of `send` for networks with unlimited bandwidth and no ordering to enforce. */
