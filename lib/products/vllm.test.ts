@@ -7,9 +7,11 @@ import { servingResults } from "../input/benchmarks/vllm-benchmark.ts";
 import { sampleFiles } from "../input/sample-files.fixture.ts";
 import { idleSettings } from "../protocols/idle-settings.ts";
 import { fitFiles } from "../scenario/fit.ts";
+import { scenario } from "../scenario/scenario.ts";
 import { readSystem } from "../scenario/systems.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { slow } from "../slow.fixture.ts";
+import { study } from "../study/study.ts";
 import { products } from "./system.ts";
 
 const write = sampleFiles();
@@ -161,3 +163,26 @@ test("prefix caching can be turned off without shared prefixes, because it also 
   ];
   for (const { system } of systems) assert.deepEqual(idleSettings(system, workload.poisson(1), false), []);
 });
+
+slow(
+  "150 prefixes that would all fit hit in 70% of the requests, because other tokens push them out",
+  async () => {
+    const settings = {
+      servers: 1,
+      prefixes: 150,
+      prefixTokens: 2000,
+      rate: 1,
+      operations: 1500,
+      warmUp: 1000,
+    };
+    const result = await study(scenario("vllm", settings)).run({
+      seed: 1,
+      runs: 2,
+      workers: 1,
+      measure: "prefixHits",
+    });
+    // A replay of vLLM's queue of blocks gives 70.2%, and Che's approximation 70%.
+    const hits = Number(result.rows[0].measures.prefixHits?.mean);
+    assert.ok(Math.abs(hits - 0.7) < 0.03, `${hits}`);
+  },
+);

@@ -30,7 +30,7 @@ import {
   timeSetting,
 } from "../../setting-shapes.ts";
 import { gpuDemand } from "./demands.ts";
-import type { SharedPart } from "./prefix-memory.ts";
+import type { SharedPart } from "./kv-cache.ts";
 import { rejectOversizedRequests, TRACE_COLUMNS } from "./request-lengths.ts";
 import { type LlmRequest, LlmServer } from "./server.ts";
 import { stepCosts } from "./step-costs.ts";
@@ -257,7 +257,7 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
   nodeClass: (node) => (node === 0 ? "router" : "server"),
   cacheExpiries: ({ prefixes, prefixCaching }) =>
     prefixes > 0 && prefixCaching ? [Number.POSITIVE_INFINITY] : [],
-  cachedEntries: (node) => (node.role === "server" ? node.prefixes.size : 0),
+  cachedEntries: (node) => (node.role === "server" ? node.cache.sharedParts : 0),
   parameters,
   nodeLimit: "fleetNodes",
   defaults: { nodes: 2, rate: "5 1/s", keys: 1, bandwidth: "none" },

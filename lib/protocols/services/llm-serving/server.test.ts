@@ -101,6 +101,18 @@ test("a preempted request's own tokens are overwritten before its prefix, and ar
   for (const steps of [70, 90, 108]) assert.equal(after(steps), steps + 1);
 });
 
+test("the tokens of finished requests push an idle prefix out, from its end", () => {
+  const withPrefix = { prompt: 50, answer: 1, parts: [{ id: 0, tokens: 40 }], shared: 40 };
+  const costs = { stepBase: 0, stepRequest: 0, stepContext: 0, promptToken: 1 };
+  const recomputedAfter = (others: number): number => {
+    const requests = [withPrefix, ...new Array(others).fill({ prompt: 25, answer: 1 }), withPrefix];
+    const given = { ...costs, requests: [{ prompt: 25, answer: 1 }], memory: 100, mostRunning: 1 };
+    return serve(requests, given).server.counts.busy - (50 + 25 * others + 10);
+  };
+  // The others first fill 50 unused tokens, and then overwrite the first request's own 10.
+  assert.deepEqual([2, 3, 4, 9].map(recomputedAfter), [0, 15, 40, 40]);
+});
+
 test("a chunk that no longer fits preempts its request", () => {
   // Two prompts fit with 8 tokens to spare. The first request uses those up while the second is still in
   // prefill.

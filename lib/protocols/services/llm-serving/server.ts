@@ -6,22 +6,15 @@
  * running requests are preempted, possibly including that request. A waiting request is admitted only if its
  * whole prompt fits (`scheduler_reserve_full_isl`), and never in a step that preempted a request.
  *
- * Freed space is reused in the order in which it was freed, and a request frees its last tokens first. With prefix
- * caching, a preempted request therefore keeps its first tokens until they are overwritten.
+ * With prefix caching, a preempted request keeps its first tokens until they are overwritten (see `KvCache`).
  *
  * Source: Yu et al., OSDI 2022 (Orca), §4; Kwon et al., SOSP 2023 (vLLM), §4.5; vLLM,
  * v1/core/sched/scheduler.py and v1/core/kv_cache_manager.py.
  */
 import type { Operation } from "../../../simulation/protocol.ts";
+import { KvCache, type SharedPart, Span } from "./kv-cache.ts";
 import type { LlmContext, LlmSettings } from "./llm-serving.ts";
-import { PrefixMemory, type SharedPart } from "./prefix-memory.ts";
 import { stepCosts } from "./step-costs.ts";
-
-interface FreedTokens {
-  readonly tokens: number;
-  /** The value of the server's `written` at which all of them are overwritten. */
-  readonly goneAt: number;
-}
 
 /** A request and its progress at a server. */
 export interface LlmRequest {
@@ -44,7 +37,7 @@ export interface LlmRequest {
   /** True if the request was preempted. */
   wasEvicted?: boolean;
   /** The unshared tokens that the request freed when it was preempted. Absent without prefix caching. */
-  freed?: FreedTokens;
+  freed?: Span;
 }
 
 /** The part of a node's context that a server uses. */
@@ -71,11 +64,7 @@ export class LlmServer {
    * Total context length of the running requests. A shared prefix counts once for each request that uses it.
    */
   used = 0;
-  /** KV cache tokens held by running requests, excluding shared prefixes. */
-  private own = 0;
-  /** Number of tokens that were ever written to the KV cache. */
-  private written = 0;
-  readonly prefixes = new PrefixMemory();
+  readonly cache = new KvCache();
   private isBusy = false;
   readonly counts = { steps: 0, inSteps: 0, tokens: 0, evicted: 0, prompts: 0, hits: 0, busy: 0 };
 
@@ -109,7 +98,7 @@ export class LlmServer {
 
   private finish(request: LlmRequest, now: number, context: ServerContext): void {
     if (request.answer > 1) context.observed?.("betweenTokens", (now - request.first) / (request.answer - 1));
-    this.leave(request);
+    this.leave(request, "none");
     context.send(0, { kind: "done", asked: request.asked, tokens: request.prompt + request.answer });
   }
 
@@ -126,21 +115,20 @@ export class LlmServer {
       request.now = chunkOf(request);
       budget -= request.now;
       this.used += request.now;
-      this.own += growthOf(request, request.now);
-      this.written += request.now;
-      if (request.read < request.shared) this.prefixes.reached(request.parts, request.read + request.now);
+      this.cache.grow(growthOf(request, request.now), settings.memory);
+      if (request.read < request.shared) this.cache.reached(request.parts, request.read + request.now);
       if (lengthOf(request) - request.read > 1) prompts += request.now;
     };
     const { evicted } = this.counts;
     for (let i = 0; i < this.running.length && budget > 0; i++) {
       const request = this.running[i];
       const needed = growthOf(request, chunkOf(request));
-      while (i < this.running.length && this.held + needed > settings.memory) this.evictNewest(settings);
+      while (i < this.running.length && this.cache.held + needed > settings.memory)
+        this.evictNewest(settings);
       if (i < this.running.length) give(request);
     }
     if (this.counts.evicted === evicted) while (budget > 0 && this.canAdmit(settings)) give(this.admit());
     if (this.running.length === 0) return;
-    this.prefixes.shrink(settings.memory - this.own);
     this.isBusy = true;
     const { length } = this.running;
     const costs = stepCosts(settings);
@@ -157,20 +145,16 @@ export class LlmServer {
   private canAdmit({ mostRunning, memory }: LlmSettings): boolean {
     if (this.waiting.length === 0 || this.running.length >= mostRunning) return false;
     const [next] = this.waiting;
-    return this.held + this.prefixes.needed(next.parts) + growthOf(next, lengthOf(next)) <= memory;
+    return this.cache.held + this.cache.needed(next.parts) + growthOf(next, lengthOf(next)) <= memory;
   }
 
   /** Moves the first waiting request into the batch, skipping its tokens that are still cached. */
   private admit(): LlmRequest {
     const next = this.waiting.shift() as LlmRequest;
-    next.read = this.prefixes.found(next.parts);
-    this.prefixes.use(next.parts);
+    next.read = this.cache.found(next.parts);
+    this.cache.use(next.parts);
     // A cached token is found only through all the tokens before it.
-    if (next.freed !== undefined && next.read === next.shared) {
-      const kept = Math.max(0, Math.min(next.freed.tokens, next.freed.goneAt - this.written));
-      next.read += kept;
-      this.own += kept;
-    }
+    if (next.freed !== undefined && next.read === next.shared) next.read += this.cache.resume(next.freed);
     this.used += next.read;
     this.running.push(next);
     if (!next.wasEvicted) {
@@ -181,24 +165,20 @@ export class LlmServer {
   }
 
   /** Preempts the newest running request. It frees its KV cache and goes to the front of the queue. */
-  private evictNewest({ memory, prefixCaching }: LlmSettings): void {
+  private evictNewest({ prefixCaching }: LlmSettings): void {
     const last = this.running.pop() as LlmRequest;
-    const tokens = Math.max(0, last.read - last.shared);
-    if (prefixCaching) last.freed = { tokens, goneAt: this.written + (memory - this.held) + tokens };
-    this.leave(last);
+    const freed = this.leave(last, "preempted");
+    if (prefixCaching) last.freed = freed;
     Object.assign(last, { read: 0, wasEvicted: true });
     this.waiting.unshift(last);
     this.counts.evicted++;
   }
 
-  private get held(): number {
-    return this.own + this.prefixes.pinned;
-  }
-
-  /** Frees a request's KV cache space. The request's shared prefix stays cached until the space is needed. */
-  private leave({ read, parts, shared }: LlmRequest): void {
+  /** Frees a request's KV cache space, and returns its own tokens there. */
+  private leave({ read, parts, shared }: LlmRequest, key: Span["key"]): Span {
+    const own = new Span(key, Math.max(0, read - shared));
     this.used -= read;
-    this.own -= Math.max(0, read - shared);
-    this.prefixes.release(parts);
+    this.cache.release(parts, own);
+    return own;
   }
 }
