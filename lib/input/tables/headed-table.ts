@@ -7,7 +7,7 @@ import { type Sheet, type SheetRow, tooWide } from "./sheet.ts";
 import { isComment } from "./space-columns.ts";
 
 /** A table whose cells have not been interpreted. */
-export interface HeadedTable extends Pick<Sheet, "path" | "separator" | "totals" | "units"> {
+export interface HeadedTable extends Pick<Sheet, "path" | "separator" | "totals" | "units" | "choice"> {
   readonly header: SheetRow;
   /** True if the file has no header, so that `header` numbers the columns from 1. */
   readonly isNumbered: boolean;
@@ -104,8 +104,8 @@ export function readHeadedTable(
       `${path}:${header.line + 1}: table must have at least 1 row below its header, got none`,
     );
   const titles = sheet.rows.slice(0, start).map(({ cells }) => cells[0]);
-  const { separator, totals, comments, units } = sheet;
+  const { separator, totals, comments, units, choice } = sheet;
   const isQuoted = (cell: string): boolean => separator === "json" || source.start.includes(`"${cell}"`);
   const preamble = [...comments.filter((text) => text !== comment), ...titles];
-  return { path, separator, totals, units, header, isNumbered, rows, preamble, isQuoted };
+  return { path, separator, totals, units, choice, header, isNumbered, rows, preamble, isQuoted };
 }

@@ -6,7 +6,8 @@ import { type Fields, isFields } from "../../core/collections/records.ts";
 import { DataError, show } from "../../core/errors.ts";
 import { readFileText } from "../file-text.ts";
 import { chunkedText, isJsonLines, type TextSource } from "../text-source.ts";
-import { tidy, unitIn, wordsOf } from "./column-names.ts";
+import { cellsText, tidy, unitIn, wordsOf } from "./column-names.ts";
+import { chooseList } from "./json-lists.ts";
 import { type JsonRecord, jsonRecords, parseJson } from "./json-records.ts";
 import { type Sheet, type SheetRow, sheetOf } from "./sheet.ts";
 
@@ -40,10 +41,16 @@ export function sheetIn(source: TextSource, isLiteral = false): Sheet {
     return listSheet(path, "value", () => jsonRecords(path, source.pieces(), isList), isLiteral);
   const value = parseJson(path, start);
   const sites = siteRows(value, sharesNames);
-  const list = sites === undefined ? listIn(value, "value") : undefined;
+  const chosen = sites === undefined ? chooseList(value) : undefined;
   const comments = unitsBeside(value).map((unit) => `in ${unit}`);
-  if (list !== undefined)
-    return { ...listSheet(path, list.name, () => recordsOf(list.items), isLiteral), comments };
+  if (chosen !== undefined) {
+    const { list, others } = chosen;
+    const sheet = listSheet(path, list.name, () => recordsOf(list.items), isLiteral);
+    if (others.length === 0) return { ...sheet, comments };
+    const [read, ...unread] = [list, ...others].map((one) => one.path.join("."));
+    const choice = `read the list ${show(read)}, and left out ${cellsText(unread)}`;
+    return { ...sheet, comments, choice, notes: [...sheet.notes, choice] };
+  }
   const rows = sites ?? siteRows(value, holdsNumbers) ?? numbersByName(value);
   if (rows !== undefined)
     return {
@@ -147,15 +154,6 @@ function unitsBeside(value: unknown): string[] {
 
 // Arrays of records, rows, or values.
 
-/**
- * A JSON array that holds a table. Its items are either whole rows or the values of a single column, which is
- * called `name`.
- */
-interface List {
-  readonly name: string;
-  readonly items: readonly unknown[];
-}
-
 /** Number of records inspected to determine the columns. */
 const SAMPLE = 1000;
 
@@ -216,51 +214,6 @@ function columnsIn(values: readonly unknown[]): readonly Column[] | undefined {
     path,
     name: isOnly(path.at(-1) as string) ? `${path.at(-1)}` : path.join("."),
   }));
-}
-
-const isObject = (value: unknown): boolean => typeof value === "object" && value !== null;
-const isTexts = (list: readonly unknown[]): boolean =>
-  list.length > 0 && list.every((item) => typeof item === "string");
-
-/** Returns the first table-like structure in a value, searching through any wrapper objects. */
-function listIn(value: unknown, name: string): List | undefined {
-  if (Array.isArray(value))
-    return (
-      (value.length === 1 ? listIn(value[0], name) : undefined) ??
-      (value.length === 0 ? undefined : { name, items: value })
-    );
-  if (!isFields(value)) return undefined;
-  const lists = Object.entries(value).filter((entry): entry is [string, unknown[]] =>
-    Array.isArray(entry[1]),
-  );
-  const texts = lists.find(([, list]) => isTexts(list))?.[1];
-  const matrix = lists.find(([, list]) => list.length > 0 && list.every(Array.isArray))?.[1] as
-    | unknown[][]
-    | undefined;
-  if (texts !== undefined && matrix !== undefined) {
-    const isSquare = matrix.length === texts.length && matrix.every((row) => row.length === texts.length);
-    return {
-      name,
-      items: isSquare ? [["", ...texts], ...matrix.map((row, i) => [texts[i], ...row])] : [texts, ...matrix],
-    };
-  }
-  // One list per source site: {"Oslo": [{"to": "Lima", "ms": 183}]}
-  if (lists.length > 1 && lists.every(([, list]) => list.length > 0 && list.every(isFields)))
-    return {
-      name,
-      items: lists.flatMap(([from, list]) => list.map((record) => ({ from, ...(record as Fields) }))),
-    };
-  const columns = lists.filter(([, list]) => list.length > 0 && !list.some(isObject));
-  if (columns.length > 1) {
-    const longest = Math.max(...columns.map(([, list]) => list.length));
-    const rows = Array.from({ length: longest }, (_, i) => columns.map(([, list]) => list[i]));
-    return { name, items: [columns.map(([key]) => key), ...rows] };
-  }
-  for (const [key, item] of Object.entries(value)) {
-    const found = listIn(item, key);
-    if (found !== undefined) return found;
-  }
-  return undefined;
 }
 
 /** Converts a map of numbers, such as `{"1": 950, "2": 1780}`, to rows. */

@@ -182,6 +182,7 @@ export function readLiteralTable(path: string, options: LiteralOptions = {}): Li
     );
   const mayBeData = !table.isNumbered && headings.some(amountsIn);
   const notes = [
+    ...(table.choice === undefined ? [] : [table.choice]),
     ...(leftOut.length > 0
       ? [`left out ${cellsText(leftOut.map((row) => `line ${row.line}: ${row.cells.join(", ")}`))}`]
       : []),

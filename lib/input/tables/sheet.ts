@@ -39,6 +39,8 @@ export interface Sheet {
   readonly units?: readonly string[] | undefined;
   /** Assumptions made while parsing. */
   readonly notes: readonly string[];
+  /** The note that says which list of a JSON document was read, if it has several. */
+  readonly choice?: string | undefined;
 }
 
 /** Parses delimited text. Throws a `DataError` if it has no rows or a misplaced quote. */

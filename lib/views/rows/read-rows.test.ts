@@ -137,3 +137,22 @@ test("distinct strings stay distinct, and a decimal mark is the column's own or 
     [1125, 1.125],
   );
 });
+
+test("of several lists in a JSON file, the outermost table is read, and a note names the others", () => {
+  const benchmarks = [
+    { threads: 1, time: 4.5 },
+    { threads: 2, time: 2.4 },
+  ];
+  const rows = benchmarks.map(Object.values);
+  const caches = [{ level: 1 }, { level: 2 }];
+  const cases: [object, unknown[][], string][] = [
+    [{ context: { caches }, benchmarks }, rows, 'read the list "benchmarks", and left out "context.caches"'],
+    [{ tags: ["a", "b"], run: { benchmarks } }, rows, 'read the list "run.benchmarks", and left out "tags"'],
+    [{ run: { benchmarks }, shape: [2, 2] }, rows, 'read the list "run.benchmarks", and left out "shape"'],
+    [{ x: [1, 2], y: [4.5, 2.4], host: { caches } }, rows, 'read the list "x+y", and left out "host.caches"'],
+    [{ samples: [3, 4], caches }, [[3], [4]], 'read the list "samples", and left out "caches"'],
+    [{ errors: [], benchmarks }, rows, ""],
+  ];
+  for (const [value, expected, note] of cases)
+    assert.deepEqual(noted("lists.json", JSON.stringify(value)), [expected, note]);
+});
