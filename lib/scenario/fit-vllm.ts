@@ -169,6 +169,11 @@ export function fitVllm(words: readonly string[]): readonly [data: object, lines
     notes.push(
       `Warning: ${misses} of ${rows.length} numbers miss by more than 10%. Lengths may vary, prompts may have been cached, or the server's limits may differ; add them, as in max-num-seqs=256 kvCacheTokens=50000.`,
     );
+  const atBound = groups
+    .flat()
+    .filter((name) => times[name] === 0 && (name === "cpuDelay" || server[name] > 0));
+  if (atBound.length > 0)
+    notes.push(`The fit held ${atBound.join(" and ")} at 0, because no time can be negative.`);
   for (const { where, failed } of runs)
     if (failed > 0) notes.push(`${where}: ${failed} failed requests are left out.`);
   notes.push(

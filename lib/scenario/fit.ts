@@ -10,7 +10,7 @@ import { formatQuantity } from "../core/units.ts";
 import { measuredLatency } from "../input/latency/file.ts";
 import { fittedLaws } from "../input/latency/fit.ts";
 import { scalingOfOne } from "../input/scaling-file.ts";
-import { fitUsl, type UslInterval } from "../models/queueing/usl-fit.ts";
+import { fitUsl, type UslInterval, type UslPoint } from "../models/queueing/usl-fit.ts";
 import { productIndex } from "../products/index.ts";
 import { findProtocol } from "../protocols/index.ts";
 import { signedPercent } from "../views/tables/text-table.ts";
@@ -102,7 +102,7 @@ function fitScaling(path: string): Fitted {
     throw new DataError(
       `${path}: a fit needs at least 4 measurements at 3 different node counts, got ${measured.length} at ${sizes}`,
     );
-  const { single, contention, coherency, peakNodes, intervals } = fitUsl(measured);
+  const { single, contention, coherency, peakNodes, intervals, atBound } = fitUsl(measured);
   const points = measured.map(({ nodes, throughput }) => {
     const fitted = (single * nodes) / (1 + contention * (nodes - 1) + coherency * nodes * (nodes - 1));
     return { nodes, throughput, fitted, error: fitted / throughput - 1 };
@@ -113,7 +113,7 @@ function fitScaling(path: string): Fitted {
     `${significant(low, 4)} to ${high === null ? "unbounded" : significant(high, 4)}`,
   ];
   return [
-    { single, contention, coherency, peakNodes, intervals, points },
+    { single, contention, coherency, peakNodes, intervals, atBound, points },
     [
       `${path}: ${measured.length} measurements, universal scalability law`,
       "",
@@ -137,6 +137,23 @@ function fitScaling(path: string): Fitted {
         ],
         [0, 1, 2, 3],
       ),
+      ...(atBound.length === 0 ? [] : ["", ...boundNotes(atBound, measured)]),
     ],
   ];
+}
+
+/** Throughput per node must rise by this factor to count as more than rounding. */
+const SUPERLINEAR = 1.01;
+
+function boundNotes(atBound: readonly string[], measured: readonly UslPoint[]): string[] {
+  const fewest = Math.min(...measured.map(({ nodes }) => nodes));
+  const bestPerNode = (points: readonly UslPoint[]): number =>
+    Math.max(...points.map(({ nodes, throughput }) => throughput / nodes));
+  const gain = bestPerNode(measured) / bestPerNode(measured.filter(({ nodes }) => nodes === fewest));
+  const notes = [`The fit held ${atBound.join(" and ")} at 0, and the intervals assume no negative values.`];
+  if (atBound.includes("contention") && gain > SUPERLINEAR)
+    notes.push(
+      `The data scale better than linearly: throughput per node rises by up to ${significant(100 * (gain - 1), 2)}%. The fit cannot follow that, so its constants and its peak may be wrong.`,
+    );
+  return notes;
 }

@@ -23,6 +23,8 @@ export interface AmdahlFit {
   readonly limit: number | null;
   /** Weighted residual sum of squares, Σ w(X − X̂)². */
   readonly residualSquares: number;
+  /** The coefficients that were fitted at their lower bound of 0. */
+  readonly atBound: readonly "contention"[];
 }
 
 /**
@@ -56,5 +58,6 @@ export function fitAmdahl(points: readonly UslPoint[]): AmdahlFit {
     contention: best.a,
     limit: best.a > 0 ? best.single / best.a : null,
     residualSquares: best.squares,
+    atBound: best.a === 0 ? ["contention"] : [],
   };
 }
