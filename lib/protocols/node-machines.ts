@@ -7,6 +7,7 @@ import { checkNames, DomainError, show, unknownName } from "../core/errors.ts";
 import { checkNumber, type ParameterTable, type ValuesOf } from "../core/settings/parameters.ts";
 import { CPU_SETTINGS, domainOf } from "../core/settings/shared-settings.ts";
 import type { FaultSpec } from "../core/spec/fault-types.ts";
+import { LINK_FIELDS } from "../core/spec/own-hardware.ts";
 import { nodesAtSite } from "../core/spec/real-sites.ts";
 import type { CpuSpec, DiskSpec, NetworkSpec, NodeMachine } from "../core/spec/system.ts";
 import { type BandwidthInput, parseQuantity } from "../core/units.ts";
@@ -18,6 +19,9 @@ export interface OwnMachine {
   readonly disk?: DiskSpec;
   /** Egress and ingress bandwidth, such as `"50 Mbit/s"`. */
   readonly bandwidth?: BandwidthInput;
+  /** The bandwidth of one direction. It takes precedence over `bandwidth`. */
+  readonly egress?: BandwidthInput;
+  readonly ingress?: BandwidthInput;
 }
 
 /** Hardware overrides, keyed by node (`node 3`) or by one of the protocol's roles (`server`). */
@@ -46,21 +50,26 @@ export function readMachines(
       throw new DomainError(`${where}: node must be from 0 to ${nodes - 1}, got ${at}`);
     if (machine === null || typeof machine !== "object")
       throw new DomainError(`${where}: ${target} must be { cpu, disk, bandwidth }, got ${show(machine)}`);
-    checkNames(where, `part of ${target}`, Object.keys(machine), ["cpu", "disk", "bandwidth"]);
+    checkNames(where, `part of ${target}`, Object.keys(machine), ["cpu", "disk", ...LINK_FIELDS]);
     if (machine.cpu !== undefined) checkCpu(`${where}: ${target}`, machine.cpu);
     const named = at === undefined ? all.filter((node) => role?.(node, settings) === target) : [Number(at)];
-    const { bandwidth: _, ...plain } = machine;
-    const link = bandwidthOf(`${where}: ${target}`, machine);
+    const { bandwidth: _, egress: _out, ingress: _in, ...plain } = machine;
+    const link = linkOf(`${where}: ${target}`, machine);
     return { nodes: named, ...plain, ...link, isNode: at !== undefined };
   });
   made.sort((a, b) => Number(a.isNode) - Number(b.isNode));
   return made.map(({ isNode: _, ...machine }) => machine);
 }
 
-function bandwidthOf(where: string, { bandwidth }: OwnMachine): { bandwidth?: number } {
-  if (bandwidth === undefined) return {};
-  const bits = parseQuantity(`${where}: bandwidth`, bandwidth, "bandwidth");
-  return { bandwidth: checkNumber(where, "bandwidth", bits, domainOf("bandwidth")) };
+function linkOf(where: string, machine: OwnMachine): Pick<NodeMachine, (typeof LINK_FIELDS)[number]> {
+  return Object.fromEntries(
+    LINK_FIELDS.flatMap((field) => {
+      const given = machine[field];
+      if (given === undefined) return [];
+      const bits = parseQuantity(`${where}: ${field}`, given, "bandwidth");
+      return [[field, checkNumber(where, field, bits, domainOf(field))]];
+    }),
+  );
 }
 
 /**

@@ -63,6 +63,31 @@ test("machine sets one node's bandwidth", () => {
   assert.deepEqual(run({ machine: "node 1: cores=2, bandwidth=80Mbit/s" }).latencies, [12, 12, 12]);
 });
 
+test("machine sets each direction of one node's link", () => {
+  const latency = (machine: string, more = {}, faults: string[] = []): number =>
+    run({ machine, ...more }, faults).latencies[0];
+  // The value goes from node 0 to node 1, and takes 10 ms at 80 Mbit/s.
+  const machines = {
+    "node 1: ingress=80Mbit/s": 12,
+    "node 1: egress=80Mbit/s": 3,
+    "node 0: egress=80Mbit/s": 12,
+    "node 0: ingress=80Mbit/s": 3,
+    "node 1: bandwidth=80Mbit/s, ingress=800Mbit/s": 3,
+    "node 1: egress=800Mbit/s, bandwidth=80Mbit/s": 12,
+  };
+  for (const [machine, expected] of Object.entries(machines))
+    assert.equal(latency(machine), expected, machine);
+  assert.equal(
+    latency("node 1: ingress=80Mbit/s", { bandwidth: "none" }, ["bandwidth node=1 factor=0.5"]),
+    22,
+  );
+  assert.throws(() => latency("node 1: ingress=none"), /ingress of node 1 must be a limit/);
+  assert.throws(
+    () => latency("node 1: bandwidth=1Gbit/s, egress=1Gbit/s, ingress=1Gbit/s"),
+    /bandwidth of node 1 has no effect with egress and ingress/,
+  );
+});
+
 test("machine sets one node's cores, which divide its utilization", () => {
   const machine = "node 1: cpuReceive=4ms, cores=4";
   const { latencies, result } = run({ machine, rate: 500 }, [], 1000);

@@ -1,18 +1,15 @@
 /** Restates overrides that give every node the same hardware as the hardware of the whole system. */
-import { canonicalJson, type NodeMachine, type SystemSpec } from "./system.ts";
+import { ownHardware } from "./own-hardware.ts";
+import { canonicalJson, type SystemSpec } from "./system.ts";
 
 /** Returns a system without overrides if they make all nodes equal, and otherwise the given system. */
 export function withEqualMachines(given: SystemSpec): SystemSpec {
   if (given.machines === undefined) return given;
   const { machines, ...system } = given;
-  const each = system.network.placement.map((_, node): Omit<NodeMachine, "nodes"> => {
-    const own = machines.filter(({ nodes }) => nodes.includes(node)).map(({ nodes: _, ...parts }) => parts);
-    return Object.assign({}, ...own);
-  });
+  const each = system.network.placement.map((_, node) => ownHardware(machines, node));
   const [first] = each;
   const text = canonicalJson(first);
   if (each.some((one) => canonicalJson(one) !== text)) return given;
-  const { cpu, disk = system.disk, bandwidth } = first;
-  const link = bandwidth === undefined ? {} : { egress: bandwidth, ingress: bandwidth };
+  const { cpu, disk = system.disk, ...link } = first;
   return { ...system, cpu: { ...system.cpu, ...cpu }, disk, network: { ...system.network, ...link } };
 }

@@ -166,6 +166,9 @@ export interface NodeMachine {
   readonly disk?: DiskSpec;
   /** Egress and ingress bandwidth, in bit/s. */
   readonly bandwidth?: number;
+  /** The bandwidth of one direction, in bit/s. It takes precedence over this override's `bandwidth`. */
+  readonly egress?: number;
+  readonly ingress?: number;
 }
 
 /** A system: a protocol, its settings, and the hardware and network that it runs on. */

@@ -1,6 +1,7 @@
 /** Reads the costs of a graph's actions from a system, including its permanent faults. */
 import { meanOf } from "../../core/distributions.ts";
 import type { FaultSpec } from "../../core/spec/fault-types.ts";
+import { ownHardware } from "../../core/spec/own-hardware.ts";
 import { nodesAtSite } from "../../core/spec/real-sites.ts";
 import type { CpuSpec, DiskSpec, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Action, Trial } from "./replay.ts";
@@ -8,7 +9,9 @@ import type { Action, Trial } from "./replay.ts";
 export interface Machine {
   readonly cpu: CpuSpec;
   readonly disk: DiskSpec | null;
-  readonly bandwidth: number | undefined;
+  /** The bandwidths of the node's own link, if they differ from the network's. */
+  readonly egress: number | undefined;
+  readonly ingress: number | undefined;
   readonly isDown: boolean;
   readonly cpuFactor: number;
   readonly diskFactor: number;
@@ -27,13 +30,25 @@ export function lastingTargets({ network, settings }: SystemSpec, fault: FaultSp
 
 export function machinesOf(system: SystemSpec): Machine[] {
   return system.network.placement.map((_, node) => {
-    const overrides = system.machines?.filter(({ nodes }) => nodes.includes(node)) ?? [];
-    const { cpu, disk, bandwidth } = Object.assign({}, system, ...overrides) as Machine;
+    const {
+      cpu = system.cpu,
+      disk = system.disk,
+      egress,
+      ingress,
+    } = ownHardware(system.machines ?? [], node);
     const faults = system.faults?.filter((fault) => lastingTargets(system, fault).includes(node)) ?? [];
     const factor = (kind: string): number =>
       faults.reduce((all, one) => all * (one.fault === kind && "factor" in one ? one.factor : 1), 1);
     const isDown = faults.some((one) => !("factor" in one));
-    return { cpu, disk, bandwidth, isDown, cpuFactor: factor("slow node"), diskFactor: factor("slow disk") };
+    return {
+      cpu,
+      disk,
+      egress,
+      ingress,
+      isDown,
+      cpuFactor: factor("slow node"),
+      diskFactor: factor("slow disk"),
+    };
   });
 }
 
@@ -63,8 +78,7 @@ export function costsOf(
     const bytes = kind === "send" ? size : isFree ? 0 : header + (hasValue ? meanOf(workload.payload) : 0);
     const framed = bytes + (framing ? Math.ceil(bytes / framing.payload) * framing.overhead : 0);
     const wire =
-      (8 * framed) /
-      Math.min(source.bandwidth ?? egress ?? Infinity, target.bandwidth ?? ingress ?? Infinity);
+      (8 * framed) / Math.min(source.egress ?? egress ?? Infinity, target.ingress ?? ingress ?? Infinity);
     const sending =
       meanOf((kind === "reply" && source.cpu.reply) || source.cpu.send) + bytes * source.cpu.perByte;
     const receiving =

@@ -4,6 +4,7 @@
  */
 import { meanOf } from "../../core/distributions.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
+import { limitsLink } from "../../core/spec/own-hardware.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import { profileOf } from "../../simulation/profile.ts";
@@ -52,7 +53,7 @@ function freeIn({ system, workload }: Case): readonly boolean[] {
     network.egress !== null ||
     network.ingress !== null ||
     network.siteLinks !== undefined ||
-    machines.some((one) => one.bandwidth !== undefined);
+    machines.some(limitsLink);
   const isEmpty = workload !== null && hasClients(workload) && meanOf(workload.payload) === 0;
   const needsLinks = network.placement.length > 1 && usual.bandwidth !== "none";
   return [

@@ -97,8 +97,16 @@ export const MACHINE_SETTINGS = {
     default: "1 Gbit/s",
     meaning: "bandwidth of each node's network link, in each direction; none means unlimited",
   },
-  egress: { ...BANDWIDTH, meaning: "outgoing bandwidth of each node; overrides the bandwidth setting" },
-  ingress: { ...BANDWIDTH, meaning: "incoming bandwidth of each node; overrides the bandwidth setting" },
+  egress: {
+    ...BANDWIDTH,
+    perNode: "link",
+    meaning: "outgoing bandwidth of each node; overrides the bandwidth setting",
+  },
+  ingress: {
+    ...BANDWIDTH,
+    perNode: "link",
+    meaning: "incoming bandwidth of each node; overrides the bandwidth setting",
+  },
   siteBandwidth: {
     ...BANDWIDTH,
     shadowable: true,

@@ -15,6 +15,7 @@ import { distributionFrom } from "../../../core/distributions.ts";
 import { ExponentialBlock } from "../../../core/random/exponential-block.ts";
 import type { RandomStream } from "../../../core/random/random.ts";
 import { longestRtt } from "../../../core/spec/longest-rtt.ts";
+import { hardwareOf, limitsLink } from "../../../core/spec/own-hardware.ts";
 import { realSite } from "../../../core/spec/real-sites.ts";
 import type { NetworkSpec, NodeMachine } from "../../../core/spec/system.ts";
 import { PACKET, sharesLinks, UNSPLIT_PACKETS } from "../../../core/spec/tcp.ts";
@@ -189,7 +190,7 @@ export class Network {
 
   /** Returns whether a node's bandwidth is limited in at least one direction. */
   hasLimit(node: number): boolean {
-    return this.secondsPerByte(node) + this.ingressPerByte > 0;
+    return this.secondsPerByte(node) + (this.perNode?.ingress[node] ?? this.ingressPerByte) > 0;
   }
 
   /** Sets the function that schedules the changes of rates on fair links. */
@@ -472,16 +473,17 @@ function perNodeNics(
   [egress, ingress]: readonly [number, number],
   machines: readonly NodeMachine[],
 ): PerNodeNics | null {
-  if (machines.every(({ bandwidth }) => bandwidth === undefined)) return null;
+  if (!machines.some(limitsLink)) return null;
   const ports = {
     egress: new Array<number>(nodes).fill(egress),
     ingress: new Array<number>(nodes).fill(ingress),
   };
-  for (const { nodes: named, bandwidth } of machines)
-    if (bandwidth !== undefined)
-      for (const node of named) {
-        ports.egress[node] = BITS_PER_BYTE / bandwidth;
-        ports.ingress[node] = BITS_PER_BYTE / bandwidth;
-      }
+  for (const machine of machines) {
+    const own = hardwareOf(machine);
+    for (const direction of ["egress", "ingress"] as const) {
+      const bits = own[direction];
+      if (bits !== undefined) for (const node of machine.nodes) ports[direction][node] = BITS_PER_BYTE / bits;
+    }
+  }
   return ports;
 }
