@@ -230,8 +230,9 @@ export class Network {
   /** Returns the speeds of a node's link over time. */
   changesOf(node: number): BandwidthChanges {
     this.changes ??= [];
-    this.changes[node] ??= new BandwidthChanges();
-    return this.changes[node];
+    const changes = this.changes[node] ?? new BandwidthChanges();
+    this.changes[node] = changes;
+    return changes;
   }
 
   /** Returns the seconds that a node's outgoing link takes per byte, or 0 if it is unlimited. */
@@ -455,8 +456,9 @@ export class Network {
   ): number {
     const { ingressFree } = this;
     this.incoming ??= [];
-    this.incoming[to] ??= new BookedIngress(perByte, this.changesOf(to), this.gaps[to], ingressFree[to]);
-    const link = this.incoming[to];
+    const link =
+      this.incoming[to] ?? new BookedIngress(perByte, this.changesOf(to), this.gaps[to], ingressFree[to]);
+    this.incoming[to] = link;
     const { booked } = link;
     ingressFree[to] = Math.max(ingressFree[to], link.receive(bytes, firstBit, lastBit, this.longest));
     this.ingressBusy[to] += link.booked - booked;
