@@ -185,41 +185,77 @@ const alike = (plans: readonly PointPlan[]): PointPlan[] =>
     ...(plan.duration === undefined && { operations: highest(plans, ({ operations }) => operations) }),
   }));
 
-async function runAsPlanned(plans: readonly PointPlan[], context: RunContext): Promise<PointOutcome[]> {
-  const [{ settings }, [first]] = [context, plans];
+/**
+ * One length of a group's runs. A group is in one of three states:
+ *
+ * - *early*: a lone point tries cheaper runs (`runEarly`). They end it, or leave runs that its first attempt keeps.
+ * - *attempt*: all points run at this length. If one proves too short and `mayLengthen` holds, the next attempt begins.
+ * - *final*: the outcomes of the last attempt are the result.
+ *
+ * Invariants: no later attempt keeps a run of an earlier one, `plans` stays in the planned order, and `lengthenings`
+ * rises by one each time, so its limit ends the loop.
+ */
+interface Attempt {
+  readonly plans: readonly PointPlan[];
+  /** Number of attempts before this one. */
+  readonly lengthenings: number;
+  /** Whether the previous attempt met a slow event. It only showed the event's period, which earns one more attempt. */
+  readonly isCovering: boolean;
+}
+
+async function runAsPlanned(planned: readonly PointPlan[], context: RunContext): Promise<PointOutcome[]> {
+  const { settings } = context;
+  const [first] = planned;
   const begun: RunSummary[] = [];
-  const early = plans.length === 1 ? await runEarly(first, context, begun) : null;
+  const early = planned.length === 1 ? await runEarly(first, context, begun) : null;
   if (early !== null) return [early];
-  for (let [current, longer, isCovering] = [plans, 0, false]; ; longer++) {
-    const isCheap = current.every(
-      ({ system, operations, batches }) =>
-        costFactorOf(system, operations) < LENGTHEN &&
-        (!batches || LENGTHEN_BATCHES * operations <= MAX_BATCHED_OPERATIONS),
-    );
-    const canLengthen =
-      hasClients(first.workload) &&
-      !hasFixedLength(settings) &&
-      longer < highest(plans, maxLengthenings) + Number(isCovering) &&
-      isCheap;
+  let attempt: Attempt = { plans: planned, lengthenings: 0, isCovering: false };
+  for (;;) {
+    const { plans, lengthenings } = attempt;
+    const canLengthen = mayLengthen(attempt, planned, settings);
     const factor = Math.max(
       1,
-      Math.floor(highest(current, (one, i) => one.operations / plans[i].operations)),
+      Math.floor(highest(plans, (one, i) => one.operations / planned[i].operations)),
     );
     const points = first.batches
-      ? [await runInBatches(current[0], context, settings.minReplications, canLengthen)]
-      : await runAtLength(current, context, factor, canLengthen, begun.splice(0));
-    if (!canLengthen || !points.some((point) => isTooShort(point, longer > 0))) return points;
-    const needs = points.map(({ diagnosis }) => diagnosis.needs);
-    // A slow event takes one more step, because the first only shows its period.
-    isCovering = needs.some((one) => Number(one?.operations) <= CHEAP_REQUESTS);
-    current = current.map((plan, i) => {
-      const need = needs[i];
-      if (needs.some(Boolean)) return need ? covered(plan, need, settings) : plan;
-      const warmUp =
-        settings.warmUp === null && plan.warmUp !== null ? longerWarmUp(plan, plan.warmUp) : plan.warmUp;
-      return { ...lengthened(plan, plan.batches ? LENGTHEN_BATCHES : LENGTHEN), warmUp };
-    });
+      ? [await runInBatches(plans[0], context, settings.minReplications, canLengthen)]
+      : await runAtLength(plans, context, factor, canLengthen, lengthenings === 0 ? begun : []);
+    if (!canLengthen || !points.some((point) => isTooShort(point, lengthenings > 0))) return points;
+    attempt = nextAttempt(attempt, points, settings);
   }
+}
+
+/** Whether another attempt may follow. The diagnosis must know that before the runs, to choose its verdict. */
+function mayLengthen(
+  { plans, lengthenings, isCovering }: Attempt,
+  planned: readonly PointPlan[],
+  settings: RunSettings,
+): boolean {
+  const isCheap = plans.every(
+    ({ system, operations, batches }) =>
+      costFactorOf(system, operations) < LENGTHEN &&
+      (!batches || LENGTHEN_BATCHES * operations <= MAX_BATCHED_OPERATIONS),
+  );
+  return (
+    hasClients(planned[0].workload) &&
+    !hasFixedLength(settings) &&
+    lengthenings < highest(planned, maxLengthenings) + Number(isCovering) &&
+    isCheap
+  );
+}
+
+/** Lengthens the points that need to cover a slow event, or all points if none does. */
+function nextAttempt(attempt: Attempt, points: readonly PointOutcome[], settings: RunSettings): Attempt {
+  const needs = points.map(({ diagnosis }) => diagnosis.needs);
+  const plans = attempt.plans.map((plan, i) => {
+    const need = needs[i];
+    if (needs.some(Boolean)) return need ? covered(plan, need, settings) : plan;
+    const warmUp =
+      settings.warmUp === null && plan.warmUp !== null ? longerWarmUp(plan, plan.warmUp) : plan.warmUp;
+    return { ...lengthened(plan, plan.batches ? LENGTHEN_BATCHES : LENGTHEN), warmUp };
+  });
+  const isCovering = needs.some((one) => Number(one?.operations) <= CHEAP_REQUESTS);
+  return { plans, lengthenings: attempt.lengthenings + 1, isCovering };
 }
 
 /**
@@ -299,7 +335,9 @@ class Sample {
   ties: Warning[] = [];
 
   constructor(plan: PointPlan, context: RunContext, warmUp: number, summaries: RunSummary[]) {
-    [this.plan, this.warmUp, this.summaries] = [plan, warmUp, summaries];
+    this.plan = plan;
+    this.warmUp = warmUp;
+    this.summaries = summaries;
     this.control =
       context.settings.controlVariate && supportsControlVariates(plan)
         ? new ControlVariates(plan, warmUp, (runIndex) => seedOf(plan, context, runIndex, "replication"))
@@ -361,8 +399,38 @@ class Sample {
 }
 
 /**
+ * The state of a group after a round of runs. Each round ends in exactly one:
+ *
+ * - `settled`: a search's own rule is satisfied, whatever the precision.
+ * - `closed`: no point can use more runs of this length. None is open, or one needs longer runs and may get them.
+ * - `gathering`: the group has too few runs for their precision to count.
+ * - `refining`: the precision was checked and missed, and more runs are allowed.
+ * - `finished`: the precision is reached, or the limit on runs.
+ *
+ * Only `gathering` and `refining` lead to another round. Invariants: all open points have the same number of runs,
+ * that number rises with each round and never exceeds the limit, and a closed point never opens again.
+ */
+type RoundEnd =
+  | { readonly state: "settled" | "closed" }
+  | { readonly state: "gathering" | "refining"; readonly nextCount: number }
+  | { readonly state: "finished"; readonly isPrecise: boolean; readonly isOverBudget: boolean };
+
+/** The points of an attempt, and the limits that hold for all its rounds. */
+interface Group {
+  readonly samples: readonly Sample[];
+  readonly canLengthen: boolean;
+  /** The bounds on the number of runs. */
+  readonly fewest: number;
+  readonly most: number;
+}
+
+const outcomesOf = ({ samples }: Group, isReached: boolean): PointOutcome[] =>
+  samples.map((one) => one.outcome(isReached));
+
+/**
  * Adds runs of one length until a group has enough of them, or until they prove too short.
  *
+ * @param factor by which the runs have been lengthened
  * @param begun the first runs of a lone point, if some are done already
  */
 async function runAtLength(
@@ -372,9 +440,7 @@ async function runAtLength(
   canLengthen: boolean,
   begun: readonly RunSummary[],
 ): Promise<PointOutcome[]> {
-  const { settings, isSettled, targetsOf } = context;
-  const { minReplications, maxReplications } = settings;
-  const precision = isSettled === undefined ? settings.precision : UNREACHABLE_PRECISION;
+  const { minReplications, maxReplications } = context.settings;
   const fewest = factor === 1 ? minReplications : Math.max(minReplications, MIN_LENGTHENED_RUNS);
   // When runs are longer, allow fewer of them, so that the maximum total number of operations stays the same.
   const cost = Math.max(factor, ...plans.map(({ system, operations }) => costFactorOf(system, operations)));
@@ -382,40 +448,59 @@ async function runAtLength(
   const warmUp = Math.max(
     ...(await Promise.all(plans.map((plan) => plan.warmUp ?? findWarmUp(plan, context)))),
   );
-  const all = plans.map((plan) => new Sample(plan, context, warmUp, [...begun]));
-  const soFar = (isReached: boolean): PointOutcome[] => all.map((one) => one.outcome(isReached));
-  for (let [count, open] = [minReplications, all]; ; ) {
+  const samples = plans.map((plan) => new Sample(plan, context, warmUp, [...begun]));
+  const group = { samples, canLengthen, fewest, most };
+  for (let count = minReplications; ; ) {
     await Promise.all(
-      open.map((one) =>
-        one.extendTo(count, context, canLengthen, outlookOf(one.plan, context, factor, most)),
-      ),
+      samples
+        .filter(({ isOpen }) => isOpen)
+        .map((one) => one.extendTo(count, context, canLengthen, outlookOf(one.plan, context, factor, most))),
     );
-    if (all[0].isOpen && isSettled?.({ ...all[0].outcome(true), canLengthen }, all[0].isWhole))
-      return soFar(true);
-    for (const one of open) one.isOpen &&= !(canLengthen && one.diagnosis.isFinal);
-    open = open.filter(({ isOpen }) => isOpen);
-    for (const one of all.slice(1))
-      one.ties = one.isOpen && all[0].isOpen ? identicalDifferences(all[0].evidence, one.evidence) : [];
-    const isUnsettled = open.some(({ diagnosis }) => diagnosis.state === "unsettled");
-    if (open.length === 0 || (canLengthen && isUnsettled)) return soFar(false);
-    const affordable = isSettled || targetsOf ? most : affordableRuns(settings, open[0].summaries, warmUp);
-    const allowed = Math.min(most, Math.max(fewest, affordable));
-    const wanted = highest(open, (one) => (isSettled ? one.forTails : one.leastRuns(allowed)));
-    const least = Math.min(Math.max(wanted, fewest), allowed);
-    if (count < least) {
-      count = least;
-      continue;
+    const end = endRound(group, count, context);
+    switch (end.state) {
+      case "settled":
+        return outcomesOf(group, true);
+      case "closed":
+        return outcomesOf(group, false);
+      case "finished":
+        return samples.map((one) => one.finish(end.isPrecise, end.isOverBudget));
+      case "gathering":
+      case "refining":
+        count = end.nextCount;
     }
-    const intervals = intervalsOf(open, targetsOf?.(soFar(false)), context, allowed);
-    const check = checkPrecision(intervals, precision, settings, allowed);
-    for (const { plan } of open) context.looked(plan, check.relative, count + check.next, allowed);
-    if (check.done) return all.map((one) => one.finish(check.reached, allowed < most && count >= allowed));
-    // With control variates, check the precision again at `PILOT_RUNS` runs. From then on, the narrower
-    // confidence interval that control variates give is trusted, and that interval may already meet the
-    // target.
-    const isPilot = !targetsOf && open[0].control?.isUsed && count < PILOT_RUNS;
-    count = Math.min(count + check.next, isPilot ? PILOT_RUNS : allowed);
   }
+}
+
+/** Closes the points that more runs cannot improve, and decides the state of a group that has `count` runs. */
+function endRound(group: Group, count: number, context: RunContext): RoundEnd {
+  const { samples, canLengthen, fewest, most } = group;
+  const { settings, isSettled, targetsOf } = context;
+  const [first, ...others] = samples;
+  if (first.isOpen && isSettled?.({ ...first.outcome(true), canLengthen }, first.isWhole))
+    return { state: "settled" };
+  for (const one of samples) one.isOpen &&= !(canLengthen && one.diagnosis.isFinal);
+  for (const one of others)
+    one.ties = one.isOpen && first.isOpen ? identicalDifferences(first.evidence, one.evidence) : [];
+  const open = samples.filter(({ isOpen }) => isOpen);
+  const isUnsettled = open.some(({ diagnosis }) => diagnosis.state === "unsettled");
+  if (open.length === 0 || (canLengthen && isUnsettled)) return { state: "closed" };
+
+  const affordable =
+    isSettled || targetsOf ? most : affordableRuns(settings, open[0].summaries, first.warmUp);
+  const allowed = Math.min(most, Math.max(fewest, affordable));
+  const wanted = highest(open, (one) => (isSettled ? one.forTails : one.leastRuns(allowed)));
+  const least = Math.min(Math.max(wanted, fewest), allowed);
+  if (count < least) return { state: "gathering", nextCount: least };
+
+  const precision = isSettled === undefined ? settings.precision : UNREACHABLE_PRECISION;
+  const intervals = intervalsOf(open, targetsOf?.(outcomesOf(group, false)), context, allowed);
+  const check = checkPrecision(intervals, precision, settings, allowed);
+  for (const { plan } of open) context.looked(plan, check.relative, count + check.next, allowed);
+  if (check.done)
+    return { state: "finished", isPrecise: check.reached, isOverBudget: allowed < most && count >= allowed };
+  // From `PILOT_RUNS` runs on, the narrower interval of control variates is trusted, and may already meet the target.
+  const isPilot = !targetsOf && open[0].control?.isUsed && count < PILOT_RUNS;
+  return { state: "refining", nextCount: Math.min(count + check.next, isPilot ? PILOT_RUNS : allowed) };
 }
 
 /** Returns the intervals that must reach the precision. That of a difference is scaled so that its own target does. */
