@@ -20,6 +20,8 @@ import type {
   SystemFacts,
 } from "../../simulation/protocol.ts";
 import { rejectTooManyNodes } from "../../simulation/size-limits.ts";
+import type { Treated } from "../wrapped-members.ts";
+import { treated } from "../wrapped-members.ts";
 import {
   type DeferredSend,
   GroupMessage,
@@ -119,9 +121,9 @@ export function withParts<
   const several = parts.groups !== undefined;
   const rejectionKind =
     "rejected" in own.messages && !("turnedAway" in own.messages) ? "rejected" : "turnedAway";
-  return {
-    executes: parts.protocols.some(({ executes }) => executes),
-    ...own,
+  refuseUnfitParts(own.name, parts.protocols);
+  const combined: { readonly [Name in Treated<"parts", "combined">]: Whole[Name] | undefined } = {
+    executes: own.executes === true || parts.protocols.some(({ executes }) => executes),
     ...combinedDeclarations(own, parts, innerOf),
     // Messages of the embedded protocols are the most frequent, so list them first for faster dispatch.
     messages: {
@@ -136,9 +138,9 @@ export function withParts<
       }),
       ...own.timers,
     },
-    ...(parts.groups === undefined
-      ? {}
-      : { timerSets: (settings) => Math.max(1, parts.groups?.(settings) ?? 1) }),
+    timerSets: several
+      ? (settings) => Math.max(own.timerSets?.(settings) ?? 1, parts.groups?.(settings) ?? 1)
+      : undefined,
     always: { ...tableForParts(own, parts, "always", invariantOf), ...always },
     revision: (node) =>
       node.parts.reduce(
@@ -173,6 +175,18 @@ export function withParts<
         .filter((text) => text !== undefined && text !== "")
         .join("; "),
   };
+  const present = Object.entries(combined).filter(([, member]) => member !== undefined);
+  return { ...own, ...Object.fromEntries(present) } as unknown as Whole;
+}
+
+function refuseUnfitParts(where: string, protocols: readonly AnyProtocol[]): void {
+  const unfit = protocols.find((protocol) =>
+    treated("parts", "refused").some((member) => protocol[member] !== undefined),
+  );
+  if (unfit !== undefined)
+    throw new DomainError(
+      `${where}: ${unfit.name} cannot be a part, because it has processes or handlers that run at its clients`,
+    );
 }
 
 /** The declarations that hold for a node if they hold for the enclosing protocol or for any part. */
@@ -187,7 +201,7 @@ function combinedDeclarations<Settings>(
   own: Declarations<Settings>,
   parts: Parts<Settings>,
   innerOf: (settings: Settings, group: number) => Inner,
-): Declarations<Settings> {
+): { readonly [Name in keyof Required<Declarations<Settings>>]: Declarations<Settings>[Name] | undefined } {
   const has = (field: keyof Declarations<Settings>): boolean =>
     parts.protocols.some((protocol) => protocol[field] !== undefined);
   const inners = (settings: Settings): Inner[] =>
@@ -214,12 +228,12 @@ function combinedDeclarations<Settings>(
       own.stay?.(outer) ?? 0,
     );
   return {
-    ...(has("secondConnection") && { secondConnection }),
-    ...(observedByParts.length > 0 && { observedByParts }),
-    ...(has("readsPayload") && { readsPayload: true }),
-    ...(has("nagle") && { nagle }),
-    ...(has("driftBound") && { driftBound }),
-    ...(has("stay") && { stay }),
+    secondConnection: has("secondConnection") ? secondConnection : undefined,
+    observedByParts: observedByParts.length > 0 ? observedByParts : undefined,
+    readsPayload: has("readsPayload") || undefined,
+    nagle: has("nagle") ? nagle : undefined,
+    driftBound: has("driftBound") ? driftBound : undefined,
+    stay: has("stay") ? stay : undefined,
   };
 }
 

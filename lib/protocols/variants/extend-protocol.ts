@@ -19,6 +19,8 @@ import {
   type ProtocolDefinition,
 } from "../define-protocol.ts";
 import { protocolIndex, protocolNamed } from "../index.ts";
+import type { Treated } from "../wrapped-members.ts";
+import { treated } from "../wrapped-members.ts";
 import { EXTENSION_POINTS, type ExtensionPoints } from "./extension-points.ts";
 import { variantContext, withOwnTraffic } from "./own-traffic.ts";
 
@@ -28,19 +30,22 @@ type Base<Name> = Name extends keyof Typed ? Typed[Name] : AnyProtocol;
 /** The messages of a built-in protocol, as in `MessageOf<"raft">`. */
 export type MessageOf<Name extends string> = Parameters<Base<Name>["bytes"]>[0];
 
-/** Fields whose entries are added to those of the base protocol. */
-const ADDED = ["parameters", "always", "sometimes", "measures"] as const;
-const REPLACED = ["name", "title", "source", "promises", "assumes", "leavesOut", "tags", "answers"] as const;
+const ADDED = treated("variant", "added");
+const REPLACED = treated("variant", "replaced");
 /** Functions and tables of functions that receive `base`, with the number of arguments before it. */
 const FUNCTIONS = { request: 3, bytes: 2, recordBytes: 2 };
-const TABLES = { messages: 4, timers: 3, commands: 3 };
+const TABLES: Record<Exclude<Treated<"variant", "overridden">, "rules" | keyof typeof FUNCTIONS>, number> = {
+  messages: 4,
+  timers: 3,
+  commands: 3,
+};
 const CONTEXT_POSITION: Readonly<Record<string, number>> = {
   request: 2,
   messages: 3,
   timers: 1,
   commands: 2,
 };
-const BEHAVIOR = ["rules", "state", "secondConnection", ...Object.keys({ ...FUNCTIONS, ...TABLES })];
+const BEHAVIOR = ["state", "secondConnection", ...treated("variant", "overridden")];
 
 type MessageHandlers<Settings, Node, Message extends MessageShape> = {
   readonly [Kind in Message["kind"]]?: (
@@ -59,7 +64,7 @@ type MessageHandlers<Settings, Node, Message extends MessageShape> = {
 export interface ProtocolExtension<Settings, Node extends object, Message extends MessageShape>
   extends Pick<
     ProtocolDefinition<ParameterTable, Node, Message>,
-    (typeof REPLACED)[number] | "always" | "sometimes" | "measures" | "secondConnection"
+    Exclude<Treated<"variant", "replaced" | "added">, "parameters">
   > {
   request?(
     node: Node,
@@ -150,7 +155,9 @@ function rulesOf(name: string, base: AnyProtocol, rules: Fields[string]): Partia
 /** Merges an extension into its base protocol. */
 export function variantOf(baseName: string, extension: object): AnyDefinition {
   checkNames("extendProtocol", "protocol", [baseName], [...protocolIndex.keys()]);
-  checkNestedKeys("extendProtocol", "extension", extension, [...REPLACED, ...ADDED, ...BEHAVIOR]);
+  checkNestedKeys("extendProtocol", "extension", extension, [
+    ...new Set([...REPLACED, ...ADDED, ...BEHAVIOR]),
+  ]);
   const [base, given] = [protocolNamed(baseName), extension as Fields];
   const { name, state } = extension as { readonly name: string; readonly state?: Handler };
   const variant: Record<string, unknown> = {
@@ -160,7 +167,7 @@ export function variantOf(baseName: string, extension: object): AnyDefinition {
     title: undefined,
     refuses: base.refuses ?? false,
   };
-  for (const field of [...REPLACED, "secondConnection"]) if (field in given) variant[field] = given[field];
+  for (const field of REPLACED) if (field in given) variant[field] = given[field];
   for (const field of ADDED) if (field in given) variant[field] = { ...base[field], ...given[field] };
   if (state !== undefined) {
     mustBeFunction(name, "state", state);
@@ -171,9 +178,8 @@ export function variantOf(baseName: string, extension: object): AnyDefinition {
       throw new DomainError(`${name}: state.${taken} must be renamed, because ${baseName} uses that field`);
     };
   }
-  // These fields predict the base protocol's behavior, or skip checks on the strength of it.
   if ([...BEHAVIOR, "always"].some((field) => field in given))
-    for (const field of ["demands", "leastUtilisation", "brings", "revision", "bugs"]) delete variant[field];
+    for (const field of treated("variant", "dropped")) delete variant[field];
   return variant as unknown as AnyDefinition;
 }
 
