@@ -7,6 +7,7 @@ import { type Chart, chart } from "../chart.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
 import type { FigureText, FrameText } from "../figure-text.ts";
 import { seriesStyles } from "../palette.ts";
+import { escapeText } from "../text.ts";
 import { rectangle } from "./dot-marks.ts";
 
 interface Trace {
@@ -98,6 +99,10 @@ export function laidOut(
       return {
         ...rectangle(sides, [0, Number.isFinite(trace.y[j]) ? trace.y[j] : 0], color),
         ...(j === 0 && key),
+        legendgroup: `trace ${i}`,
+        hoveron: "fills",
+        hoverinfo: "text",
+        text: escapeText(`${key.name}, ${name}: ${trace.y[j]}`),
       };
     });
   }) as Data[];

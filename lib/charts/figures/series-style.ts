@@ -1,6 +1,6 @@
 /** Assigns colors, markers, and dash patterns to the lines of a chart. */
 import { DomainError, show } from "../../core/errors.ts";
-import { DASHES_MODELS, type FrameText, NAMES_SERIES } from "../figure-text.ts";
+import { DASHES_MODELS, type FrameText, NAMES_SERIES, OF_ANY_ORIGIN } from "../figure-text.ts";
 import { isBareValue, isNarrow } from "../narrow.ts";
 import { DASHES, INK, type SeriesStyle } from "../palette.ts";
 import { namedStyles } from "../series-colors.ts";
@@ -32,6 +32,8 @@ export interface Styling {
    * Otherwise, solid lines join the simulated points, and the models are dashed.
    */
   readonly followsModels: boolean;
+  /** Whether the points are a user's own rows, which may be simulated or measured. */
+  readonly isOfAnyOrigin: boolean;
   /** Whether solid lines join the simulated points. */
   readonly joinsPoints: boolean;
   /** The names of the models that all series share. */
@@ -114,6 +116,7 @@ export function styleLines(
     parameter: seriesName,
     dashes: new Map(dashed.map((name, i) => [name, DASHES[i]])),
     followsModels,
+    isOfAnyOrigin: text[OF_ANY_ORIGIN] === true,
     joinsPoints: !followsModels,
     shared,
     colours: new Map(named.map((name) => [name, styles[colored.indexOf(name)] ?? NEUTRAL])),

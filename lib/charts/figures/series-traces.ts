@@ -260,9 +260,10 @@ function pointsTrace(
   points: readonly EstimatePoint[],
   axes: PanelAxes,
   values: ValueLines,
+  origin: string = source,
 ): object {
   const headOf = ({ settings }: EstimatePoint): string =>
-    heading(settings === undefined ? line : { ...line, series: "" }, source);
+    heading(settings === undefined ? line : { ...line, series: "" }, origin);
   return {
     type: "scatter",
     name: escapeText(heading(line, source)),
@@ -301,7 +302,14 @@ function simulatedTrace(
   const connector = connectorOf(line, styling);
   return [
     {
-      ...pointsTrace(line, axes.points, line.simulated, axes, values),
+      ...pointsTrace(
+        line,
+        axes.points,
+        line.simulated,
+        axes,
+        values,
+        styling.isOfAnyOrigin ? "" : axes.points,
+      ),
       ...(line.isBanded ? {} : errorBars(line.simulated, axes, style.color)),
       mode: connector.width === 0 ? "markers" : line.isBanded ? "lines" : "lines+markers",
       legendgroup: name,

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { plot } from "../../index.ts";
 import type { Chart } from "../chart.ts";
 import { dotsFigure } from "./dots.ts";
+import { laidOut } from "./plain-plotly.ts";
 import { seriesFigure } from "./series.ts";
 import type { SeriesInput } from "./series-input.ts";
 
@@ -34,3 +36,20 @@ for (const [form, draw] of Object.entries(FORMS))
     assert.deepEqual(tooltip?.split("<br>").slice(2), values);
     assert.ok(traces.every(({ legendgroup }) => legendgroup !== undefined));
   });
+
+test("a user's own rows are not called simulated, and keep six digits", () => {
+  const rows = [1, 2].map((x) => ({ x, y: 1000.25 + x / 10 }));
+  const tooltips = (plot(rows, { x: "x", y: "y" }).data as { text?: string[] }[]).flatMap(
+    ({ text }) => text ?? [],
+  );
+  assert.deepEqual(tooltips, ["x 1<br>y 1,000.35<br>no interval", "x 2<br>y 1,000.45<br>no interval"]);
+});
+
+test("all bars of a plain Plotly series hide together, and state their values", () => {
+  const data = ["A", "B"].map((name, i) => ({ type: "bar", name, x: ["p", "q"], y: [1 + i, 5] }));
+  const bars = laidOut(data)?.data as { legendgroup: string; text: string }[];
+  assert.deepEqual(
+    bars.filter(({ legendgroup }) => legendgroup === bars[2].legendgroup).map(({ text }) => text),
+    ["B, p: 2", "B, q: 5"],
+  );
+});

@@ -7,6 +7,9 @@ import { hasPoints } from "./series-style.ts";
 /** Returns the lines of a tooltip for a point of one line. */
 export type ValueLines = (point: EstimatePoint) => string[];
 
+/** The relative width that gives a value without an interval six digits. */
+const EXACT = 1e-4;
+
 /** Lists the models that a line's points are compared with: its own, its series', and those without a series. */
 function modelsOf(line: SeriesLine, lines: readonly SeriesLine[]): { name: string; of: SeriesLine }[] {
   const simulated = new Set(lines.filter(hasPoints).map(({ series }) => series));
@@ -41,7 +44,8 @@ export function valueLines(
   }));
   return ({ x, y, low, high, predicted, note }) => {
     const isBounded = low !== undefined && high !== undefined;
-    const text = (value: number): string => valueText(axis, value, isBounded ? high - low : 0);
+    const width = isBounded && high > low ? high - low : EXACT * Math.abs(y);
+    const text = (value: number): string => valueText(axis, value, width);
     const predictions = curves.flatMap(({ name, isOwn, points }) => {
       const point = isOwn && predicted !== undefined ? { y: predicted } : points.get(x);
       return point === undefined ? [] : `${name} ${"y" in point ? text(point.y) : "unstable"}`;

@@ -44,7 +44,8 @@ export function hideModelsByKey(plotly: typeof Plotly, plot: Plot): void {
   plot.on("plotly_legendclick", ({ curveNumber }) => {
     // The legend's heading stands for no series.
     if (!(curveNumber in plot.data)) return false;
-    const { legendgroup, line, visible } = tracesOf(plot)[curveNumber];
+    const { legendgroup, line, visible, x = [] } = tracesOf(plot)[curveNumber];
+    if ([...x].some((at) => at !== null)) return true;
     if (indexesIn(plot, (trace) => trace.legendgroup === legendgroup).length > 1) return true;
     const alike = indexesIn(
       plot,
@@ -70,7 +71,7 @@ export function withSeriesKey(plot: Plot): Partial<Plotly.Layout> {
   const names = [...labelsOf(plot)]
     .filter(([group]) => isShown(group))
     .map(([, [{ label, color }]]) => `<span style="color:${color}">— ${escapeText(label)}</span>`);
-  if (names.length < 2) return plot.layout;
+  if (labelsOf(plot).size < 2) return plot.layout;
   const { b = 0 } = margin;
   const key: Partial<Plotly.Annotations> = {
     text: names.join("   "),

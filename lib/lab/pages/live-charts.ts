@@ -2,7 +2,7 @@
  * Lets Plotly take over a chart's still image when the user first points at it, for tooltips, zoom, and hidden
  * series. Opening a notebook thus loads no Plotly, and the notebook's outputs never change.
  */
-import type { HoverLabel, PlotlyHTMLElement } from "plotly.js";
+import type { HoverLabel, LayoutAxis, PlotlyHTMLElement } from "plotly.js";
 import type { Figure } from "../../charts/figure.ts";
 import { messageOf } from "../../core/errors.ts";
 import { chartIn } from "../output-charts.ts";
@@ -82,14 +82,14 @@ async function takeOver(image: HTMLImageElement, figure: Figure): Promise<void> 
     plot.style.margin = `0 ${(scale - 1) * width}px ${(scale - 1) * height}px 0`;
     frame.style.overflowX = scale * width > frame.clientWidth + 1 ? "auto" : "hidden";
   };
-  const removed = [...(figure.config?.modeBarButtonsToRemove ?? []), "toImage" as const];
-  const config = {
-    ...figure.config,
-    displaylogo: false,
-    responsive: false,
-    showTips: false,
-    modeBarButtonsToRemove: removed,
-  };
+  // Plotly's own buttons would cover the legend of a chart without a title.
+  const config = { ...figure.config, displayModeBar: false, responsive: false, showTips: false };
+  const ranges = Object.entries(figure.layout as Record<string, Partial<LayoutAxis>>).flatMap(
+    ([name, axis]) =>
+      /^[xy]axis/.test(name)
+        ? [axis?.range ? [`${name}.range`, [...axis.range]] : [`${name}.autorange`, true]]
+        : [],
+  );
   // The strokes that lead to labels would not follow a zoom.
   const shapes = (figure.layout.shapes ?? []).filter(({ name }) => name !== "leader");
   const drawn = await plotly.newPlot(
@@ -107,5 +107,8 @@ async function takeOver(image: HTMLImageElement, figure: Figure): Promise<void> 
     drawn.on(change as "plotly_relayout", () => void changedPlots.set(image, drawn));
   keepTicks(plotly, drawn);
   hideModelsByKey(plotly, drawn);
-  frame.after(seriesSwitches(plotly, drawn));
+  const controls = seriesSwitches(plotly, drawn);
+  const click = (): void => void plotly.relayout(drawn, Object.fromEntries(ranges));
+  controls.append(element("button", { type: "button", on: { click } }, "Reset zoom"));
+  frame.after(controls);
 }

@@ -7,7 +7,7 @@ import type { Entry, PlainEntry, Property, Recipe, Reference } from "../../core/
 import type { Closure, Inspector } from "./closures.ts";
 import { type FunctionSource, readFunction, type Use } from "./function-source.ts";
 import { COMMON_VALUES } from "./load-protocol.ts";
-import { loadedValues } from "./public-values.ts";
+import { changedValues, loadedValues } from "./public-values.ts";
 
 /** A variable that a function has captured. */
 export interface Captured {
@@ -62,8 +62,18 @@ const isNamespace = (value: unknown): value is Record<string, unknown> =>
     types.isModuleNamespaceObject(value) ||
     Object.hasOwn(value, "__esModule"));
 
-/** The paths for each state of the public values, which the library may register after the first copy. */
-const commonPaths = new Map<unknown, Map<unknown, string[]>>();
+/** The latest paths. They are stale once the library has registered its public values, or the user has changed one. */
+let known:
+  | { readonly values: unknown; readonly changed: string; readonly paths: Map<unknown, string[]> }
+  | undefined;
+
+function commonPaths(): Map<unknown, string[]> {
+  const values = loadedValues();
+  const changed = [...changedValues().keys()].join();
+  if (known === undefined || known.values !== values || known.changed !== changed)
+    known = { values, changed, paths: findCommonPaths() };
+  return known.paths;
+}
 
 /** Maps each function, object, and symbol that every worker has to its path in `COMMON_VALUES`. */
 function findCommonPaths(): Map<unknown, string[]> {
@@ -80,8 +90,9 @@ function findCommonPaths(): Map<unknown, string[]> {
       add(Reflect.get(globalThis, name), ["host", name], 2);
   for (const [name, value] of Object.entries(COMMON_VALUES.library)) add(value, ["library", name], 1);
   for (const [name, value] of Object.entries(COMMON_VALUES.protocols)) add(value, ["protocols", name], 2);
-  for (const [name, value] of Object.entries(loadedValues() ?? {})) add(value, ["api", name], 2);
-  commonPaths.set(loadedValues(), paths);
+  // A changed object is copied. Its stand-in only names the members that it began with.
+  const pristine = { ...loadedValues(), ...Object.fromEntries(changedValues()) };
+  for (const [name, value] of Object.entries(pristine)) add(value, ["api", name], 2);
   return paths;
 }
 
@@ -95,7 +106,7 @@ export class Copier {
   readonly unseeded = new Set<string>();
   /** Whether the copy names one of the library's public values that a worker's own code lacks. */
   namesApi = false;
-  private readonly paths = commonPaths.get(loadedValues()) ?? findCommonPaths();
+  private readonly paths = commonPaths();
   private readonly inspector: Inspector;
   private readonly indexes = new Map<unknown, number>();
   /** The value behind each entry. */

@@ -48,3 +48,15 @@ test("a copy that names public values is rejected by another version of the libr
   Reflect.set(globalThis, key, "two");
   assert.throws(() => loadProtocol(`${code}\n// not yet loaded`), /differs from the worker's/);
 });
+
+test("a member that the user adds to a public object reaches the workers", async (t) => {
+  const own = Object.assign(models, { mine: 7 });
+  t.after(() => Reflect.deleteProperty(models, "mine"));
+  const reads = recording("reads-added", () => own.mine);
+  const run = { seed: 1, runs: 5, operations: 50, warmUp: 0, workers: 2, progress: false, warn() {} };
+  const { rows } = await study(reads)
+    .sweep({ rate: [100, 300] })
+    .run(run);
+  assert.equal(rows[1].measures["predicted"]?.mean, 7);
+  assert.match(codeOf("reads-added"), /"mine"/);
+});

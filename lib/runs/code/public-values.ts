@@ -11,8 +11,24 @@ const VALUES = Symbol.for("protolab.publicValues");
 /** The key under which a thread tells its workers the path of `program.cjs`. */
 const LOADER = "protolab.loader";
 
+/** The members that each public object, such as `models`, had when the library loaded. */
+const originals = new Map<string, Values>();
+
 export function usePublicValues(values: Values): void {
   Reflect.set(globalThis, VALUES, values);
+  for (const [name, value] of Object.entries(values))
+    if (typeof value === "object" && value !== null) originals.set(name, { ...value });
+}
+
+/** Returns the original members of each public object that the user has changed. A worker has only those. */
+export function changedValues(): Map<string, Values> {
+  const isChanged = ([name, members]: [string, Values]): boolean => {
+    const now = Object.entries(loadedValues()?.[name] ?? {});
+    return (
+      now.length !== Object.keys(members).length || now.some(([key, one]) => !Object.is(members[key], one))
+    );
+  };
+  return new Map([...originals].filter(isChanged));
 }
 
 /** Returns the public values, or undefined if this thread has not loaded the library. */

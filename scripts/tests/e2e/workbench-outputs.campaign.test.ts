@@ -113,6 +113,8 @@ describe("outputs in the workbench", { skip }, () => {
     for (let i = 0; i < 2; i++) await zoomIn(lines);
     await lines.locator(".xtick >> text=/\\./").first().waitFor();
     assert.match(await downloaded(lines, "Save SVG"), /a<\/tspan>.*b<\/tspan>/);
+    await lines.getByText("Reset zoom").click();
+    await lines.locator('.xtick >> text="1"').waitFor();
     const bars = cellAt(page, 1);
     await bars.locator(".picture").hover();
     await bars.locator(".js-fill").nth(5).waitFor();
