@@ -232,3 +232,10 @@ test("raft: with ReadIndex, a follower serves a forwarded read from its own copy
   assert.equal(bytesWith("readIndex"), 6 * 64);
   assert.ok(bytesWith("log") > PAYLOAD);
 });
+
+test("raft: a follower outside a thrifty quorum gets the value of its read, because its own copy lags", () => {
+  const given = { forwarding: true, reads: "readIndex", heartbeatInterval: 0.5 };
+  const slowest = (thrifty: boolean): number =>
+    Math.max(...run("raft", { ...given, thrifty }, lone({ clients: "node 2", reads: 0.5 })).latencies);
+  assert.ok(slowest(true) < 1.1 * slowest(false), `${slowest(true)} against ${slowest(false)}`);
+});

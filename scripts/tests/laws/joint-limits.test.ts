@@ -105,3 +105,25 @@ test("slow transfers that fit on an incoming link do not delay each other there"
   const sites = { ...SITES, place: "London=4,Frankfurt=1", siteBandwidth: "100 Mbit/s", linkSharing: "fair" };
   assertArrivals(together, sites, [2, 2]);
 });
+
+test("a receiver's link does not make up for the time in which a fault slowed the sender", () => {
+  // 20 Mbit pass in the first 2 s, and the other 80 Mbit need 1.6 s at the receiver's 50 Mbit/s.
+  for (const linkSharing of ["fifo", "fair"])
+    for (const lasts of [2, 4]) {
+      const settings = { linkSharing, machine: "node 1: ingress=50Mbit/s" };
+      const fault = `bandwidth node=0 factor=0.1 at=0s lasts=${lasts}s`;
+      assertArrivals([[0, 1, 0, 100]], settings, [lasts + (100 - 10 * lasts) / 50], [fault]);
+    }
+});
+
+test("over TCP, small messages cross a link between sites in one piece, and a large one waits for them", () => {
+  const path = { ...SITES, place: "London=3,Frankfurt=2", transport: "tcp", framing: "none" };
+  const settings = { ...path, siteBandwidth: "0.04 Mbit/s" };
+  // Each small message takes 1 s. Sharing would end both after 2 s.
+  const small = [
+    [0, 3, 0, 0.04],
+    [1, 4, 0.01, 0.04],
+  ];
+  assertArrivals(small, settings, [1, 2]);
+  assertArrivals([...small, [2, 3, 0.5, 0.2]], settings, [1, 2, 7]);
+});

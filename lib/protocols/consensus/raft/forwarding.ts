@@ -1,6 +1,7 @@
 /** Forwarding of client requests from a follower to the leader, and of replies back (thesis §6.2). */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { replierOf } from "../batching.ts";
+import { includes, type NodeSet } from "../vote-sets.ts";
 import type { Ctx, ForwardReply, RaftNode, ReadIndex } from "./state.ts";
 
 /** Remembers that a request came through the follower `via`. */
@@ -25,10 +26,23 @@ export function replyToClient(node: RaftNode, operation: Operation, ctx: Ctx): v
   });
 }
 
-/** Serves a confirmed read. If a follower forwarded it, sends only the commit index, because the follower has the value. */
-export function serveConfirmedRead(node: RaftNode, operation: Operation, ctx: Ctx): void {
+/**
+ * Serves a confirmed read. If a follower forwarded it, sends only the commit index, because the follower has the value.
+ *
+ * @param quorum the only followers that a thrifty leader keeps up to date, or null for all
+ */
+export function serveConfirmedRead(
+  node: RaftNode,
+  operation: Operation,
+  quorum: NodeSet | null,
+  ctx: Ctx,
+): void {
   const via = node.lead?.forwardedBy?.get(operation.id);
-  if (via === undefined || ctx.settings.reads !== "readIndex") {
+  if (
+    via === undefined ||
+    ctx.settings.reads !== "readIndex" ||
+    (quorum !== null && !includes(quorum, via))
+  ) {
     replyToClient(node, operation, ctx);
     return;
   }

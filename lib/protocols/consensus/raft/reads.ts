@@ -8,7 +8,7 @@
  */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { includes, including, type NodeSet, singleton } from "../vote-sets.ts";
-import { serveConfirmedRead } from "./forwarding.ts";
+import { replyToClient, serveConfirmedRead } from "./forwarding.ts";
 import { thriftyQuorum } from "./replication.ts";
 import { type Ctx, LEASE_READ, type LeaderState, type RaftNode, READ_INDEX_READ, termAt } from "./state.ts";
 
@@ -51,7 +51,8 @@ function maybeFinishRound(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
   if (ctx.settings.reads === "lease" && !lead.leaseDisabled)
     lead.leaseUntil = lead.roundStartedAt + ctx.rules.leaseLength(ctx.settings);
   if (lead.reads.length > 0) node.happened |= READ_INDEX_READ;
-  for (const operation of lead.reads.splice(0)) serveConfirmedRead(node, operation, ctx);
+  const quorum = thriftyQuorum(node, lead, ctx);
+  for (const operation of lead.reads.splice(0)) serveConfirmedRead(node, operation, quorum, ctx);
   if (lead.laterReads.length > 0) startRound(node, lead, ctx);
 }
 
@@ -59,7 +60,7 @@ function maybeFinishRound(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
 export function read(node: RaftNode, lead: LeaderState, operation: Operation, ctx: Ctx): void {
   if (ctx.settings.reads === "lease" && ctx.rules.holdsLease(node, ctx.rules.leaseTime(ctx))) {
     node.happened |= LEASE_READ;
-    serveConfirmedRead(node, operation, ctx);
+    replyToClient(node, operation, ctx);
     return;
   }
   lead.laterReads.push(operation);

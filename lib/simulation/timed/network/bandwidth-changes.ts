@@ -80,6 +80,21 @@ export class BandwidthChanges {
     }
   }
 
+  /**
+   * Returns the seconds by which a receiver must count a message's start later, if it takes the bytes as arriving at an
+   * even rate. A message that speeds up on the way leaves the receiver's link idle at first, which is never made up.
+   *
+   * @param seconds the message's transmission time without faults
+   * @param receiving the time that the receiver's link needs for it
+   */
+  leadOf(start: number, seconds: number, receiving: number): number {
+    const end = start + this.stretch(start, seconds);
+    let latest = start + receiving;
+    for (let time = this.steadyUntil(start); time < end; time = this.steadyUntil(time))
+      latest = Math.max(latest, time + receiving * (1 - this.carried(start, time) / seconds));
+    return latest > end ? latest - receiving - start : 0;
+  }
+
   /** Returns the seconds that the link would normally need for the bytes that it can carry between two times. */
   carried(from: number, to: number): number {
     let seconds = 0;

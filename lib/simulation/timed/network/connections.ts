@@ -53,6 +53,8 @@ export interface Departure {
   readonly seconds: number;
   /** Seconds from the last bit's departure to its arrival. */
   flight: number;
+  /** See `BandwidthChanges.leadOf`. */
+  lead: number;
   /** The arrival time, assuming that no later message shares the link. */
   expected: number;
 }
@@ -178,7 +180,7 @@ export class Connections {
     const connection = this.current as Connection;
     const link = (this.links as SharedLink[])[from];
     const { heldUntil } = connection;
-    this.latest = { link, transmission, connection, heldUntil, seconds, flight: 0, expected: 0 };
+    this.latest = { link, transmission, connection, heldUntil, seconds, lead: 0, flight: 0, expected: 0 };
   }
 
   /** Allows for a link that can be faster by a factor, so that windows can limit more of its connections. */

@@ -65,7 +65,7 @@ export class Departures {
       slots.setType(slot, MESSAGE);
       const seconds = Math.max(departure.seconds, now - (departure.transmission.startedAt ?? now));
       network.longest = Math.max(network.longest, seconds);
-      slots.reals[slot * REALS + FIRST_BIT] = arrival - seconds;
+      slots.reals[slot * REALS + FIRST_BIT] = arrival - seconds + departure.lead;
     }
     queue.push(arrival, slot);
   }

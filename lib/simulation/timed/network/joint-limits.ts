@@ -146,6 +146,7 @@ export class FairJointLimits extends JointLimits<FairLink> {
   /** By node: when the messages that are too small to interleave have left, and whether the latest was larger. */
   private readonly unsplitUntil: number[] = [];
   private readonly isInterleaving: boolean[] = [];
+  private readonly siteUnsplitUntil = new Map<SiteLink, number>();
   private readonly groupOf: (endpoint: number) => number;
 
   /** @param groupOf returns the same number for all senders that share a link */
@@ -168,10 +169,16 @@ export class FairJointLimits extends JointLimits<FairLink> {
    *
    * @param isLarge whether the message is large enough to be interleaved on an idle link
    * @param after the same time for the connection's previous message
+   * @param clearAt the transfer's `siteClearAt`
    */
-  send(transfer: Transfer, isLarge: boolean, after: number): { message: Transmission; earliest: number } {
+  send(
+    transfer: Transfer,
+    isLarge: boolean,
+    after: number,
+    clearAt: number,
+  ): { message: Transmission; earliest: number } {
     const { from, connection, site, window } = transfer;
-    const start = this.startOf(transfer, isLarge);
+    const start = Math.max(clearAt, this.startOf(transfer, isLarge));
     const flow = this.flowOf(from, connection, site);
     flow.bucket = window?.bucket ?? NO_WINDOW;
     const message: Transmission = { tag: 0, finishedAt: Number.NaN, next: null, listeners: [] };
@@ -183,21 +190,36 @@ export class FairJointLimits extends JointLimits<FairLink> {
     return { message, earliest: begin + seconds };
   }
 
+  /** Returns whether none of a message's links is interleaving transfers. */
+  isClear({ from, site }: Transfer): boolean {
+    const ofSite = site === null ? undefined : this.sites.get(site);
+    return (this.own[from]?.link.flows ?? 0) === 0 && (ofSite?.flows ?? 0) === 0;
+  }
+
   /**
-   * Lets a small message with no link between sites leave in its turn, if nothing else is on the sender's link and
-   * its window allows that. This spares a broadcast to n nodes the n² steps of setting rates.
+   * Lets a small message on clear links leave in its turn, if its window allows that. This spares a broadcast to n
+   * nodes the n² steps of setting rates.
    *
-   * @param end when the message would then leave
+   * @param inTurn when the message would then leave the sender's link
+   * @param end when it would also have crossed the link between sites
    * @returns whether it does
    */
-  tryInTurn({ from, site, turn, window }: Transfer, end: number): boolean {
-    const own = this.own[from];
-    if (site !== null || own === undefined || own.link.flows > 0) return false;
+  tryInTurn({ from, site, turn, window }: Transfer, inTurn: number, end: number): boolean {
     if (window !== null && !window.bucket.tryTake(window.seconds, end)) return false;
-    own.since = end;
-    own.busyBefore += end - turn;
+    if (site !== null) this.siteUnsplitUntil.set(site, Math.max(end, this.siteUnsplitUntil.get(site) ?? 0));
+    const own = this.own[from];
+    if (own === undefined) return true;
+    own.since = inTurn;
+    own.busyBefore += inTurn - turn;
     this.isInterleaving[from] = false;
     return true;
+  }
+
+  /** Returns when the messages that left in their turn have cleared a transfer's link between sites. */
+  siteClearAt({ site, time }: Transfer): number {
+    const until = site === null ? 0 : (this.siteUnsplitUntil.get(site) ?? 0);
+    // A busy node books for later times, and leaves the link idle until then.
+    return site === null || until <= time ? time : Math.min(until, time + site.bookedAfter(time));
   }
 
   /** Sets the rates again, because the capacity of a node's link has changed. */

@@ -123,14 +123,17 @@ export class LimitedPaths {
   ): number {
     const connections = this.links.connections as Connections;
     const isLarge = bytes > connections.unsplit;
-    if (!isLarge && connection?.pending === 0 && joint.tryInTurn(transfer, inTurn)) return inTurn;
-    const booked = this.book(transfer, route, transfer.time);
-    const { message, earliest } = joint.send(transfer, isLarge, connection?.earliestEnd ?? 0);
+    const mayLeaveInTurn = !isLarge && (connection?.pending ?? 0) === 0 && joint.isClear(transfer);
+    const clearAt = mayLeaveInTurn ? transfer.time : joint.siteClearAt(transfer);
+    const booked = this.book(transfer, route, mayLeaveInTurn ? transfer.turn : transfer.time);
+    const end = Math.max(inTurn, booked);
+    if (mayLeaveInTurn && joint.tryInTurn(transfer, inTurn, end)) return end;
+    const { message, earliest } = joint.send(transfer, isLarge, connection?.earliestEnd ?? 0, clearAt);
     // A client's request slows the other messages, but nothing corrects its own arrival time later.
     if (connection === null) return booked;
     connections.awaitEnd(transfer.from, message, this.transmission);
     connection.earliestEnd = earliest;
-    this.backlogEnd = Math.max(inTurn, booked);
+    this.backlogEnd = end;
     return earliest;
   }
 

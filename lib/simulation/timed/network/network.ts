@@ -278,11 +278,13 @@ export class Network {
     let transmission = 0;
     const perByte = this.secondsPerByte(from);
     let usual = 0;
+    let lead = 0;
     if (perByte > 0 && from < this.nodes) {
       const free = this.egressFree[from];
       if (free > left) left = free;
       usual = this.sentBytes(from, to, bytes) * perByte;
       transmission = this.changes?.[from]?.stretch(left, usual) ?? usual;
+      if (transmission !== usual) lead = this.leadOf(from, to, bytes, left, usual);
       if (transmission > this.longest) this.longest = transmission;
       this.egressWait = left - time;
       left += transmission;
@@ -297,7 +299,9 @@ export class Network {
       const connection = isTracked ? connections.release(from, to, bytes, time, lane) : null;
       const { paths } = this;
       left = paths.send(connection, from, to, bytes, time, left, transmission, usual, lane);
+      if (paths.transmission > transmission) lead = 0;
       transmission = paths.transmission;
+      if (lead > 0 && connections?.latest) connections.latest.lead = lead;
       this.longest = Math.max(this.longest, transmission, paths.backlogEnd - time);
       this.egressWait = Math.max(0, left - time - transmission);
     }
@@ -318,8 +322,15 @@ export class Network {
     if (isTracked) arrival = connections.expect(left, arrival + connections.repair);
     this.transmission = transmission;
     this.propagation = arrival - left;
-    this.firstBit = arrival - transmission;
+    this.firstBit = arrival - transmission + lead;
     return arrival;
+  }
+
+  /** Returns the `leadOf` of a message that starts on a link with a fault. */
+  private leadOf(from: number, to: number, bytes: number, start: number, usual: number): number {
+    if (to >= this.nodes) return 0;
+    const receiving = this.wireBytes(bytes) * (this.perNode?.ingress[to] ?? this.ingressPerByte);
+    return this.changesOf(from).leadOf(start, usual, receiving / (this.changes?.[to]?.speedAt(start) ?? 1));
   }
 
   private orderOfSecond(): LinkOrder {
