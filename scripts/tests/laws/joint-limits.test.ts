@@ -108,9 +108,11 @@ test("slow transfers that fit on an incoming link do not delay each other there"
 
 test("a receiver's link does not make up for the time in which a fault slowed the sender", () => {
   // 20 Mbit pass in the first 2 s, and the other 80 Mbit need 1.6 s at the receiver's 50 Mbit/s.
-  for (const linkSharing of ["fifo", "fair"])
+  const sites = { ...SITES, place: "London=1,Frankfurt=4", siteBandwidth: "60 Mbit/s" };
+  const paths = ["fifo", "fair"].flatMap((linkSharing) => [{ linkSharing }, { linkSharing, ...sites }]);
+  for (const path of paths)
     for (const lasts of [2, 4]) {
-      const settings = { linkSharing, machine: "node 1: ingress=50Mbit/s" };
+      const settings = { ...path, machine: "node 1: ingress=50Mbit/s" };
       const fault = `bandwidth node=0 factor=0.1 at=0s lasts=${lasts}s`;
       assertArrivals([[0, 1, 0, 100]], settings, [lasts + (100 - 10 * lasts) / 50], [fault]);
     }

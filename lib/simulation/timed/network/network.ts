@@ -279,12 +279,15 @@ export class Network {
     const perByte = this.secondsPerByte(from);
     let usual = 0;
     let lead = 0;
+    /** The time from which the receiver counts the message, if that has a lead. */
+    let countedFrom = 0;
     if (perByte > 0 && from < this.nodes) {
       const free = this.egressFree[from];
       if (free > left) left = free;
       usual = this.sentBytes(from, to, bytes) * perByte;
       transmission = this.changes?.[from]?.stretch(left, usual) ?? usual;
       if (transmission !== usual) lead = this.leadOf(from, to, bytes, left, usual);
+      countedFrom = left + lead;
       if (transmission > this.longest) this.longest = transmission;
       this.egressWait = left - time;
       left += transmission;
@@ -299,9 +302,9 @@ export class Network {
       const connection = isTracked ? connections.release(from, to, bytes, time, lane) : null;
       const { paths } = this;
       left = paths.send(connection, from, to, bytes, time, left, transmission, usual, lane);
-      if (paths.transmission > transmission) lead = 0;
+      if (lead > 0 && connections?.latest && paths.transmission === transmission)
+        connections.latest.lead = lead;
       transmission = paths.transmission;
-      if (lead > 0 && connections?.latest) connections.latest.lead = lead;
       this.longest = Math.max(this.longest, transmission, paths.backlogEnd - time);
       this.egressWait = Math.max(0, left - time - transmission);
     }
@@ -322,7 +325,7 @@ export class Network {
     if (isTracked) arrival = connections.expect(left, arrival + connections.repair);
     this.transmission = transmission;
     this.propagation = arrival - left;
-    this.firstBit = arrival - transmission + lead;
+    this.firstBit = arrival - (lead > 0 ? Math.min(transmission, left - countedFrom) : transmission);
     return arrival;
   }
 
