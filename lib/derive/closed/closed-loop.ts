@@ -32,7 +32,7 @@ interface Variant {
 }
 
 /** Lists the waits for other users that do not grow without bound. */
-function waitsOf({ structure, batching, demands }: Basis): WaitTerm[] {
+export function waitsOf({ structure, batching, demands }: Basis): WaitTerm[] {
   const others = "(userCount - 1) / userCount";
   const hasSyncs = structure.screened.subject.system.disk !== null && "fsync" in structure.write.paths[0];
   const meets = "min(1, (userCount - 1) * fsync / (thinkTime + idleLatency + clientTrip))";
@@ -74,7 +74,7 @@ function batchesOf({ batching }: Basis): System {
   };
 }
 
-function systemOf(basis: Basis, { wait, factor, knee }: Variant): System {
+export function systemOf(basis: Basis, { wait, factor, knee }: Variant): System {
   const { demands, idle, capacity, batching } = basis;
   const parts = weighted([
     [symbol(WAITS[0]), factor],

@@ -41,7 +41,7 @@ function withBatches(
 }
 
 /** Returns some situations near the swept ones, at rates that the equations can serve. */
-function loadedNearby({ structure, situations }: Basis, system: System, count: number) {
+export function loadedNearby({ structure, situations }: Basis, system: System, count: number) {
   const fullRate = ({ inputs }: Situation): number => solved(system, inputs)["capacity"];
   return nearby(structure.screened.subject, situations, count).flatMap(({ swept, near, factor }) => {
     const load = Math.min((factor * swept.inputs["rate"]) / fullRate(swept), HIGHEST_UTILIZATION);
@@ -51,7 +51,7 @@ function loadedNearby({ structure, situations }: Basis, system: System, count: n
 }
 
 /** Chooses the simplest size of a batch that gives the utilization of some probes. */
-async function batchFormOf(basis: Basis): Promise<BatchForm | undefined> {
+export async function batchFormOf(basis: Basis): Promise<BatchForm | undefined> {
   const { structure, batching, demands } = basis;
   if (batching === null) return undefined;
   const { subject } = structure.screened;

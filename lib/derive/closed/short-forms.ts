@@ -39,7 +39,7 @@ const MAX_TARGETS = 100;
 const NEGLIGIBLE_BEYOND = 0.06;
 
 /** Returns some evenly spaced items, and those with the lowest and the highest value of each input. */
-function spaced(all: readonly Values[]): Values[] {
+export function spaced(all: readonly Values[]): Values[] {
   const stride = Math.ceil(all.length / MAX_TARGETS);
   const extremes = Object.keys(all[0]).flatMap((name) =>
     [1, -1].map((sign) => all.reduce((best, one) => (sign * one[name] > sign * best[name] ? one : best))),
@@ -48,7 +48,7 @@ function spaced(all: readonly Values[]): Values[] {
 }
 
 /** Returns a probed shape of about twice the largest swept size, with the swept point's variables. */
-function largerShape(
+export function largerShape(
   { screened, sampled, unseen }: Structure,
   own: Shape,
   largest: number,
@@ -61,7 +61,12 @@ function largerShape(
 }
 
 /** Returns the results at some inputs. An overloaded point has no latency, so it counts at a lower rate. */
-function targetAt(system: System, results: readonly string[], inputs: Values, tolerance: number): Target {
+export function targetAt(
+  system: System,
+  results: readonly string[],
+  inputs: Values,
+  tolerance: number,
+): Target {
   const load = inputs["rate"] / solved(system, inputs)["capacity"];
   const stable = load < 1 || !load ? inputs : { ...inputs, rate: inputs["rate"] / load / 2 };
   const values = solved(system, stable);

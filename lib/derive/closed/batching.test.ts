@@ -1,0 +1,64 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { scenario, study } from "../../index.ts";
+import { near } from "../../models/queueing/checks.fixture.ts";
+import { rounds } from "../behaviors.fixture.ts";
+import type { Cost } from "../costs.ts";
+import type { Values } from "../inputs.ts";
+import { MACHINES, screenedFor, subjectFor } from "../structures.fixture.ts";
+import { valueAt } from "./algebra.ts";
+import { batchingFor } from "./bases.fixture.ts";
+import { type Batching, batchForms, batchingOf, withoutLimit } from "./batching.ts";
+import { solved } from "./shorten.ts";
+
+/** Returns the size and the wait of each form, at 1,000 requests per second and rounds of 3 ms. */
+function formsAt(batching: Partial<Batching>, inputs: Values): { sizes: number[]; waits: number[] } {
+  const values = solved({}, { rate: 1000, round: 0.003, linger: 0.004, ...inputs });
+  const forms = batchForms(batchingFor(batching), "rate", ["round"]);
+  const sizes = forms.map(({ size }) => valueAt(size, values));
+  return { sizes, waits: forms.map(({ wait }, i) => valueAt(wait, { ...values, batchRequests: sizes[i] })) };
+}
+
+test("without a timer, a batch holds the requests of one round, up to its limit, and nobody waits", () => {
+  const { sizes, waits } = formsAt({ limit: "batch" }, { keepUp: 0.5, batch: 3.5 });
+  assert.deepEqual(sizes, [1, 0.5 + Math.exp(-0.5), 1.5, 3, 3 + Math.exp(-3), 3.5]);
+  assert.deepEqual(waits, [0, 0, 0, 0, 0, 0]);
+});
+
+test("a timer gathers 1 + λT requests, of which the first waits T and the others T/2", () => {
+  const { sizes, waits } = formsAt({ timer: "linger" }, { keepUp: 6 });
+  assert.deepEqual(sizes, [5, 6, 8]);
+  near(waits[0], (0.004 + 4 * 0.002) / 5);
+});
+
+test("a batch of two that fills early makes its first request wait for one arrival", () => {
+  const { sizes, waits } = formsAt({ timer: "linger", limit: "batch" }, { keepUp: 0, batch: 2 });
+  near(sizes[0], 2);
+  near(waits[0], 0.001 / 2);
+  // Exactly, the second request comes in time with probability 1 − e^(−λT).
+  const fills = 1 - Math.exp(-4);
+  near(sizes[1], 1 + fills);
+  near(waits[1], (0.001 * fills) / (1 + fills));
+});
+
+test("the limit of a batch is found by its effect, and is lifted no further than its range allows", () => {
+  const subject = subjectFor(rounds({ ...MACHINES, batch: 8 }));
+  assert.deepEqual(batchingOf(screenedFor(subject)), batchingFor({ limit: "batch" }));
+  assert.equal(withoutLimit(subject, { limit: "batch" }).given["batch"], 4096);
+  assert.equal(withoutLimit(subject, { limit: undefined }), subject);
+  assert.equal(batchingOf(screenedFor(subject, { behavior: "timed" })), null);
+  assert.equal(batchingOf(screenedFor()), null);
+});
+
+test("a batching timer is found by its effect, and holds reads only if they pass through the log", () => {
+  const found = (settings: Record<string, string | number>): Batching | null => {
+    const one = study(scenario("raft", { nodes: 3, batchMax: 8, batchDelay: "1 ms", ...settings }));
+    const subject = subjectFor(one.systemAt({}), { reads: one.workloadAt({}).reads });
+    const timer = { name: "batchDelay", setting: "batchDelay" } as Cost;
+    const at = { ...subject.at, costs: { ...subject.at.costs, batchDelay: 0.001 } };
+    return batchingOf(screenedFor({ ...subject, at, costs: [...subject.costs, timer] }));
+  };
+  const ofWrites = batchingFor({ limit: "batchMax", timer: "batchDelay" });
+  assert.deepEqual(found({}), ofWrites);
+  assert.deepEqual(found({ readShare: 0.5, reads: "log" }), { ...ofWrites, hasReads: true });
+});

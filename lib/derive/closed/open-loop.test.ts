@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { near } from "../../models/queueing/checks.fixture.ts";
+import { rounds } from "../behaviors.fixture.ts";
+import { HIGHEST_UTILIZATION } from "../fitting.ts";
+import type { Load } from "../load.ts";
+import { atRate, kind, load, MACHINES, role, structureFor, subjectFor } from "../structures.fixture.ts";
+import { valueAt } from "./algebra.ts";
+import { basisFor, batchingFor, nearValues, singleQueue, situationFor, systemFor } from "./bases.fixture.ts";
+import { batchFormOf, loadedNearby, openLoopOf } from "./open-loop.ts";
+import { nearby } from "./real-probes.ts";
+import { solved } from "./shorten.ts";
+
+test("the probes of a single queue choose the wait of M/D/1, without a factor", async () => {
+  const basis = basisFor(singleQueue(atRate(1e4)));
+  const { system, symbols } = await openLoopOf(basis);
+  // At ρ = 0.9, which no probe was near, the wait is 4.5 S.
+  const values = solved(system, { ...basis.situations[0].inputs, rate: 3e4 });
+  nearValues(values, { wait: 135e-6, commitLatency: 165e-6, utilization: 0.9 });
+  assert.deepEqual([Object.keys(symbols), "fitted1" in system], [["wait1"], false]);
+});
+
+test("a probe keeps the utilization of its swept point, times its factor, and is never overloaded", () => {
+  const loadsAt = (rate: number, capacity: string): number[] => {
+    const system = systemFor({ capacity });
+    const probes = loadedNearby(basisFor(singleQueue(atRate(rate))), system, 4);
+    return probes.map(({ near: { inputs } }) => inputs["rate"] * inputs["cpuSend"]);
+  };
+  const factors = nearby(subjectFor(), [situationFor()], 4).map(({ factor }) => factor);
+  const loads = loadsAt(1e4, "1 / cpuSend");
+  for (const [i, factor] of factors.entries()) near(loads[i], 0.2 * factor);
+  near(Math.max(...loadsAt(1e6, "1 / cpuSend")), HIGHEST_UTILIZATION);
+  assert.deepEqual(loadsAt(0, "1 / cpuSend"), []);
+});
+
+test("a leader with one round in flight batches the requests that arrive during a round", async () => {
+  // Each request takes 30 µs at the leader, and so does each round trip of about 2 ms.
+  const work = (times: number): Load => load(role("leader", { cpu: { cpuSend: times, cpuReceive: times } }));
+  const write = { ...kind(work(2)), saturated: work(1) };
+  const structure = structureFor({ write }, subjectFor(rounds({ ...MACHINES, batch: 999 }), atRate(5000)));
+  const basis = { ...basisFor(structure, batchingFor()), rounds: ["2 * delay"] };
+  const { size } = (await batchFormOf(basis)) ?? assert.fail("no form");
+  near(valueAt(size, { ...basis.situations[0].inputs, keepUp: 0 }), 10);
+  assert.equal(await batchFormOf(basisFor(structure)), undefined);
+});
