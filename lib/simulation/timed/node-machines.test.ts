@@ -120,7 +120,7 @@ test("invalid machines are rejected with a specific message", () => {
   );
   refused(
     { "node 1": { ram: 4 } },
-    'raft: machines: unknown part of node 1 "ram" (known: cpu, disk, bandwidth)',
+    'raft: machines: unknown part of node 1 "ram" (known: cpu, disk, bandwidth, egress, ingress)',
   );
 });
 
