@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scripted } from "./behaviors.fixture.ts";
-import { probe, succeeded } from "./probe.ts";
+import { inTurns, perTurn, probe, succeeded } from "./probe.ts";
 import { subjectFor } from "./structures.fixture.ts";
 
 test("latencies are in send order, and the wait for replies doubles a limited number of times", () => {
@@ -27,4 +27,9 @@ test("latencies are in send order, and the wait for replies doubles a limited nu
 test("at least one request must succeed", () => {
   assert.deepEqual(succeeded(subjectFor(), [Number.NaN, 2]), [2]);
   assert.throws(() => succeeded(subjectFor(), [Number.NaN]), /must succeed/);
+});
+
+test("requests come in whole turns of all locations, and each turn has one mean", () => {
+  assert.deepEqual([inTurns(7, 3), inTurns(6, 3), inTurns(0, 3), inTurns(1, 3, 2)], [9, 6, 3, 6]);
+  assert.deepEqual(perTurn([1, 2, 3, 5, 6, 10, 99], 3), [2, 7]);
 });
