@@ -30,7 +30,12 @@ export const isLatency = (metric: string): boolean => (LATENCY_NAMES as string[]
 
 /** Returns the meaning of a header such as `clientLatency(Tokyo) (ms)` or `read_p99_ms`, if it names a group. */
 export function groupMeaning(scope: MeasuredScope, header: string, by = scope.by): Meaning | undefined {
-  const [name, unit] = nameAndUnit(header);
+  // The last word of a site such as `East US` is no unit.
+  const longNames = by
+    .flatMap((grouping) => scope.groups[grouping].map(words))
+    .filter((one) => one.includes(" "));
+  const endsInGroup = longNames.some((one) => ` ${words(header)}`.endsWith(` ${one}`));
+  const [name, unit] = endsInGroup ? [header] : nameAndUnit(header);
   const group: Partial<Record<Grouping, string>> = {};
   let rest = ` ${words(name)} `;
   // The longest name goes first, because `East US 2` contains `East US`.
