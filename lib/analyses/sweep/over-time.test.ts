@@ -5,7 +5,14 @@ import { near } from "../../models/queueing/checks.fixture.ts";
 
 test("a course over time has a record for each interval, at its middle, or at its end for a queue", async () => {
   const setup = scenario("raft", { nodes: 3, rate: 1000, arrivals: "deterministic" });
-  const result = await study(setup).run({ runs: 2, operations: 50, warmUp: 5, workers: 1, progress: false });
+  const result = await study(setup).run({
+    seed: 1,
+    runs: 2,
+    operations: 50,
+    warmUp: 5,
+    workers: 1,
+    progress: false,
+  });
   const grid = { interval: "10 ms", until: "30 ms" } as const;
   const throughput = result.overTime("throughput", grid);
   assert.deepEqual(

@@ -48,3 +48,10 @@ test("a term has the value of the expression that it was read from, and so has i
       assert.ok(Math.abs(found - wanted) <= 1e-4 * (1 + Math.abs(wanted)), `${text} → ${textOf(term)}`);
   }
 });
+
+test("a factor is a fraction if its divisor is small, or if its decimals would be long", () => {
+  const written = (divisor: number): string => textOf(termOf(`x / ${divisor}`));
+  for (const divisor of [2, 3, 4, 6, 7, 8, 9, 12, 16, 32, 64])
+    assert.equal(written(divisor), `x / ${divisor}`);
+  assert.deepEqual([5, 25, 11].map(written), ["0.2 * x", "0.04 * x", "0.0909091 * x"]);
+});

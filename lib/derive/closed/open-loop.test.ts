@@ -43,3 +43,29 @@ test("a leader with one round in flight batches the requests that arrive during 
   near(valueAt(size, { ...basis.situations[0].inputs, keepUp: 0 }), 10);
   assert.equal(await batchFormOf(basisFor(structure)), undefined);
 });
+
+test("reads fill a batch only if they wait for its timer", async () => {
+  const sizeWith = async (hasReads: boolean): Promise<number> => {
+    const structure = singleQueue({ ...atRate(1000), reads: 0.25 });
+    const basis = basisFor(structure, batchingFor({ timer: "linger", hasReads }));
+    const { size } = (await batchFormOf(basis)) ?? assert.fail("no form");
+    return valueAt(size, { ...basis.situations[0].inputs, linger: 0.004 });
+  };
+  assert.deepEqual([await sizeWith(true), await sizeWith(false)], [5, 4]);
+});
+
+test("a fit has 28 probes, or 14 once they have used up their events", async () => {
+  const probesWith = async (eventsEach: number): Promise<number> => {
+    const structure = singleQueue();
+    const { spent } = structure.screened.subject;
+    let probes = 0;
+    const pause = async (): Promise<void> => {
+      probes++;
+      spent.events += eventsEach;
+    };
+    const screened = { ...structure.screened, subject: { ...structure.screened.subject, pause } };
+    await openLoopOf(basisFor({ ...structure, screened }));
+    return probes;
+  };
+  assert.deepEqual([await probesWith(0), await probesWith(3e5), await probesWith(6e6)], [28, 20, 14]);
+});

@@ -489,7 +489,7 @@ export function* predictAll(
 }
 
 /** Whether a disk, a state machine, a link between sites, or a pipeline may be busier than a model's `load` at a rate. */
-function mayFillOthers({ system, workload }: Case, rate: number, load: number): boolean {
+export function mayFillOthers({ system, workload }: Case, rate: number, load: number): boolean {
   const { disk, cpu, network } = system;
   return (
     (disk !== null && (disk.groupCommit === false || disk.bandwidth !== null)) ||

@@ -47,3 +47,45 @@ test("a follower that forwards all requests pays for each of them, but only once
   // Utilization law: it receives 250 requests, 250 replies, and 250/m appends per second, at 1 ms each.
   near(saturation, 0.25 + 0.25 + 0.25 / batch);
 });
+
+test("an acknowledged commit costs one more exchange for each batch that finds no other open", () => {
+  const inputs = { ...TWO_NODES, clients: clientsAt(1), cpuReceive: 0.001, arrivalRate: 250 };
+  const { batch, saturation, cpuUtilisation } = naturalBatchLatency({
+    ...inputs,
+    commitMessages: "acknowledged",
+  });
+  const exchanges = 1 / batch + 1 / batch ** 2;
+  near(cpuUtilisation, 0.25 * (1 + exchanges));
+  near(saturation, 0.25 * (2 + exchanges));
+});
+
+test("the leader's link carries each payload once, and a header for each append and each notice", () => {
+  const { batch, egressUtilisation } = naturalBatchLatency({
+    ...TWO_NODES,
+    clients: clientsAt(0),
+    requestMore: 0.001,
+    arrivalRate: 500,
+    commitMessages: "acknowledged",
+    payload: 100,
+    headerBytes: 40,
+    egressPerByte: 1e-6,
+  });
+  near(egressUtilisation, (500 * (100 + 40 / batch + 40 / batch ** 2)) / 1e6);
+});
+
+test("a leader with many followers grows its batches until its CPU just keeps up", () => {
+  const oneWay = Array.from({ length: 11 }, () => new Array<number>(11).fill(0.01));
+  const inputs = { oneWay, clients: clientsAt(0), cpuReceive: 1e-5, cpuSend: 1e-5, arrivalRate: 4e4 };
+  // Requests take 80% of the CPU. An exchange with all followers for each request would take 800%.
+  near(naturalBatchLatency(inputs).batch, 40, 1e-3);
+  // With notices, 8/m + 8/m² = 0.2.
+  near(naturalBatchLatency({ ...inputs, commitMessages: "acknowledged" }).batch, 20 + Math.sqrt(440), 1e-3);
+});
+
+test("an idle round takes its round trip, four turns of a CPU, and both messages on the slower end of a link", () => {
+  const idle = { ...TWO_NODES, clients: clientsAt(0), cpuReceive: 0.001, cpuSend: 0.002, arrivalRate: 1e-3 };
+  const sized = { ...idle, payload: 100, headerBytes: 50, egressPerByte: 1e-4 };
+  near(naturalBatchLatency(idle).replication, 0.026, 1e-3);
+  near(naturalBatchLatency(sized).replication, 0.026 + 200 / 1e4, 1e-3);
+  near(naturalBatchLatency({ ...sized, ingressPerByte: 2e-4 }).replication, 0.026 + 200 / 5e3, 1e-3);
+});

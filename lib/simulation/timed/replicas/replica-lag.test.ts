@@ -46,3 +46,24 @@ test("the writes of a batch are executed one after another", () => {
     [0, 3, 6, 9],
   );
 });
+
+test("a run goes on for up to 10 s until the replicas have the measured writes, which otherwise count with their age", () => {
+  const delaysAt = (rtt: string): number[] =>
+    watched("primary-backup", { mode: "asynchronous", rate: 1000, rtt }).delays;
+  assert.deepEqual(delaysAt("18 s"), [9000]);
+  const ages = delaysAt("22 s");
+  assert.ok(ages.length > 1 && ages.every((age) => age >= 10_000 && age <= 10_050), String(ages));
+});
+
+test("a replica that executes more slowly than the writes arrive falls behind by the difference", () => {
+  const { delays } = watched("primary-backup", {
+    mode: "asynchronous",
+    rate: 500,
+    machine: "node 1: cpuExecute=3ms",
+  });
+  assert.ok(delays.length >= 40, String(delays));
+  assert.deepEqual(
+    delays.map((delay) => delay - delays[0]),
+    [...delays.keys()],
+  );
+});
