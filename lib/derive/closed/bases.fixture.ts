@@ -1,7 +1,6 @@
 /** Hand-made situations and bases, for testing each stage of the closed forms without probes. */
 import { mapValues } from "../../core/collections/records.ts";
 import type { WorkloadSpec } from "../../core/spec/system.ts";
-import { near } from "../../models/queueing/checks.fixture.ts";
 import { LOCAL } from "../behaviors.fixture.ts";
 import type { Values } from "../inputs.ts";
 import type { Structure } from "../structure.ts";
@@ -60,5 +59,7 @@ export function basisFor(structure: Structure, batching: Batching | null = null)
 
 /** Checks the named values, and ignores all others. */
 export function nearValues(actual: Values, expected: Values, relative = 1e-9): void {
-  for (const [name, value] of Object.entries(expected)) near(actual[name], value, relative);
+  for (const [name, value] of Object.entries(expected))
+    if (!(Math.abs(actual[name] - value) <= relative * Math.abs(value)))
+      throw new Error(`${name} is ${actual[name]}, expected ${value}`);
 }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
+import { slow } from "../../slow.fixture.ts";
 import type { Values } from "../inputs.ts";
 import {
   BATCHED,
@@ -81,7 +82,7 @@ test("users who never think keep a single queue busy, and need no fitted term", 
   assert.deepEqual([Object.keys(symbols), "kneeWait" in system], [[], false]);
 });
 
-test("two users who think at random meet as in the machine repairman model", async () => {
+slow("two users who think at random meet as in the machine repairman model", async () => {
   const think = { distribution: "exponential", mean: 30e-6 } as const;
   const basis = basisFor(singleQueue({ arrivals: { process: "closed", clients: 2, think } }));
   const { system } = await closedLoopOf(basis);

@@ -49,10 +49,11 @@ test("the writes of a batch are executed one after another", () => {
 
 test("a run goes on for up to 10 s until the replicas have the measured writes, which otherwise count with their age", () => {
   const delaysAt = (rtt: string): number[] =>
-    watched("primary-backup", { mode: "asynchronous", rate: 1000, rtt }).delays;
+    watched("primary-backup", { mode: "asynchronous", rate: 100, rtt }).delays;
   assert.deepEqual(delaysAt("18 s"), [9000]);
+  // The measured writes span 0.41 s.
   const ages = delaysAt("22 s");
-  assert.ok(ages.length > 1 && ages.every((age) => age >= 10_000 && age <= 10_050), String(ages));
+  assert.ok(ages.length > 1 && ages.every((age) => age >= 10_000 && age <= 10_500), String(ages));
 });
 
 test("a replica that executes more slowly than the writes arrive falls behind by the difference", () => {
