@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario, study } from "../../index.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
+import { slow } from "../../slow.fixture.ts";
 import { rounds } from "../behaviors.fixture.ts";
 import type { Cost } from "../costs.ts";
 import type { Values } from "../inputs.ts";
@@ -50,7 +51,7 @@ test("the limit of a batch is found by its effect, and is lifted no further than
   assert.equal(batchingOf(screenedFor()), null);
 });
 
-test("a batching timer is found by its effect, and holds reads only if they pass through the log", () => {
+slow("a batching timer is found by its effect, and holds reads only if they pass through the log", () => {
   const found = (settings: Record<string, string | number>): Batching | null => {
     const one = study(scenario("raft", { nodes: 3, batchMax: 8, batchDelay: "1 ms", ...settings }));
     const subject = subjectFor(one.systemAt({}), { reads: one.workloadAt({}).reads });
