@@ -360,7 +360,7 @@ function fill(opened: OpenedNotebook, cells: readonly CellView[]): void {
       .map((cell) => ({ ...cell, files: cell.result?.files ?? {}, hasRun: cell.result !== undefined })),
   );
   freshness.filesChanged(opened.files);
-  markCells();
+  showQueue(queue);
   // Connecting starts the kernel, so a notebook that fails to load has none.
   connection.follow(opened.at, notebook.page, () => freshness.inputs);
 }

@@ -94,7 +94,7 @@ describe("outputs in the workbench", { skip }, () => {
     await plot.locator(".point").nth(5).waitFor();
     await plot.getByLabel("n = 7", { exact: true }).uncheck();
     await plot.locator(".point").nth(3).waitFor({ state: "detached" });
-    assert.deepEqual((await downloaded(plot, "Save SVG")).match(/n = \d</g), ["n = 3<"]);
+    assert.deepEqual([...new Set((await downloaded(plot, "Save SVG")).match(/n = \d/g))], ["n = 3"]);
     await save(page);
     assert.equal(readFileSync(pathOf("charts.ipynb"), "utf8"), saved);
     await page.close();

@@ -117,11 +117,11 @@ async function leaveDuringRunAll(page: Page, name: string): Promise<Page> {
   const cells = await onPage(page);
   writeFileSync(pathOf("hold"), "");
   await press(page, "Run all");
-  await page.waitForSelector(".cell.running:last-child");
+  await page.waitForSelector('.kernel:text-is("Kernel busy")');
   await close(page);
-  rmSync(pathOf("hold"));
   const next = await openEditor(lab, name);
-  await kernelIsReady(next);
+  await next.waitForSelector(".cell.running:last-child");
+  rmSync(pathOf("hold"));
   await idle(next);
   const shown = await onPage(next);
   assert.deepEqual(

@@ -92,28 +92,29 @@ export class NotebookDocument {
   /** Loads the notebook. A reloaded tab gets its unsaved work back, and that of closed pages is offered. */
   async open(): Promise<void> {
     await this.#id.start();
+    let hasOthersOutputs = false;
     try {
-      this.#show(await this.#read(this.page));
+      const own = await this.#read(this.page);
+      const outputs = own.opened.isCopy || own.draft !== undefined ? undefined : await this.#takeOutputs();
+      hasOthersOutputs = outputs !== undefined;
+      this.#show(outputs ?? own);
     } catch (error) {
       // The file is gone or damaged, so unsaved work is all that is left to show.
       const [newest] = await this.#otherCopies();
       if (newest === undefined) throw error;
       await this.#restore(newest.page);
     }
-    if (this.#isUnsaved) this.#notice.show("Restored your unsaved changes.", this.#discardChoice);
-    else await this.#restoreOutputs();
+    const restored = hasOthersOutputs ? "the unsaved outputs of a closed tab" : "your unsaved changes";
+    if (this.#isUnsaved) this.#notice.show(`Restored ${restored}.`, this.#discardChoice);
     await this.#offerCopy();
   }
 
-  /** Shows the outputs of a closed page without asking, if that page has edited nothing. */
-  async #restoreOutputs(): Promise<void> {
+  /** Takes over the work and the id of a closed page that has run cells, but edited nothing. */
+  async #takeOutputs(): Promise<Work | undefined> {
     const [newest] = await this.#otherCopies();
-    if (!newest?.hasOnlyOutputs || readDrafts()[newest.page] !== undefined || this.#isUnsaved) return;
-    await this.#restore(newest.page).then(
-      () => this.#notice.show("Restored the unsaved outputs of a closed tab.", this.#discardChoice),
-      // Another tab was faster.
-      () => {},
-    );
+    if (!newest?.hasOnlyOutputs || readDrafts()[newest.page] !== undefined) return undefined;
+    const work = await this.#read(newest.page);
+    return (await this.#id.take(newest.page)) ? work : undefined;
   }
 
   /** Reads the unsaved work of a page, or the file if that page has none. */

@@ -77,7 +77,7 @@ test("large messages share a fair link, also with one that was on it when it joi
   const { limits, run } = fair();
   const adopted: Transmission = { tag: 0, finishedAt: Number.NaN, next: null, listeners: [] };
   limits.adopt(0, 2, adopted, 0.5);
-  const { message, earliest } = limits.send(transfer({ bytes: 16, turn: 0.5 }), true, 0.25);
+  const { message, earliest } = limits.send(transfer({ bytes: 16, turn: 0.5 }), true, 0.25, 0);
   run();
   assert.deepEqual([adopted.finishedAt, message.finishedAt, earliest], [1, 2.5, 2.25]);
 });
@@ -85,7 +85,7 @@ test("large messages share a fair link, also with one that was on it when it joi
 test("small messages take turns, and a large one starts after them", () => {
   const { limits, run } = fair();
   const sent = [false, false, true].map((isLarge, i) =>
-    limits.send(transfer({ connection: i, turn: i }), isLarge, 0),
+    limits.send(transfer({ connection: i, turn: i }), isLarge, 0, 0),
   );
   run();
   assert.deepEqual(
@@ -94,11 +94,16 @@ test("small messages take turns, and a large one starts after them", () => {
   );
 });
 
-test("a small message skips the rates only on an idle link with no other limit", () => {
+test("a small message skips the rates only on clear links, and a later one waits for it between sites", () => {
   const { limits } = fair();
-  assert.equal(limits.tryInTurn(transfer({ site: new SiteLink("slow", 1) }), 1), false);
-  assert.equal(limits.tryInTurn(transfer({ turn: 2 }), 3), true);
+  const site = new SiteLink("slow", 1);
+  assert.equal(limits.isClear(transfer({ site })), true);
+  assert.equal(limits.tryInTurn(transfer({ turn: 2, site }), 3, site.book(2, 8)), true);
   assert.deepEqual(limits.useAt(0, 3), { busy: 1, queued: 0 });
-  limits.send(transfer({}), true, 0);
-  assert.equal(limits.tryInTurn(transfer({}), 5), false);
+  assert.deepEqual(
+    [0, 4, 12].map((time) => limits.siteClearAt(transfer({ site, time }))),
+    [8, 10, 12],
+  );
+  limits.send(transfer({}), true, 0, 0);
+  assert.equal(limits.isClear(transfer({})), false);
 });
