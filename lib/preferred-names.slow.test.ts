@@ -95,7 +95,8 @@ test("a Byzantine fault has two names, and sets both flags of the context", () =
 });
 
 test("a definition's renamed fields fill the protocol's original ones", () => {
-  const [maxByzantine, recoveryConditions] = [() => 1, { done: () => () => true }];
+  const maxByzantine = () => 1;
+  const recoveryConditions = { done: () => () => true };
   const { protocol } = defineProtocol({
     name: "renamed",
     boot: () => ({}),

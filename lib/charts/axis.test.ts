@@ -74,7 +74,8 @@ test("a few integers each get a tick, and the range covers all values", () => {
 });
 
 test("a short axis has at least four labels, and they all fit", () => {
-  const [pixels, line] = [180, 20];
+  const pixels = 180;
+  const line = 20;
   for (let top = 1; top < 10; top += 0.13) {
     const values = [top / 7, top / 3, top];
     for (const scale of ["linear", "log"] as const) {

@@ -46,7 +46,11 @@ export function captionMeta(parts: CaptionParts, shortForms: readonly ShortForm[
 
 /** Returns the parts of the caption of a builder's figure. */
 export const captionParts = ({ layout }: Figure): CaptionParts => ({
-  ...{ marks: [], note: "", caveats: [], warnings: [], method: "" },
+  marks: [],
+  note: "",
+  caveats: [],
+  warnings: [],
+  method: "",
   ...(layout as { meta?: object }).meta,
 });
 
@@ -88,7 +92,8 @@ export function captionFiles(
   path: string,
   figure: { readonly layout?: object },
 ): [path: string, text: string][] {
-  const [caption, method] = [captionOf(figure), methodOf(figure)];
+  const caption = captionOf(figure);
+  const method = methodOf(figure);
   const files: [path: string, text: string][] = [
     [`${path}.caption.txt`, caption && `${caption}\n`],
     [`${path}.caption.tex`, caption && `${latexText(caption)}%\n`],

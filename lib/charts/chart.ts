@@ -95,7 +95,8 @@ export function chart<Input extends FigureText>(
     withAxisLabels(draw(where, { ...own, ...colorway, ...frame } as Framed<Input>), xLabel, yLabel),
   );
   const redraw = (changes: FigureText): Chart => chart(where, keys, withOverrides(input, changes), draw);
-  const [built, mayInputDiffer] = [JSON.stringify(figure), watchInput(input)];
+  const built = JSON.stringify(figure);
+  const mayInputDiffer = watchInput(input);
   // A changed input counts as an edit, because a redrawn chart would show other data.
   const isEdited = (): boolean =>
     JSON.stringify(figure) !== built || (mayInputDiffer() && JSON.stringify(redraw({})) !== built);

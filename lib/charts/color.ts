@@ -47,7 +47,8 @@ export function luminance(hex: string): number {
  * @throws DomainError if a color is not in `#rrggbb` form
  */
 export function contrastRatio(first: string, second: string): number {
-  const [a, b] = [luminance(first), luminance(second)];
+  const a = luminance(first);
+  const b = luminance(second);
   return (Math.max(a, b) + 0.05) / (Math.min(a, b) + 0.05);
 }
 

@@ -187,7 +187,8 @@ export function checkInput(where: string, input: FigureText, keys: readonly stri
  * unless a new one is given.
  */
 export function withOverrides<Text extends FigureText>(given: Text, overrides: FigureText): Text {
-  const [text, changes] = [withLayoutOptions(given), withLayoutOptions(overrides)];
+  const text = withLayoutOptions(given);
+  const changes = withLayoutOptions(overrides);
   const merged = { ...text, ...changes };
   const layout = text.layout && changes.layout ? { layout: mergeLayout(text.layout, changes.layout) } : {};
   if (changes.title !== false) return { ...merged, ...layout };

@@ -37,7 +37,8 @@ test("axis titles include units", () => {
 });
 
 test("a warning is drawn as a banner above the plot and enlarges the top margin", () => {
-  const [plain, unsafe] = [payloadFigure(), payloadFigure({ warning: "unsafe: R+W<=N" })];
+  const plain = payloadFigure();
+  const unsafe = payloadFigure({ warning: "unsafe: R+W<=N" });
   const band = unsafe.layout.shapes?.find((shape) => shape.name === "warning");
   assert.ok(band !== undefined && Number(band.y0) > 0 && Number(band.y1) > Number(band.y0));
   const words = unsafe.layout.annotations?.map((note) => note.text);

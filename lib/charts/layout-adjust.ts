@@ -112,7 +112,8 @@ const MAX_TICKS = 100;
 
 /** Returns the ticks that `dtick` and `tick0` describe. On a log axis, both are powers of ten, as the range is. */
 function steppedTicks(where: string, { dtick, tick0 = 0, range = [], type }: Partial<LayoutAxis>): number[] {
-  const [step, origin] = [Number(dtick), Number(tick0)];
+  const step = Number(dtick);
+  const origin = Number(tick0);
   const [low, high] = extent(range.map((end) => (Number(end) - origin) / step));
   const first = Math.ceil(low - 1e-9);
   const length = Math.floor(high + 1e-9) - first + 1;

@@ -22,7 +22,8 @@ export interface LineLabel {
 
 const SIZE = 12;
 /** Height of a label's letters, and the least distance of two labels above each other, in pixels. */
-const [HEIGHT, LINE] = [13, 16];
+const HEIGHT = 13;
+const LINE = 16;
 const MAX_LABELS = 8;
 /** Largest fraction of a figure's width that is given up for labels to the right of the plot. */
 const MAX_ROOM = 0.25;
@@ -177,7 +178,8 @@ function scenesOf(figure: Figure): Scene[] {
 
 function inkOf(trace: TraceView, { toX, toY, box }: PanelView): Ink {
   const at = (i: number, rise = 0): Point | undefined => {
-    const [x, y] = [trace.x[i], trace.y[i]];
+    const x = trace.x[i];
+    const y = trace.y[i];
     return x === null || y === null ? undefined : [toX(x), toY(y + rise)];
   };
   const points = trace.x.map((_, i) => at(i));
@@ -254,9 +256,15 @@ export const strokeIn = (
   color: string,
   width = 0.8,
 ): Partial<Shape> => ({
-  ...{ type: "line", name: "leader", xref: "paper", yref: "paper", line: { color, width } },
-  ...{ x0: (x0 - plot.left) / plot.width, y0: 1 - (y0 - plot.top) / plot.height },
-  ...{ x1: (x1 - plot.left) / plot.width, y1: 1 - (y1 - plot.top) / plot.height },
+  type: "line",
+  name: "leader",
+  xref: "paper",
+  yref: "paper",
+  line: { color, width },
+  x0: (x0 - plot.left) / plot.width,
+  y0: 1 - (y0 - plot.top) / plot.height,
+  x1: (x1 - plot.left) / plot.width,
+  y1: 1 - (y1 - plot.top) / plot.height,
 });
 
 /**
@@ -313,7 +321,8 @@ function spotsBeside(scene: Scene, label: LineLabel): Spot[] {
       reached.findIndex((sum) => sum >= length),
     );
     const part = (length - reached[i - 1]) / (reached[i] - reached[i - 1] || 1);
-    const [from, to] = [path[i - 1], path[i]];
+    const from = path[i - 1];
+    const to = path[i];
     return [from[0] + part * (to[0] - from[0]), from[1] + part * (to[1] - from[1])];
   };
   const others = {

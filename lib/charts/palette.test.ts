@@ -55,7 +55,8 @@ function cielab([r, g, b]: LinearRgb): Lab {
  */
 function ciede2000(first: Lab, second: Lab): number {
   const rad = Math.PI / 180;
-  const [[l1, a1, b1], [l2, a2, b2]] = [first, second];
+  const [l1, a1, b1] = first;
+  const [l2, a2, b2] = second;
   const mean = (Math.hypot(a1, b1) + Math.hypot(a2, b2)) / 2;
   const g = 0.5 * (1 - Math.sqrt(mean ** 7 / (mean ** 7 + 25 ** 7)));
   const polar = (a: number, b: number) => {
@@ -85,7 +86,9 @@ function ciede2000(first: Lab, second: Lab): number {
   const sh = 1 + 0.015 * c * t;
   const turn = 60 * Math.exp(-(((h - 275) / 25) ** 2));
   const rt = -2 * Math.sqrt(c ** 7 / (c ** 7 + 25 ** 7)) * Math.sin(turn * rad);
-  const [x, y, z] = [(l2 - l1) / sl, (q.c - p.c) / sc, dH / sh];
+  const x = (l2 - l1) / sl;
+  const y = (q.c - p.c) / sc;
+  const z = dH / sh;
   return Math.sqrt(x * x + y * y + z * z + rt * y * z);
 }
 
@@ -156,7 +159,8 @@ test("the diverging scale is symmetric around near-white, and its signs differ f
   const last = DIVERGING.length - 1;
   assert.ok(luminance(DIVERGING[last / 2][1]) > 0.85);
   for (let i = 0; i < last / 2; i++) {
-    const [low, high] = [DIVERGING[i][1], DIVERGING[last - i][1]];
+    const low = DIVERGING[i][1];
+    const high = DIVERGING[last - i][1];
     assert.ok(Math.abs(oklab(low)[0] - oklab(high)[0]) < 0.01, `${low} ${high}`);
     for (const vision of Object.keys(VISIONS)) {
       const d = ciede2000(cielab(seen(low, vision)), cielab(seen(high, vision)));

@@ -136,7 +136,8 @@ export function colourAt(scaleOf: Scale, position: number): string {
   const t = Math.min(1, Math.max(0, position));
   const at = Math.max(0, scaleOf.findIndex(([stop]) => stop >= t) - 1);
   const weight = (t - scaleOf[at][0]) / (scaleOf[at + 1][0] - scaleOf[at][0]);
-  const [from, to] = [scaleOf[at][1], scaleOf[at + 1][1]];
+  const from = scaleOf[at][1];
+  const to = scaleOf[at + 1][1];
   const mixed = [1, 3, 5].map((i) => {
     const [a, b] = [from, to].map((hex) => Number.parseInt(hex.slice(i, i + 2), 16));
     return Math.round(a + (b - a) * weight)

@@ -77,7 +77,8 @@ export const wordWidth = (text: string, size: number, bold = false): number =>
 /** Like `wrap`, but balances the line lengths so that the last line is not a single word. */
 export function wrapEvenly(text: string, width: number, size: number, bold = false): string[] {
   const lines = wrap(text, width, size, bold);
-  let [narrow, wide] = [Math.min(width, Math.max(width / 2, wordWidth(text, size, bold))), width];
+  let narrow = Math.min(width, Math.max(width / 2, wordWidth(text, size, bold)));
+  let wide = width;
   for (let i = 0; i < 8 && lines.length > 1; i++) {
     const middle = (narrow + wide) / 2;
     if (wrap(text, middle, size, bold).length > lines.length) narrow = middle;

@@ -2,7 +2,8 @@
 
 /** Returns the minimum and maximum of a non-empty list. */
 export function extent(values: readonly number[]): [number, number] {
-  let [low, high] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  let low = Number.POSITIVE_INFINITY;
+  let high = Number.NEGATIVE_INFINITY;
   for (const v of values) {
     if (v < low) low = v;
     if (v > high) high = v;

@@ -38,7 +38,8 @@ interface Updates {
 type Missed = readonly [count: number, first: number] | null;
 
 const endedBefore = ({ ended }: Updates, time: number): number => {
-  let [low, high] = [0, ended.length];
+  let low = 0;
+  let high = ended.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (ended[middle] < time) low = middle + 1;

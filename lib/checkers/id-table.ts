@@ -64,7 +64,8 @@ export class IdTable {
     for (let distance = 0; ids[at] !== EMPTY; distance++) {
       const other = (at - (ids[at] >>> 0)) & mask;
       if (other < distance) {
-        const [pushedId, pushedSlot] = [ids[at], slots[at]];
+        const pushedId = ids[at];
+        const pushedSlot = slots[at];
         ids[at] = id;
         slots[at] = slot;
         id = pushedId;

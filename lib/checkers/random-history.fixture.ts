@@ -30,7 +30,8 @@ function drafts(stream: RandomStream, shape: HistoryShape): Draft[] {
   return Array.from({ length: operations }, (_, id) => {
     const round = (time: number) => (grid > 0 ? Math.round(time * grid) : time);
     const from = stream.uniform();
-    const [invoked, completed] = [round(from), round(from + stream.uniform() * shape.length)];
+    const invoked = round(from);
+    const completed = round(from + stream.uniform() * shape.length);
     const u = stream.uniform();
     const outcome = u < shape.failed ? "failed" : u < shape.failed + shape.unknown ? "unknown" : "ok";
     const kind = stream.uniform() < reads ? "read" : "write";

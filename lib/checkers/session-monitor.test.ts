@@ -190,7 +190,8 @@ test("reads of writes that are no longer retained are counted but not checked", 
   for (const id of written)
     monitor.take({ ...row, id, kind: "write", value: id, invoked: id, completed: id + 0.5 });
   for (const [i, value] of written.entries()) {
-    const [id, time] = [3e5 + i, 4e5 + i];
+    const id = 3e5 + i;
+    const time = 4e5 + i;
     monitor.take({ ...row, id, client: 1, kind: "read", value, invoked: time, completed: time });
   }
   assert.deepEqual(monitor.finish(), { verdict: "hold", operations: 4, unjudged: 1 });

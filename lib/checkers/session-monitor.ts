@@ -162,7 +162,8 @@ export class SessionMonitor {
   private checkCompleted(openSince: number): void {
     const later: Row[] = [];
     const due: Row[] = [];
-    let [last, inOrder] = [Number.NEGATIVE_INFINITY, true];
+    let last = Number.NEGATIVE_INFINITY;
+    let inOrder = true;
     let earliest = openSince; // Earliest invocation time of any operation that will be checked later.
     for (const row of this.waiting) {
       if (row.completed < openSince) {

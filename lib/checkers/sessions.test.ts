@@ -173,10 +173,8 @@ function holdsUnder(
 
 test("contradiction returns the shortest cycle of constraints", () => {
   const circle = [1, 2, 3, 4, 5].map((older) => ({ older, newer: (older % 5) + 1 }));
-  const [back, forth] = [
-    { older: 7, newer: 6 },
-    { older: 6, newer: 7 },
-  ];
+  const back = { older: 7, newer: 6 };
+  const forth = { older: 6, newer: 7 };
   assert.equal(contradiction(circle.slice(1), [back]), null);
   assert.equal(contradiction(circle.slice(1), [circle[0], back])?.length, 5);
   assert.deepEqual(contradiction([...circle.slice(1), forth], [circle[0], back]), [back, forth]);

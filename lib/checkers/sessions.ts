@@ -151,7 +151,8 @@ function constraintsByKey(
   ): void => {
     if (before === null) return;
     judged.set(guarantee, (judged.get(guarantee) ?? 0) + 1);
-    const [older, newer] = [before.value, operation.value];
+    const older = before.value;
+    const newer = operation.value;
     if (older !== newer) found.push({ guarantee, older, newer, operations: [before, operation] });
   };
   const constraints = new Map<number, Constraint[]>();

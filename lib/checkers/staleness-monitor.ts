@@ -110,7 +110,8 @@ export class StalenessMonitor {
     isOver: (slot: number) => boolean,
     isNewer: (slot: number) => boolean,
   ): void {
-    let [missed, first] = [0, invoked];
+    let missed = 0;
+    let first = invoked;
     for (let id = this.last.get(key) ?? -1; id >= 0; ) {
       const slot = this.slotOf(id);
       if (this.ids[slot] !== id || isOver(slot)) break;

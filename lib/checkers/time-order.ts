@@ -64,7 +64,8 @@ export class TimeOrderMonitor {
 
   /** Counts the retained operations that ended before `time`. */
   private endedBefore(time: number): number {
-    let [from, to] = [0, this.ended.length];
+    let from = 0;
+    let to = this.ended.length;
     while (from < to) {
       const middle = (from + to) >> 1;
       if (this.ended[middle] < time) from = middle + 1;

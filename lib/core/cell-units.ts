@@ -33,9 +33,11 @@ export function carriedBy(row: object, name: string): Meaning | undefined {
 
 /** Returns the units of a column's cells: those that still hold, and those that a change has lost. 0 fits any unit. */
 export function unitsOfCells(rows: readonly object[], name: string): Record<"kept" | "lost", WrittenUnit[]> {
-  const [kept, lost] = [new Set<WrittenUnit>(), new Set<WrittenUnit>()];
+  const kept = new Set<WrittenUnit>();
+  const lost = new Set<WrittenUnit>();
   for (const row of rows) {
-    const [{ unit, value }, cell] = [{ ...statedFor(row, name) }, Reflect.get(row, name)];
+    const { unit, value } = { ...statedFor(row, name) };
+    const cell = Reflect.get(row, name);
     if (unit !== undefined && cell && typeof cell === "number") (cell === value ? kept : lost).add(unit);
   }
   return { kept: [...kept], lost: [...lost] };

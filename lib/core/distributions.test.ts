@@ -151,7 +151,8 @@ test("the quantile inverts the CDF in both tails and steps exactly at point mass
         continue;
       }
       // Shifting loses the last few bits, so check that p is bracketed within 8 ulps of x.
-      const [low, high] = [neighbour(x, -8), neighbour(x, 8)];
+      const low = neighbour(x, -8);
+      const high = neighbour(x, 8);
       if (p < 0.5) {
         assert.ok(of.cdf(low) <= p * (1 + 1e-12) && of.cdf(high) >= p * (1 - 1e-12), `${what}: ${of.cdf(x)}`);
       } else {
@@ -378,7 +379,8 @@ test("a spec survives JSON and structured clone and gives identical samples", ()
       const again = distributionFrom(copy);
       assert.deepEqual(again.spec, of.spec);
       assert.equal(again.describe(), of.describe());
-      const [a, b] = [randomStreams(9).stream("x"), randomStreams(9).stream("x")];
+      const a = randomStreams(9).stream("x");
+      const b = randomStreams(9).stream("x");
       for (let i = 0; i < 200; i++) assert.equal(again.sample(a), of.sample(b));
       assert.deepEqual(
         [again.mean, again.variance, again.thirdMoment],

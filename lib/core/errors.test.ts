@@ -60,7 +60,8 @@ test("a name that is not a string is reported like any other unknown name", () =
 test("an error's stack reaches a caller that is 30 frames away", () => {
   const deep = (frames: number, make: () => Error): Error => (frames === 0 ? make() : deep(frames - 1, make));
   const outermost = (make: () => Error): string => deep(30, make).stack ?? "";
-  const [domain, usage] = [() => new DomainError("no"), () => new UsageError("no")];
+  const domain = () => new DomainError("no");
+  const usage = () => new UsageError("no");
   const limit = Error.stackTraceLimit;
   for (const make of [domain, usage]) assert.match(outermost(make), /outermost/);
   assert.equal(Error.stackTraceLimit, limit);

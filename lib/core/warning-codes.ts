@@ -40,7 +40,8 @@ export interface Code {
 
 type Rows = Readonly<Record<string, string | readonly [text: string, more: Code]>>;
 
-const [caption, separate] = [true, true] as const;
+const caption = true;
+const separate = true;
 const LOAD = { scope: ["load"] } as const;
 const DELAY = { scope: ["time", "closed"] } as const;
 const SPEED = { scope: ["time", "throughput", "rates", "capacity"], caption } as const;

@@ -27,7 +27,8 @@ const secondsPerByte = (bandwidth: number | null | undefined): number => (bandwi
 /** Returns the mean one-way delay between two different nodes, including software delay. */
 function meanDelay({ network: { oneWay, placement }, cpu }: SystemSpec): number {
   const counts = oneWay.map((_, site) => placement.filter((at) => at === site).length);
-  let [sum, pairs] = [0, 0];
+  let sum = 0;
+  let pairs = 0;
   for (const [from, row] of oneWay.entries())
     for (const [to, link] of row.entries()) {
       const count = counts[from] * (counts[to] - (from === to ? 1 : 0));

@@ -68,7 +68,8 @@ export class FormWriter {
 
   /** Writes the number of bytes to which a cost per byte applies, as a count and a size. */
   private size(form: Form, cost: string): Product {
-    const [payloads = ZERO, headers = ZERO] = [form[`${cost}:payload`], form[`${cost}:header`]];
+    const payloads = form[`${cost}:payload`] ?? ZERO;
+    const headers = form[`${cost}:header`] ?? ZERO;
     if (headers.parts.length === 0) return [countText(payloads), "payload"];
     if (payloads.parts.length === 0) return [countText(headers), "header"];
     const more = this.finder.difference(headers, payloads, unitOf(this.subject, `${cost}:header`));

@@ -83,12 +83,14 @@ class Printer {
       const exponent = this.print(right, ATOM);
       return `${this.print(left, ATOM)}${this.choose(exponent === "2" ? "²" : `^${exponent}`, `^{${exponent}}`)}`;
     }
-    const [argument, base] = [logOf(left), logOf(right)];
+    const argument = logOf(left);
+    const base = logOf(right);
     if (op === "/" && argument !== undefined && base !== undefined) {
       const index = this.print(base);
       return `${this.choose(`log_${index}`, `\\log_{${index}}`)}(${this.print(argument)})`;
     }
-    const [first, second] = [this.print(left, PRODUCT), this.print(right, op === "/" ? POWER : PRODUCT)];
+    const first = this.print(left, PRODUCT);
+    const second = this.print(right, op === "/" ? POWER : PRODUCT);
     if (op === "/") return `${first}/${second}`;
     if (left.kind === "arithmetic" && left.op === "/" && !/^\W?log/.test(first))
       return `(${first})${this.choose("·", "\\,")}${second}`;

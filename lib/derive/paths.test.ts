@@ -54,7 +54,10 @@ test("the error is that of the longest path, less the sampling error", () => {
 });
 
 test("a path is kept only if it lowers the weighted error by more than its price", () => {
-  const [first, cheap, costly, both] = [path([1, 0.6]), path([0, 1], 0.09), path([0, 1], 0.11), path([1, 1])];
+  const first = path([1, 0.6]);
+  const cheap = path([0, 1], 0.09);
+  const costly = path([0, 1], 0.11);
+  const both = path([1, 1]);
   const targets = [target(3), target(1)];
   assert.deepEqual(improved([], [first, cheap], targets), [first, cheap]);
   assert.deepEqual(improved([], [first, costly], targets), [first]);

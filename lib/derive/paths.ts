@@ -190,7 +190,8 @@ export async function criticalPaths(shapes: Shapes, reads: number, budget: numbe
   const regular = finder.shapes.filter((_, i) => isRegular[i]);
   const amongRegular = regular.length > 7 ? new CountFinder(regular, subject.variables, finder.swept) : null;
   const candidates = new Map<string, Candidate>();
-  const [triedCosts, triedTargets] = [new Set<string>(), new Set<number>()];
+  const triedCosts = new Set<string>();
+  const triedTargets = new Set<number>();
   let chosen: Candidate[] = [];
   const errors = (): number[] => (chosen.length === 0 ? targets.map(() => 1) : errorsOf(chosen, targets));
   const add = (form: Form): void => {

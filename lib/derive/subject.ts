@@ -267,7 +267,8 @@ export function systemAt(subject: Subject, point: Point): SystemSpec {
         : null,
   };
   // Timeouts must not shrink with the tiny costs of a probe, or they would fire.
-  const [own, real] = [factsOf(machines), factsOf(system)];
+  const own = factsOf(machines);
+  const real = factsOf(system);
   const facts = {
     ...own,
     longestRtt: Math.max(own.longestRtt, real.longestRtt),

@@ -132,8 +132,10 @@ export function meanLatency(
   const known = isEven ? 0 : (rate * service * service) / (2 * (1 - rate * service));
   const turns = turnsAt(subject, point);
   const size = inTurns(requestsFor(expected, rate) / BATCHES, turns, turns > 1 ? MIN_TURNS : 1);
-  const [xs, ys]: number[][] = [[], []];
-  let [events, interval]: [number, Interval | null] = [0, null];
+  const xs: number[] = [];
+  const ys: number[] = [];
+  let events: number = 0;
+  let interval: Interval | null = null;
   for (let again = 0; again < MAX_RUNS && (events < EVENT_BUDGET || interval === null); again++) {
     const random = randomStreams(subject.seed).child(run).child(again).stream("arrivals");
     // The first two batches warm the system up. The last one keeps the load on until the others have ended.
@@ -184,7 +186,8 @@ type Users = Extract<ArrivalSpec, { readonly process: "closed" }>;
 /** Returns the mean client latency of closed-loop users, counting only the requests that succeed. */
 function latencyOf(subject: Subject, point: Point, arrivals: Users, run = 0, rounds = 3): number {
   const users = arrivals.clients;
-  let [seconds, served] = [0, 0];
+  let seconds = 0;
+  let served = 0;
   simulateRun(
     protocolAt(subject, point),
     systemAt(subject, point),

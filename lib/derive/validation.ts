@@ -82,7 +82,8 @@ export async function validate(structure: Structure, equations: Equations): Prom
     { length: SHAPES },
     (_, i) => spread[i] ?? finder.shapes[(3 * (i - spread.length)) % finder.shapes.length],
   );
-  const [latency, capacity]: [CheckedPoint[], CheckedCapacity[]] = [[], []];
+  const latency: CheckedPoint[] = [];
+  const capacity: CheckedCapacity[] = [];
   for (const shape of shapes) {
     for (const load of UTILIZATIONS) {
       const point = pointNear(screened, shape, random);

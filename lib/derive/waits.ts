@@ -181,7 +181,8 @@ export function fittedWait(terms: readonly string[], samples: readonly WaitSampl
     const scores = terms.map((_, term) => scoreOf([...others, term]));
     return [...others, scores.indexOf(Math.min(...scores))];
   };
-  let [chosen, best]: number[][] = [[], []];
+  let chosen: number[] = [];
+  let best: number[] = [];
   while (chosen.length < Math.min(MAX_TERMS, samples.length / 6)) {
     chosen = withBestTerm(chosen);
     // Reconsider each earlier choice, twice.

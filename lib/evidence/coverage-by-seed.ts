@@ -31,7 +31,8 @@ export async function studiesBySeed<Case, Given>(
   const all: [Case, (Given | null)[]][] = [];
   for (const [i, one] of cases.entries()) {
     const given = new Array<Given | null>(seeds).fill(null);
-    let [next, done] = [0, 0];
+    let next = 0;
+    let done = 0;
     const runSeed = async (k: number): Promise<void> => {
       given[k] = await run(one, k + 1);
       progress((i + ++done / seeds) / cases.length, `${name(one)}, study ${done} of ${seeds}`);

@@ -23,7 +23,10 @@ const exactOf = (statistic: Change["statistic"], load: number, service = 1): num
   ((statistic === "mean" ? 1 : Math.log(100)) * service) / (1 - load * service);
 
 const faster = (load: number, statistic: Change["statistic"]): Change => ({
-  ...{ change: "20% less work", load, statistic, settings: { serviceTime: 0.8 } },
+  change: "20% less work",
+  load,
+  statistic,
+  settings: { serviceTime: 0.8 },
   after: exactOf(statistic, load, 0.8),
 });
 

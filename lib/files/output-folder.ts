@@ -70,7 +70,8 @@ function spareOf(path: string): string | undefined {
 /** Returns the path of a backup that has the present bytes of a folder's file, if there is one. */
 function equalBackup(folder: string, name: string): string | undefined {
   const sizeOf = (path: string): number | undefined => attempt(() => fs.lstatSync(path).size);
-  const [size, checksum] = [sizeOf(join(folder, name)), checksumOf(join(folder, name))];
+  const size = sizeOf(join(folder, name));
+  const checksum = checksumOf(join(folder, name));
   if (checksum === undefined) return undefined;
   return attempt(() => fs.readdirSync(join(folder, BACKUPS)))
     ?.map((number) => join(folder, BACKUPS, number, name))
@@ -114,7 +115,8 @@ export class OutputFolder {
     const before = readWritten(this.path);
     forAll((file, destination) => {
       if (!isTaken(destination)) return;
-      const [found, record] = [checksumOf(destination), before?.get(file.name)];
+      const found = checksumOf(destination);
+      const record = before?.get(file.name);
       const isUnedited = record !== undefined && found === record.checksum;
       if (isUnedited && this.#supersedes(record)) return;
       if (found === undefined || found !== checksums.get(file.name)) this.keepCopy(file.name);
@@ -141,7 +143,8 @@ export class OutputFolder {
 
   /** Stages a placed file again, and restores the earlier one. If that fails, the spare stays as its copy. */
   #takeBack(file: StagedFile, spare: string | undefined): void {
-    const [destination, near] = [file.path, tempPathFor(file.path)];
+    const destination = file.path;
+    const near = tempPathFor(file.path);
     try {
       fs.renameSync(destination, near);
       file.path = near;
@@ -155,7 +158,8 @@ export class OutputFolder {
   #record(files: readonly StagedFile[], checksums: ReadonlyMap<string, string | undefined>): void {
     this.update((records) => {
       for (const { name } of files) {
-        const [checksum, earlier] = [checksums.get(name) ?? null, records.get(name)];
+        const checksum = checksums.get(name) ?? null;
+        const earlier = records.get(name);
         // A file that is written again with the same bytes still belongs to its full export.
         const kept = earlier?.checksum === checksum && earlier.result === this.#author.result ? earlier : {};
         records.set(name, { ...kept, checksum, ...this.#author });
@@ -165,8 +169,10 @@ export class OutputFolder {
 
   /** Lets a function change the folder's records, and stores them even if it throws. */
   update(change: (records: Map<string, WrittenFile>) => void): void {
-    const [list, found] = [join(this.path, WRITTEN_FILES), readWritten(this.path)];
-    const [records, temp] = [found ?? new Map<string, WrittenFile>(), tempPathFor(list)];
+    const list = join(this.path, WRITTEN_FILES);
+    const found = readWritten(this.path);
+    const records = found ?? new Map<string, WrittenFile>();
+    const temp = tempPathFor(list);
     try {
       change(records);
     } finally {
@@ -220,7 +226,8 @@ export class OutputFolder {
 
 /** Returns the folder whose list records a file, and the file's name there. An export's list covers its charts. */
 function listedAs(path: string): readonly [folder: string, name: string] {
-  const [folder, name] = [dirname(path), basename(path)];
+  const folder = dirname(path);
+  const name = basename(path);
   const isExported = basename(folder) === FIGURES && readWritten(dirname(folder)) !== undefined;
   return isExported && readWritten(folder)?.has(name) !== true
     ? [dirname(folder), `${FIGURES}/${name}`]
@@ -286,7 +293,8 @@ export function recordOf(path: string): WrittenFile | undefined {
 
 /** Returns the other files that are left of the export that wrote a file, by their paths in its folder. */
 export function exportedWith(path: string): string[] {
-  const [[folder, name], result] = [listedAs(path), recordOf(path)?.result];
+  const [folder, name] = listedAs(path);
+  const result = recordOf(path)?.result;
   return [...(result === undefined ? [] : (readWritten(folder) ?? []))].flatMap(([other, record]) =>
     other !== name && record.result === result && isTaken(join(folder, other)) ? [other] : [],
   );

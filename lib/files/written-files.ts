@@ -40,7 +40,8 @@ export function attempt<T>(operation: () => T): T | undefined {
 }
 
 function* chunksOf(path: string): Generator<Uint8Array> {
-  const [file, buffer] = [openSync(asOutput(path), "r"), Buffer.allocUnsafe(2 ** 18)];
+  const file = openSync(asOutput(path), "r");
+  const buffer = Buffer.allocUnsafe(2 ** 18);
   try {
     for (let size = readSync(file, buffer); size > 0; size = readSync(file, buffer))
       yield buffer.subarray(0, size);

@@ -75,7 +75,8 @@ function readGrid(
   w: Workings,
   row: Given,
 ): { readonly values: unknown[]; readonly columns: Set<string>; readonly length: number } {
-  const [{ id, inputs }, given] = [w.definition, withUnitTexts(row)];
+  const { id, inputs } = w.definition;
+  const given = withUnitTexts(row);
   checkInputNames(w, Object.getOwnPropertyNames(given));
   const columns = new Set<string>();
   let length = -1;

@@ -9,7 +9,10 @@ const number = (tex: string) => ({ tex, dimension: "one", meaning: tex }) as con
 
 test("the interpreter gives the compiled code's values and failed conditions", () => {
   const definition = {
-    ...{ id: "everything", title: "Every kind of expression", cites: [], assumes: [] },
+    id: "everything",
+    title: "Every kind of expression",
+    cites: [],
+    assumes: [],
     inputs: { a: number("a"), b: number("b") },
     outputs: { y: number("y"), z: number("z") },
     equations: [

@@ -62,7 +62,8 @@ export function checkInputNames({ definition, names }: Workings, given: readonly
 }
 
 export function readAll(w: Workings, row: Given): Values {
-  const [{ id, inputs }, given] = [w.definition, withUnitTexts(row)];
+  const { id, inputs } = w.definition;
+  const given = withUnitTexts(row);
   if (given === null || typeof given !== "object")
     throw new UsageError(`${id}: inputs must be an object, got ${show(given)}`);
   checkInputNames(w, Object.getOwnPropertyNames(given));

@@ -25,8 +25,19 @@ export interface PriceRow extends SheetRow {
 
 /** Names of the column that identifies a machine, most specific first. */
 const MACHINE_NAMES = [
-  ...["machine", "machinetype", "machinename", "apiname", "instancetype", "instance", "instancename"],
-  ...["vmsize", "armskuname", "sku", "name", "type", "size"],
+  "machine",
+  "machinetype",
+  "machinename",
+  "apiname",
+  "instancetype",
+  "instance",
+  "instancename",
+  "vmsize",
+  "armskuname",
+  "sku",
+  "name",
+  "type",
+  "size",
 ];
 
 const PERIODS: readonly (readonly [words: RegExp, hours: number])[] = [
@@ -94,7 +105,8 @@ export function priceList(path: string, selectors: readonly string[] = []): Pric
   return rows
     .filter(({ cells }) => filters.every((key) => cells.some((text) => nameKey(text) === key)))
     .map((row) => {
-      const [cloud, region] = [cell(row, "cloud"), cell(row, "region")];
+      const cloud = cell(row, "cloud");
+      const region = cell(row, "region");
       const name = `${cloud && `${cloud}/`}${cell(row, ...MACHINE_NAMES)}${region && `@${region}`}`;
       const amount = (...names: string[]): number => Number.parseFloat(cell(row, ...names).replace(",", "."));
       const machine: PriceRow["machine"] = () => ({

@@ -117,7 +117,8 @@ function rateFactor(name: string): number {
 function pointsIn(given: NumberTable, options: ScalingOptions): UslPoint[] {
   const table = expandSuffixes(given);
   const [size, rate] = scalingColumns(table, options);
-  const [nodes, throughput] = [numbersIn(table, size), numbersIn(table, rate)];
+  const nodes = numbersIn(table, size);
+  const throughput = numbersIn(table, rate);
   checkRange(table, size, nodes, (value) => value >= 1, ">= 1");
   checkRange(table, rate, throughput, (value) => value > 0, "> 0");
   const name = nameOf(table, rate);

@@ -141,7 +141,8 @@ export interface Lines {
 
 /** Regroups arbitrary chunks into runs of whole lines. */
 export function* wholeLines(pieces: Iterable<string>): Generator<Lines> {
-  let [parts, line] = [[] as string[], 0];
+  let parts = [] as string[];
+  let line = 0;
   for (const piece of pieces) {
     parts.push(piece);
     if (!piece.includes("\n")) continue;

@@ -154,7 +154,8 @@ slow("changing a constant invalidates exactly the cells whose outputs would chan
     const each = 1 + (seed % 3);
     const cells = randomNotebook(seed);
     const changed = withOther(cells, seed, 1000.25);
-    const [before, after] = [shownBy(cells), shownBy(changed)];
+    const before = shownBy(cells);
+    const after = shownBy(changed);
     const others = before.flatMap((value, i) => (value === after[i] ? [] : [`c${Math.floor(i / each)}`]));
     const truth = [...new Set(others)];
     const known = opened(written(cells, each));
@@ -320,7 +321,9 @@ slow("after any single runs, an unmarked cell shows what it would after running 
   for (let seed = 0; seed < cases(200); seed++) {
     const cells = [...randomNotebook(seed), { code: "const v0 = 0.5;", shown: "v0" }];
     const scope = Object.fromEntries([...cells.map((_, i) => `v${i}`), "z"].map((name) => [name, undefined]));
-    const [now, known, random] = [written(cells, 1), new Freshness([]), randomStreams(seed).stream("runs")];
+    const now = written(cells, 1);
+    const known = new Freshness([]);
+    const random = randomStreams(seed).stream("runs");
     const shows: unknown[] = [];
     const run = (at: number): void => {
       shows[at] = runIn(scope, cells[at]);

@@ -183,7 +183,8 @@ export class Freshness {
 
   /** Whether statements found their variables as the cells above left them, and not as a later cell or an earlier run did. */
   #foundValuesOf(above: readonly Version[], parts: readonly Version[]): boolean {
-    const [left, held] = [new Map<string, readonly number[]>(), new Map(this.#kernelValues)];
+    const left = new Map<string, readonly number[]>();
+    const held = new Map(this.#kernelValues);
     for (const part of above) recordValues(left, part);
     return parts.every((part) => {
       const { used, defines } = part.names;

@@ -6,7 +6,8 @@ import { gif } from "./gif.ts";
 
 test("a GIF decodes to its original frames, including unchanged pixels", () => {
   const random = randomStreams(1).stream("pictures");
-  const [width, height] = [120, 90];
+  const width = 120;
+  const height = 90;
   const colours = Array.from({ length: 60 }, (_, i) => [8 * (i % 32), 8 * ((7 * i) % 32), 255, 255]);
   const first = Uint8Array.from(
     Array.from(

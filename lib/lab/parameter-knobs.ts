@@ -115,7 +115,8 @@ export function parameterKnob({ name, value, meaning }: Declared): ParameterKnob
   const written = readValue(value);
   if (written === null) return null;
   const { digits, dimension, size } = written;
-  const [number, stated] = [rounded(numberOf(digits) * size), statedRange(meaning, written)];
+  const number = rounded(numberOf(digits) * size);
+  const stated = statedRange(meaning, written);
   const whole =
     /^-?[\d_]+$/.test(value) &&
     (stated === undefined ? number < LINEAR_LIMIT : stated.every(Number.isInteger) && stated[1] > 1);

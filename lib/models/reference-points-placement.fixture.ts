@@ -6,7 +6,9 @@ const hand = "by hand from the definition";
 
 /** Mean load of the fullest of n independent Poisson bins: Σ 1 − e^(−n P(X ≥ k)). */
 function fullestPoisson(n: number, mean: number): number {
-  let [sum, tail, term] = [0, 1, exp(-mean)];
+  let sum = 0;
+  let tail = 1;
+  let term = exp(-mean);
   for (let k = 1; k < 60; k++) {
     tail -= term;
     term *= mean / k;

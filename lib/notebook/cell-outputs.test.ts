@@ -30,7 +30,8 @@ test("merges consecutive messages of one stream into one output", () => {
 
 test("updates a display in every cell that shows it, and supports deferred clearing", () => {
   const collector = new OutputCollector();
-  const [first, second] = [collector.open("1"), collector.open("2")];
+  const first = collector.open("1");
+  const second = collector.open("2");
   const transient = { display_id: "d" };
   for (const request of ["1", "2"])
     send(collector, request, "display_data", { data: { "text/plain": "old" }, metadata: {}, transient });

@@ -13,7 +13,9 @@ after(() => usePreviews(notebookPreview));
 slow(
   "a live chart shows the model first, then the finished points, and leaves nothing to store",
   async () => {
-    const [sweeps, rows, shown]: [PlannedSweep[], StudyRow[], MimeBundle[]] = [[], [], []];
+    const sweeps: PlannedSweep[] = [];
+    const rows: StudyRow[] = [];
+    const shown: MimeBundle[] = [];
     let ends = 0;
     usePreviews((sweep) => {
       sweeps.push(sweep);

@@ -282,7 +282,8 @@ class Run {
     this.#options.signal?.removeEventListener("abort", kill);
     if (reply?.["failure"] === undefined) return undefined;
     const { at, ...failure } = reply["failure"] as CellFailure & { readonly at: number };
-    const [index, { id }] = [at + 1, cells[at]];
+    const index = at + 1;
+    const { id } = cells[at];
     const outputs = this.#collector.open(id);
     outputs.add({ output_type: "error", ...errorContent(failure) });
     this.#done.set(id, { index, outputs });

@@ -52,15 +52,14 @@ const asPart = (part: SummaryPart, bundle: MimeBundle): MimeBundle => ({ ...bund
  * @example typeof summaryDisplay().show; // => "function"
  */
 export function summaryDisplay(): SummaryDisplay {
-  const [showChart, showFindings, showEquation] = [
-    updatableDisplay(),
-    updatableDisplay(),
-    updatableDisplay(),
-  ];
+  const showChart = updatableDisplay();
+  const showFindings = updatableDisplay();
+  const showEquation = updatableDisplay();
   showChart({ "text/plain": PENDING });
   showFindings({ "text/plain": "" });
   showEquation({ "text/plain": "" });
-  let [stated, refuted]: (readonly string[])[] = [[], []];
+  let stated: readonly string[] = [];
+  let refuted: readonly string[] = [];
   const listFindings = (): void => {
     const findings = [...refuted.map((text) => `${NO_LONGER}${text}.`), ...stated];
     const caution = refuted.length > 0 && stated.length > 0 ? [CAUTION] : [];
@@ -91,7 +90,8 @@ export function summaryDisplay(): SummaryDisplay {
 
 /** Marks a chart's title, which states a finding that a false claim may contradict. */
 function unconfirmed(chart: PlotlyFigure): PlotlyFigure {
-  const [redraw, text] = [redrawOf(chart), titleOf(chart.layout)];
+  const redraw = redrawOf(chart);
+  const text = titleOf(chart.layout);
   if (text.startsWith("Unconfirmed:")) return chart;
   if (redraw) return redraw({ title: `Unconfirmed: ${text.replaceAll("<br>", " ").replace(/<\/?b>/g, "")}` });
   const { title } = (chart.layout ?? {}) as { readonly title?: object | string };

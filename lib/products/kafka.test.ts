@@ -119,7 +119,9 @@ test("the files of brokers, producers, and consumers are read together", () => {
       `server-${id}.properties`,
     );
   const files = [
-    ...[broker(1), broker(2), broker(3, "controller")],
+    broker(1),
+    broker(2),
+    broker(3, "controller"),
     write("acks=-1\nlinger.ms=20\nbatch.size=0\ncompression.type=lz4\n", "producer.properties"),
     write(
       "consumer.max.poll.records=50\npartition.assignment.strategy=\\\n  org.apache.kafka.clients.consumer.CooperativeStickyAssignor\n",

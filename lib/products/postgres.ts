@@ -67,7 +67,8 @@ function standbys(value: string, setting: SettingLookup): Assignments {
 function guessedStandbys(value: string, { system, setting }: ProductQuestion): string | undefined {
   const { isAny, count, names } = standbyList(value);
   const placement = realPlacement(system.network);
-  const [primary, available] = [Number(system.settings.initialLeader), placement.length - 1];
+  const primary = Number(system.settings.initialLeader);
+  const available = placement.length - 1;
   const areAlike =
     new Set(placement.filter((_, node) => node !== primary)).size < 2 && !system.machines?.length;
   if (areAlike || system.settings.mode !== "semi-synchronous" || setting("backups") !== "") return undefined;

@@ -9,7 +9,8 @@ import { batchServer } from "./batch-server.fixture.ts";
 const network = networks.lan({ nodes: 1, rtt: 0 });
 
 test("n users get n/(W + H·n) tokens per second", () => {
-  const [base, each] = [0.008, 0.0003];
+  const base = 0.008;
+  const each = 0.0003;
   const system = batchServer({ network, base, each, answer: 200 });
   for (const n of [1, 8, 32]) {
     const run = simulateRun(batchServer.protocol, system, workload.closed(n), {
@@ -17,7 +18,8 @@ test("n users get n/(W + H·n) tokens per second", () => {
       warmUp: 2 * n,
       operations: 10 * n,
     });
-    const [got, expected] = [run.own["tokenRate"], n / (base + each * n)];
+    const got = run.own["tokenRate"];
+    const expected = n / (base + each * n);
     // Between two responses of 200 tokens, a user misses at most one step, or 0.5%.
     assert.ok(Math.abs(got / expected - 1) < 0.01, `${n} users: ${got} tokens/s, expected ${expected}`);
   }

@@ -68,7 +68,8 @@ export function withClient(protocol: AnyProtocol, client: AnyClient): AnyProtoco
         throw new DomainError(
           `${protocol.name}: ${name} must be in only one of ${table} and client.${table}`,
         );
-  const [messages, timers] = [{ ...protocol.messages }, { ...protocol.timers }];
+  const messages = { ...protocol.messages };
+  const timers = { ...protocol.timers };
   for (const [kind, handle] of Object.entries(client.messages))
     messages[kind] = (host, message, from, driver) => {
       const [state, context] = clientAt(host, driver);

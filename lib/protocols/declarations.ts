@@ -15,8 +15,22 @@ import { conditionsOf } from "./conditions/index.ts";
 import { findProtocol } from "./index.ts";
 
 const COUNT_KEYS = [
-  ...["servers", "dispatchers", "routers", "startServers", "scaleFrom", "fastServers", "fanOut", "choices"],
-  ...["replicas", "groups", "members", "masters", "services", "participants", "toleratedFaults", "acks"],
+  "servers",
+  "dispatchers",
+  "routers",
+  "startServers",
+  "scaleFrom",
+  "fastServers",
+  "fanOut",
+  "choices",
+  "replicas",
+  "groups",
+  "members",
+  "masters",
+  "services",
+  "participants",
+  "toleratedFaults",
+  "acks",
 ];
 
 /** The flags of a user's setting that states none. Released protocols rely on these rules, so never change them. */

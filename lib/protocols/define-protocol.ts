@@ -481,7 +481,8 @@ export function defineProtocol<
   definition: ClientProtocolDefinition<Table, Node, Message, Durable, Rules, Client>,
 ): OwnSystemBuilder<Table>;
 export function defineProtocol(definition: object): OwnProtocol {
-  const [given, place] = [definition as AnyDefinition, callerLocation()];
+  const given = definition as AnyDefinition;
+  const place = callerLocation();
   checkDefinition(given);
   const name = freeName(given.name, place);
   if (name === `${given.name}-2`)

@@ -9,7 +9,8 @@ import { protocolNamed } from "./index.ts";
 import { buildSystem, type Machines } from "./system.ts";
 
 const network = networks.lan({ nodes: 3, rtt: 0.002 });
-const [fast, slow] = [{ disk: disk.fsync(0.02) }, { disk: disk.fsync(0.2) }];
+const fast = { disk: disk.fsync(0.02) };
+const slow = { disk: disk.fsync(0.2) };
 
 function patience(given: Omit<Machines, "network">, name = "two-phase-commit"): unknown {
   return buildSystem(protocolNamed(name), { network, ...given }).settings["patience"];

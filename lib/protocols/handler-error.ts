@@ -35,7 +35,8 @@ function locateError(
   error: Error,
   files: readonly string[],
 ): { readonly place: string; readonly handler: string; readonly called: string } {
-  let [place, called] = [protocol.name, ""];
+  let place = protocol.name;
+  let called = "";
   let found = false;
   for (const frame of (error.stack ?? "").split("\n")) {
     const [, functionName = "", path = "", line, column] = STACK_FRAME.exec(frame) ?? [];

@@ -28,8 +28,17 @@ export type SettingDefaults = Readonly<Record<string, SettingDefault>>;
 
 /** The settings of the workload that apply to arrivals. Some need another one, and are otherwise free for own use. */
 const LOAD_KEYS: Readonly<Record<string, string>> = {
-  ...{ rate: "rate", arrivals: "arrivals", users: "users", schedule: "schedule", replay: "replay" },
-  ...{ think: "users", on: "arrivals", off: "arrivals", every: "schedule", speed: "replay", load: "" },
+  rate: "rate",
+  arrivals: "arrivals",
+  users: "users",
+  schedule: "schedule",
+  replay: "replay",
+  think: "users",
+  on: "arrivals",
+  off: "arrivals",
+  every: "schedule",
+  speed: "replay",
+  load: "",
 };
 /** Shared settings whose names are so common that a simulation which declares one means its own. */
 const COMMON_WORDS = [

@@ -47,7 +47,8 @@ const executions = new WeakMap<AnyProtocol, CellExecution>();
 /** Whether the running cell repeats a definition, because that cell is rerun or its file is imported again. */
 function isRepeated(earlier: OwnProtocol, place: SourceLocation | undefined): boolean {
   if (shared[REPLACEABLE]?.has(earlier)) return true;
-  const [then, now] = [executions.get(earlier.protocol), shared.__tslab__?.running];
+  const then = executions.get(earlier.protocol);
+  const now = shared.__tslab__?.running;
   if (then === undefined || now === undefined || then === now) return false;
   if (earlier.place !== undefined) return earlier.place.file === place?.file;
   return now.id === undefined ? then.code === now.code : then.id === now.id;

@@ -61,7 +61,8 @@ thorough("skipping invariants by revision does not change where any mutant's wal
   let broken = 0;
   for (const { label, protocol, walker } of subjects) {
     const { revision: _, ...asked } = protocol;
-    const [some, every] = [walker(protocol), walker(asked)];
+    const some = walker(protocol);
+    const every = walker(asked);
     for (let seed = 0; seed < WALKS; seed++) {
       const expected = told(every, every.run(seed));
       if (expected !== "holds") broken++;

@@ -53,7 +53,10 @@ export function standInFor({ measures, profile, ...fields }: ProtocolDescription
   };
   const definition = {
     ...fields,
-    ...{ isUserDefined: true, boot: refuse, request: refuse, messages: {} },
+    isUserDefined: true,
+    boot: refuse,
+    request: refuse,
+    messages: {},
     profile: profile && { ...profile, declaredTexts: refuse },
     measures: mapValues(measures, ({ isShare, ...one }) => ({
       ...one,

@@ -21,7 +21,8 @@ export interface Breakdown {
 
 /** Estimates the ratio of two sums over runs, so that each sample has the same weight. */
 function ratioOf(amounts: readonly number[], counts: readonly number[], level: number): Interval {
-  const [ratio, usual] = [sum(amounts) / sum(counts), sum(counts) / counts.length];
+  const ratio = sum(amounts) / sum(counts);
+  const usual = sum(counts) / counts.length;
   const interval = replicationInterval(
     amounts.map((amount, i) => ratio + (amount - ratio * counts[i]) / usual),
     level,
@@ -32,7 +33,8 @@ function ratioOf(amounts: readonly number[], counts: readonly number[], level: n
 function breakdownOf(runs: readonly RunBreakdown[], name: string, level: number): Breakdown {
   const places = runs.map(({ times }) => times[name]?.places ?? {});
   const samples = runs.map(({ times }) => times[name]?.count ?? 0);
-  const [uses, requests] = [runs.map((run) => run.uses), runs.map((run, i) => run.requests || samples[i])];
+  const uses = runs.map((run) => run.uses);
+  const requests = runs.map((run, i) => run.requests || samples[i]);
   const partOf = (place: string): BreakdownPart => {
     const pair = (all: typeof uses, counts: readonly number[]): Interval[] =>
       [0, 1].map((at) =>
@@ -42,7 +44,8 @@ function breakdownOf(runs: readonly RunBreakdown[], name: string, level: number)
           level,
         ),
       );
-    const [[waiting, service], [visits, demand]] = [pair(places, samples), pair(uses, requests)];
+    const [waiting, service] = pair(places, samples);
+    const [visits, demand] = pair(uses, requests);
     return { waiting, service, ...(visits.mean > 0 && { visits, demand }) };
   };
   const names = new Set([...uses, ...places].flatMap(Object.keys));

@@ -78,7 +78,8 @@ function faultTexts(faults: readonly FaultSpec[]): string[] {
   return [...groups.values()].map(([spec, set]) => {
     if (set.size < 2) return faultText(spec);
     const nodes = [...set].sort((a, b) => a - b);
-    const [first, last] = [nodes[0], nodes[nodes.length - 1]];
+    const first = nodes[0];
+    const last = nodes[nodes.length - 1];
     const isRange = nodes.length > 2 && last - first === nodes.length - 1;
     return faultOn(spec, `nodes ${isRange ? `${first} to ${last}` : nodes.join(", ")}`);
   });

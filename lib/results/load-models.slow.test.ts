@@ -13,7 +13,8 @@ const LOAD = (4 * 8064 * 8 * 300) / 200e6;
 
 test("the default table shows the load beside its prediction, which has no verdict of its own", async () => {
   const result = await raft.run(RUN);
-  const [headings, cells] = [result.table().columns.map(({ heading }) => heading), result.table().cells[0]];
+  const headings = result.table().columns.map(({ heading }) => heading);
+  const cells = result.table().cells[0];
   const at = headings.indexOf("utilization [%]");
   assert.equal(headings[at + 1], "model [%]");
   assert.equal(cells[at + 1], (100 * LOAD).toFixed(1));
@@ -30,8 +31,11 @@ test("the default table shows the load beside its prediction, which has no verdi
 
 test("the table leaves the load out if other metrics were requested, but not because it is wide", async () => {
   const wide = study(scenario("raft", { rate: 300 })).sweep({
-    ...{ nodes: [5], payload: [8000], bandwidth: ["200 Mbit/s"] },
-    ...{ heartbeatInterval: ["50 ms"], cpuReceive: ["5 us"] },
+    nodes: [5],
+    payload: [8000],
+    bandwidth: ["200 Mbit/s"],
+    heartbeatInterval: ["50 ms"],
+    cpuReceive: ["5 us"],
   });
   const results = [await raft.run({ ...RUN, measure: "commitLatency" }), await wide.run(RUN)];
   assert.deepEqual(

@@ -10,7 +10,11 @@ import { study } from "../study/study.ts";
 
 test("runs that time no event last as long as their horizon", async () => {
   const idle = defineProtocol({
-    ...{ name: "idle", boot: () => ({}), request() {}, messages: {}, counts: () => ({}) },
+    name: "idle",
+    boot: () => ({}),
+    request() {},
+    messages: {},
+    counts: () => ({}),
     measures: { one: { title: "one", meaning: "a constant", dimension: "one", of: () => 1 } },
   });
   const result = await study(scenario(idle, { clients: "none", horizon: "2 s" })).run({

@@ -53,7 +53,8 @@ export function samplesText(rows: readonly Pick<StudyRow, "replications" | "batc
     const count = range(some.map(({ replications }) => replications));
     return `${count} ${kind}${count === "1" ? "run" : "runs"}`;
   };
-  const [plain, batched] = [rows.filter(({ batches }) => !batches), rows.filter(({ batches }) => batches)];
+  const plain = rows.filter(({ batches }) => !batches);
+  const batched = rows.filter(({ batches }) => batches);
   return [
     ...(plain.length > 0 ? [runsOf(plain)] : []),
     ...(batched.length > 0

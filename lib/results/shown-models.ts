@@ -41,10 +41,8 @@ function isFlat(rows: readonly StudyRow[], model: string, name: string): boolean
   let pairs = 0;
   for (const row of rows) {
     const own = row.comparisons.filter((one) => one.model === model);
-    const [key, outcome] = [
-      pointKey({ ...row.point, [name]: 0 }),
-      own.map(({ prediction }) => prediction?.toPrecision(9)).join(),
-    ];
+    const key = pointKey({ ...row.point, [name]: 0 });
+    const outcome = own.map(({ prediction }) => prediction?.toPrecision(9)).join();
     if (outcomes.has(key) && outcomes.get(key) !== outcome) return false;
     if (outcomes.has(key)) pairs++;
     outcomes.set(key, outcome);

@@ -50,7 +50,8 @@ export class TimeSample {
 
   /** Returns the fraction of times that are at most `time`. */
   cdf(time: number): number {
-    let [low, high] = [0, this.sorted.length];
+    let low = 0;
+    let high = this.sorted.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (this.sorted[middle] <= time) low = middle + 1;

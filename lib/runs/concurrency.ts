@@ -16,7 +16,8 @@ export async function runConcurrently(
 ): Promise<void> {
   const errors: unknown[] = [];
   const width = typeof limit === "number" ? () => limit : limit;
-  let [running, hasMore] = [0, true];
+  let running = 0;
+  let hasMore = true;
   await new Promise<void>((end) => {
     const fill = (): void => {
       while (hasMore && errors.length === 0 && running < width()) {

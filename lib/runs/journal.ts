@@ -150,7 +150,11 @@ export function readJournal(path: string, code: string | null): Contents {
   if (!isJournal(path))
     throw new DataError(`${path}:1: file is not a Protolab journal; choose another path or delete the file`);
   const places = new Map<string, LinePosition>();
-  let [foreign, damaged, number, isCut, header] = [0, 0, 0, false, ""];
+  let foreign = 0;
+  let damaged = 0;
+  let number = 0;
+  let isCut = false;
+  let header = "";
   const wanted = code === null ? undefined : { format: FILE_FORMATS.journal, code };
   let section: Section | undefined;
   for (const { at, text, ends } of linesOf(path)) {

@@ -88,9 +88,17 @@ test("a run that exceeded a limit is reused, but fuzzing and code that reads its
   assert.equal(await twice({ kind: "walks" }), 2);
   assert.equal(await twice({ code: 'const spec = { process: "a", meaning: "each process sends" };' }), 1);
   for (const code of [
-    ...["process.env.DELAY", "const { env } = process;", "globalThis.delay", "Date.now()"],
-    ...["process?.env?.DELAY", "(process ?? {}).env", "read(process)", 'require("node:process")'],
-    ...["performance?.now()", 'Math["random"]()', "import.meta.env.DELAY"],
+    "process.env.DELAY",
+    "const { env } = process;",
+    "globalThis.delay",
+    "Date.now()",
+    "process?.env?.DELAY",
+    "(process ?? {}).env",
+    "read(process)",
+    'require("node:process")',
+    "performance?.now()",
+    'Math["random"]()',
+    "import.meta.env.DELAY",
   ])
     assert.equal(await twice({ code }), 2, code);
 });
@@ -100,7 +108,8 @@ test("a job that runs in batches is stored as a whole", async () => {
   const job = { ...task, kind: "election", seeds: Array.from({ length: 50 }, (_, i) => i + 1) };
   const executor = reusing(inThisThread, folder, "a");
   const fresh = await runInParts(executor, work, job);
-  const [batches, reports] = [ran(), [] as number[]];
+  const batches = ran();
+  const reports = [] as number[];
   assert.deepEqual(await runInParts(executor, work, job, { finished: (runs) => reports.push(runs) }), fresh);
   assert.deepEqual([ran(), reports, readdirSync(folder).length], [batches, [50], 1]);
   await runInParts(executor, { ...work, name: "another" }, job);
@@ -109,7 +118,8 @@ test("a job that runs in batches is stored as a whole", async () => {
 
 test("a change to a source gives a new code version, which a process that is older must not use", () => {
   const { folder } = counted();
-  const [entry, part] = [join(folder, "entry.ts"), join(folder, "protocol.ts")];
+  const entry = join(folder, "entry.ts");
+  const part = join(folder, "protocol.ts");
   const versions = [1, 2].map((quorum) => {
     writeFileSync(entry, 'export { quorum } from "./protocol.ts";');
     writeFileSync(part, `export const quorum = ${quorum};`);

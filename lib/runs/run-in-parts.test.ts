@@ -88,7 +88,9 @@ test(
 test(
   "runConcurrently limits concurrency, starts no job after an error, and waits for running jobs",
   inVirtualTime(async () => {
-    let [next, running, most] = [0, 0, 0];
+    let next = 0;
+    let running = 0;
+    let most = 0;
     const ended: number[] = [];
     const one = async (i: number): Promise<void> => {
       most = Math.max(most, ++running);

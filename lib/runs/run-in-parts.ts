@@ -60,7 +60,10 @@ async function runBatches<Given extends Task, Value>(
   const { seeds } = task;
   allowManyListeners(signal);
   const parts: Outcomes<Value>[] = [];
-  let [begun, ended, size, isOver] = [0, 0, 1, false];
+  let begun = 0;
+  let ended = 0;
+  let size = 1;
+  let isOver = false;
   const run = async (from: number, count: number): Promise<void> => {
     const index = parts.push([]) - 1;
     const part = { ...task, first: task.first + from, seeds: seeds.slice(from, from + count) };

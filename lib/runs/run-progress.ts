@@ -30,12 +30,15 @@ const REPORT_INTERVAL_MS = 200;
 
 // The sending side, on the thread that simulates.
 let current: (ProgressAddress & { readonly run: number; readonly begun: number }) | undefined;
-let [samples, idleSamples, sentAt] = [0, 0, 0];
+let samples = 0;
+let idleSamples = 0;
+let sentAt = 0;
 
 /** Sends the pulses of this thread's next run to an address, or to nobody if it is undefined. */
 export function sendProgressTo(address: ProgressAddress | undefined, run = 0): void {
   current = address && { run, begun: performance.now(), ...address };
-  [samples, idleSamples] = [0, 0];
+  samples = 0;
+  idleSamples = 0;
 }
 
 /** The engine hook that sends pulses. */

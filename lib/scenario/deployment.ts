@@ -121,7 +121,8 @@ export function withNodeNumbers(
   const words = fault.trim().split(/\s+/);
   const option = (name: string): string | undefined =>
     words.find((word) => word.startsWith(`${name}=`))?.slice(name.length + 1);
-  const [zone, node = "each"] = [option("zone"), option("node")];
+  const zone = option("zone");
+  const node = option("node") ?? "each";
   const isNamed = !/^(?:[\d,.]+%?|each|leader|random)$/.test(node);
   if (zone === undefined && !isNamed) return fault;
   const where = `--fault ${words[0]}`;
@@ -146,7 +147,8 @@ function replicasOf(where: string, description: string, target: string): number[
   const names = services.map((service) => service.name);
   const index = names.indexOf(name);
   if (index < 0) throw unknownName(where, "service", name, names);
-  const [first, { servers }] = [firstNodes(services)[index], services[index]];
+  const first = firstNodes(services)[index];
+  const { servers } = services[index];
   if (replica === undefined) return Array.from({ length: servers }, (_, i) => first + i);
   if (Number(replica) < servers) return [first + Number(replica)];
   throw new DomainError(

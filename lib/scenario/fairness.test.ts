@@ -89,7 +89,8 @@ slow("a fault shows in the main metric, and in an overlay in either order", asyn
     study(scenario("raft", { ...SHORT, timeout: 0.2 }, faults))
       .sweep({ nodes: [3, 5] })
       .run(RUN);
-  const [calm, crash] = [await run(), await run("crash node=leader at=1s")];
+  const calm = await run();
+  const crash = await run("crash node=leader at=1s");
   assert.deepEqual([calm.mainMeasure.measure, crash.mainMeasure.measure], ["commitLatency", "clientLatency"]);
   for (const results of [
     { calm, crash },

@@ -96,7 +96,8 @@ slow("runs with errors, the wrong number of clients, or pipelining are rejected"
     () => fit("haproxy", hey(48, "0.0205"), hey(50, "0.0200"), refused),
     /99000 of 100000 requests/,
   );
-  const [single, fifty] = [redis(1, 9000, 0.1), redis(50, 50_000, 1)];
+  const single = redis(1, 9000, 0.1);
+  const fifty = redis(50, 50_000, 1);
   assert.throws(() => fit("redis-sentinel", fifty, single), /latency benchmark must have 1 client, got 50/);
   assert.throws(() => fit("redis-sentinel", single, single), /enough clients to saturate the server, got 1/);
   assert.throws(

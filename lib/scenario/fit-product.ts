@@ -138,7 +138,8 @@ export function fitProduct(
   } catch (error) {
     throw error instanceof DomainError ? new DomainError(`${where}: ${error.message}`) : error;
   }
-  const [bytes, stalls] = [fitBytes(where, calibration, files[0], named), fitStalls(named["stalls"])];
+  const bytes = fitBytes(where, calibration, files[0], named);
+  const stalls = fitStalls(named["stalls"]);
   const settings = { ...basic, ...bytes.settings, ...stalls.settings };
   const warnings = [
     ...new Set([

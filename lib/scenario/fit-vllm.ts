@@ -63,7 +63,8 @@ const dot = (a: readonly number[], b: readonly number[]): number =>
 
 /** Minimizes the squared residuals over factors >= 0, by Gauss-Newton steps with a line search. */
 function minimize(residualsAt: (factors: readonly number[]) => number[], start: readonly number[]): number[] {
-  let [factors, residuals] = [[...start], residualsAt(start)];
+  let factors = [...start];
+  let residuals = residualsAt(start);
   for (let iteration = 0; iteration < MAX_ITERATIONS; iteration++) {
     const slopes = factors.map((factor, i) => {
       const step = 0.05 * Math.max(factor, 0.1);
@@ -71,7 +72,8 @@ function minimize(residualsAt: (factors: readonly number[]) => number[], start: 
       return moved.map((residual, row) => (residual - residuals[row]) / step);
     });
     // Solve the linearized problem one coordinate at a time, which makes the bounds easy to keep.
-    const [target, left] = [[...factors], [...residuals]];
+    const target = [...factors];
+    const left = [...residuals];
     for (let round = 0; round < 2000; round++)
       for (const [i, slope] of slopes.entries()) {
         const change = Math.max(-target[i], -dot(slope, left) / dot(slope, slope) || 0);
@@ -82,7 +84,10 @@ function minimize(residualsAt: (factors: readonly number[]) => number[], start: 
     for (let part = 1; part > 0.01 && dot(residuals, residuals) === before; part /= 2) {
       const tried = factors.map((factor, i) => factor + part * (target[i] - factor));
       const found = residualsAt(tried);
-      if (dot(found, found) < before) [factors, residuals] = [tried, found];
+      if (dot(found, found) < before) {
+        factors = tried;
+        residuals = found;
+      }
     }
     if (dot(residuals, residuals) > 0.99 * before) break;
   }

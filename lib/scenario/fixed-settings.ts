@@ -85,7 +85,8 @@ const rounded = (text: string): string =>
 function roundSize(text: string): string {
   const { value } = numberIn(text, "size");
   if (value === undefined || !/\.\d{3}/.test(text) || value < 1000) return text;
-  const [typed, inBytes] = [formatTyped(Math.round(value), "size", 12), `${Math.round(value)} B`];
+  const typed = formatTyped(Math.round(value), "size", 12);
+  const inBytes = `${Math.round(value)} B`;
   return typed.length <= inBytes.length ? typed : inBytes;
 }
 

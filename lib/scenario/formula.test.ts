@@ -196,10 +196,8 @@ slow("N13: a formula omits the active features whose settings it does not read",
 slow(
   "R39: tables and legends show the names of formulas, and name omissions only where one differs",
   async () => {
-    const [low, right] = [
-      formula("Half a trip", "commitLatency = rtt / 2"),
-      formula("One trip", "commitLatency = 1.08 * rtt"),
-    ];
+    const low = formula("Half a trip", "commitLatency = rtt / 2");
+    const right = formula("One trip", "commitLatency = 1.08 * rtt");
     const result = await study(scenario("raft"))
       .sweep({ nodes: [3, 5] })
       .compareWith(low)

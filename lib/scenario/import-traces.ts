@@ -249,7 +249,8 @@ export async function importTraces(
   traces: string | readonly string[],
   options: TraceImportOptions = {},
 ): Promise<TraceImport> {
-  const [started, paths] = [new Date(), [traces].flat()];
+  const started = new Date();
+  const paths = [traces].flat();
   if (paths.length === 0 || paths.some((path) => typeof path !== "string"))
     throw new UsageError(`${WHERE}: traces must be a path or a list of paths, got ${show(traces)}`);
   checkKeys(WHERE, "option", options, ["facts", "rate", "seed", "workers", "signal"]);

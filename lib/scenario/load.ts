@@ -121,7 +121,8 @@ function readRequests(reader: SettingReader, system: SystemSpec, paired?: Parsed
   const rate = loadOf(reader) ?? reader.number("rate") ?? 0;
   if (process === "deterministic") return workload.deterministic(rate, options);
   if (process === "poisson") return workload.poisson(rate, options);
-  const [on, off] = [reader.number("on") ?? 0, reader.number("off") ?? 0];
+  const on = reader.number("on") ?? 0;
+  const off = reader.number("off") ?? 0;
   return workload.onOff(rate, { on, off }, options);
 }
 
@@ -288,7 +289,8 @@ function readPopularity(reader: SettingReader, keys: number, size = 1): Populari
     if (value !== undefined) reader.rejectIfSet(LOAD_SETTINGS[key].replaces, `with ${key}`);
     return value;
   };
-  const [share, exponent] = [skew("conflictRate"), skew("zipfExponent")];
+  const share = skew("conflictRate");
+  const exponent = skew("zipfExponent");
   if (share !== undefined) return popularity.hot(keys, { share: shareOfDraws(share, keys, size) });
   const zipf = (name: string | undefined, skew: number): PopularitySpec =>
     name === "latest"

@@ -53,8 +53,13 @@ async function judged(
     compared,
     defaultMachines: ["egress", "ingress", "disk", "payload"],
   }).run({
-    ...{ seed: 1, workers: 1, progress: false, histories: false },
-    ...{ runs: 5, operations, warmUp: { rule: "fixed", operations: 10 } },
+    seed: 1,
+    workers: 1,
+    progress: false,
+    histories: false,
+    runs: 5,
+    operations,
+    warmUp: { rule: "fixed", operations: 10 },
   });
   const [{ comparisons, measures }] = rows;
   const missed = comparisons.filter(

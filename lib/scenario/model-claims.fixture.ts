@@ -152,9 +152,13 @@ function pointOf(id: string, settings: Settings): Point {
 }
 
 function meanLatency({ protocol, system, workload, metric }: Point, operations: number): number {
-  let [sum, count] = [0, 0];
+  let sum = 0;
+  let count = 0;
   simulateRun(protocol, system, workload, {
-    ...{ seed: 1, warmUp: 100, operations, history: "off" },
+    seed: 1,
+    warmUp: 100,
+    operations,
+    history: "off",
     completion(commit, client) {
       sum += metric === "clientLatency" ? client : commit;
       count++;

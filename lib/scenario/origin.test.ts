@@ -38,7 +38,8 @@ slow("a study of a system's JSON copy has the same rows and warnings", async () 
       operations: 500,
       warmUp: 50,
     });
-  const [first, copied] = [await run(system), await run(copyOf(system))];
+  const first = await run(system);
+  const copied = await run(copyOf(system));
   assert.deepEqual(copied.rows, first.rows);
   assert.deepEqual(copied.warnings, first.warnings);
   assert.deepEqual(
@@ -79,7 +80,8 @@ test("the notes on a file survive JSON, and end with the part that the file desc
 });
 
 test("a copy with other settings, another network, or other keys has no stale origin", () => {
-  const [system, load] = [scenario("etcd", { nodes: 5 }).system(), workload.poisson(1)];
+  const system = scenario("etcd", { nodes: 5 }).system();
+  const load = workload.poisson(1);
   assert.equal(settingTexts(system)?.nodes, "5");
   assert.equal(settingTexts({ ...system, network: lan }), undefined);
   assert.equal(givenOf({ ...system, network: lan })?.product?.name, "etcd");
@@ -91,12 +93,12 @@ test("a copy with other settings, another network, or other keys has no stale or
 });
 
 test("the origin is no part of a run's key, but a point's parameter of that name is", () => {
-  const [system, load] = [products.etcd({ network: lan }), workload.poisson(1)];
-  const [{ origin: _, ...bare }, { origin: __, ...bareLoad }] = [system, load];
-  const [task, bareTask] = [
-    { system, workload: load },
-    { system: bare, workload: bareLoad },
-  ];
+  const system = products.etcd({ network: lan });
+  const load = workload.poisson(1);
+  const { origin: _, ...bare } = system;
+  const { origin: __, ...bareLoad } = load;
+  const task = { system, workload: load };
+  const bareTask = { system: bare, workload: bareLoad };
   assert.equal(keyOf(task as never), keyOf(bareTask as never));
   assert.equal(canonicalJson(task), canonicalJson(bareTask));
   assert.equal(canonicalJson({ network: "wan", origin: "Tokyo" }), '{"network":"wan","origin":"Tokyo"}');

@@ -36,7 +36,10 @@ for (const question of few(QUESTIONS, 4))
     // The requests of an LLM server last long, so it settles slowly.
     const operations = system === "vllm" ? 15_000 : 3000;
     const { rows } = await study(scenario(system, settings as never)).run({
-      ...{ seed: 1, workers: 1, runs: 2, operations },
+      seed: 1,
+      workers: 1,
+      runs: 2,
+      operations,
       warmUp: { rule: "fixed", operations: operations / 4 },
     });
     const [error] = rows[0].comparisons.flatMap((one) =>

@@ -93,7 +93,8 @@ export type ScenarioSystem = string | OwnSystemBuilder;
 export type ScenarioDesigns = Readonly<Record<string, ScenarioSystem | StructuredSettings>>;
 
 /** Numbers of sweep points per system from which its defaults, and its candidate models, are chosen. */
-const [SAMPLE_SIZE, MODEL_SAMPLE_SIZE] = [5, 24];
+const SAMPLE_SIZE = 5;
+const MODEL_SAMPLE_SIZE = 24;
 /** With more systems than this, the name of a study mentions each one only once. */
 const MAX_NAMED = 12;
 /**

@@ -88,7 +88,8 @@ export class SettingReader {
 
   /** Returns one of the choices in the setting's row. */
   choice(key: SharedKey): string | undefined {
-    const [text, { choices = [] }] = [this.text(key), SHARED_SETTINGS[key]];
+    const text = this.text(key);
+    const { choices = [] } = SHARED_SETTINGS[key];
     if (text === undefined || choices.includes(text)) return text;
     throw unknownName(this.fileOf(key) ?? this.where, key, text, choices);
   }

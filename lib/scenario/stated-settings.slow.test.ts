@@ -93,7 +93,10 @@ for (const [text, operations] of few(SIMULATED, 3))
     const { protocol, system, workload } = caseOf(text);
     let mean = 0;
     simulateRun(protocol, system, workload, {
-      ...{ seed: 2, warmUp: 1000, operations, history: "off" },
+      seed: 2,
+      warmUp: 1000,
+      operations,
+      history: "off",
       completion(_commit, client) {
         mean += client / operations;
       },

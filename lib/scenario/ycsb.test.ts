@@ -44,7 +44,8 @@ test("D and E insert a new key with each write, D prefers the newest, and E scan
     const written = drawn(`ycsb=${name}`).flatMap((one) => (isRead(one) ? [] : one.key));
     assert.equal(new Set(written).size, written.length);
   }
-  let [newest, hits] = [-1, 0];
+  let newest = -1;
+  let hits = 0;
   for (const operation of drawn("ycsb=d"))
     if (!isRead(operation)) newest = operation.key;
     else if (operation.key === newest) hits++;

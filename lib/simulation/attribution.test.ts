@@ -121,7 +121,8 @@ for (const [what, given] of STATIONS)
       ...given,
     } as never);
     const { readTime, serviceTime, onward } = system.settings;
-    let [waited, stays] = [0, 0];
+    let waited = 0;
+    let stays = 0;
     const load = workload.poisson(onward === 0 ? 80 : 40, { reads: 0.4, clients: ["node 0"] });
     const run = simulateRun(protocol, system, load, {
       seed: 5,

@@ -37,20 +37,19 @@ export interface SystemProfile {
 }
 
 const SHIPPED: SystemProfile = {
-  ...{ hasNodes: true, hasArrivals: true, hasRounds: false, quantities: {} },
-  ...{
-    sharedKeys: SHARED_KEYS,
-    shadowable: sharedKeysWhere((row) => row.shadowable),
-    decisive: [],
-    declared: [],
-  },
-  ...{
-    declaredTexts: () => ({}),
-    ownDefaults: {},
-    fixedDefaults: [],
-    faultDefaults: {},
-    hasUserHandlers: false,
-  },
+  hasNodes: true,
+  hasArrivals: true,
+  hasRounds: false,
+  quantities: {},
+  sharedKeys: SHARED_KEYS,
+  shadowable: sharedKeysWhere((row) => row.shadowable),
+  decisive: [],
+  declared: [],
+  declaredTexts: () => ({}),
+  ownDefaults: {},
+  fixedDefaults: [],
+  faultDefaults: {},
+  hasUserHandlers: false,
   words: { random: "context.random", time: "context.localTime()", state: "in the nodes" },
 };
 const OF_USER: SystemProfile = { ...SHIPPED, hasUserHandlers: true };

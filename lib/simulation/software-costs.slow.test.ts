@@ -32,7 +32,8 @@ function measure(
   options: WorkloadOptions = {},
   operations = 2000,
 ): Measured {
-  let [commit, client] = [0, 0];
+  let commit = 0;
+  let client = 0;
   const { throughput, utilisation } = simulateRun(
     protocolNamed("raft"),
     system,
@@ -91,7 +92,8 @@ test("the leader's latency model accounts for software costs, delays, and framin
   const costs = { receive: 20 * us, send: 10 * us, request: 60 * us, reply: 40 * us };
   const delays = { delay: exponential(0.0005), requestDelay: exponential(0.001) };
   const system = systemOf({ ...costs, ...delays }, { bandwidth: "100 Mbit/s", framing: "ethernet" });
-  const [rate, payload] = [1000, 5000];
+  const rate = 1000;
+  const payload = 5000;
   const simulated = measure(system, rate, { payload }, 40_000);
   const load = workload.poisson(rate, { payload });
   assert.deepEqual(unrepresented(models.leaderCommitLatency, system, load), ["heartbeats"]);

@@ -44,8 +44,11 @@ export class BucketCounts {
 
   /** Returns the sum of several histograms. */
   static merged(parts: readonly BucketCounts[]): BucketCounts {
-    let [first, last, zeros] = [Number.POSITIVE_INFINITY, -1, 0];
-    let [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+    let first = Number.POSITIVE_INFINITY;
+    let last = -1;
+    let zeros = 0;
+    let min = Number.POSITIVE_INFINITY;
+    let max = Number.NEGATIVE_INFINITY;
     for (const part of parts) {
       const { buckets } = part;
       if (buckets.length > 0) {
@@ -82,7 +85,8 @@ export class BucketCounts {
     if (rank === count) return { low: max, high: max };
     if (rank <= zeros) return { low: 0, high: 0 };
     // Find the first bucket whose cumulative count reaches the rank.
-    let [from, to] = [0, buckets.length - 1];
+    let from = 0;
+    let to = buckets.length - 1;
     while (from < to) {
       const middle = (from + to) >> 1;
       if (count - above[middle + 1] >= rank) to = middle;
@@ -108,7 +112,8 @@ export class BucketCounts {
     if (x < LEAST) return (count - zeros) / count;
     const bucket = bucketOf(x);
     // Find the first nonempty bucket above the one that contains x.
-    let [from, to] = [0, buckets.length];
+    let from = 0;
+    let to = buckets.length;
     while (from < to) {
       const middle = (from + to) >> 1;
       if (buckets[middle] > bucket) to = middle;

@@ -27,7 +27,8 @@ function ranksAmong(count: number): number[] {
 /** @param valueAt returns the value of a rank from 1 to `count`. It is called in ascending order. */
 export function compactDistribution(count: number, valueAt: (rank: number) => number): CompactDistribution {
   const values = ranksAmong(count).map(valueAt);
-  const [min, max] = [values[0], values[values.length - 1]];
+  const min = values[0];
+  const max = values[values.length - 1];
   // Round to a nearby edge. Whole numbers below 1,024 are edges, so they stay exact.
   const buckets = values.map((value) => bucketOf((value - min) * (1 + 2 ** -(BITS + 2))));
   const steps = buckets.map((bucket, i) => (bucket - (buckets[i - 1] ?? 0)).toString(36).replace(/^0/, ""));

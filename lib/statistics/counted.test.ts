@@ -41,7 +41,8 @@ test("one independent event gives the exact interval of 0.0513 to 5.57 expected 
 test("Poisson bounds have at least 95% coverage at every rate, and increase with the count", () => {
   const bounds = Array.from({ length: 60 }, (_, count) => poissonBounds(count, 0.95));
   for (let mean = 0.01; mean < 25; mean += 0.01) {
-    let [chance, covered] = [Math.exp(-mean), 0];
+    let chance = Math.exp(-mean);
+    let covered = 0;
     for (const [count, [low, high]] of bounds.entries()) {
       if (low <= mean && mean <= high) covered += chance;
       chance *= mean / (count + 1);
@@ -64,10 +65,8 @@ test("clustered events count as one: 12 events in one of 20 runs give the relati
 });
 
 test("common events use Student's interval over the per-run proportions", () => {
-  const [events, trials] = [
-    [480, 510, 495, 520, 505],
-    [1000, 1010, 990, 1000, 1005],
-  ];
+  const events = [480, 510, 495, 520, 505];
+  const trials = [1000, 1010, 990, 1000, 1005];
   assert.deepEqual(
     shareInterval(events, trials),
     replicationInterval(events.map((seen, i) => seen / trials[i])),

@@ -150,7 +150,8 @@ export function countedInterval(
   const n = runs.length;
   const events = runs.map((run) => run.events);
   const among = runs.map((run) => run.among);
-  const [seen, total] = [sum(events), sum(among)];
+  const seen = sum(events);
+  const total = sum(among);
   if (total === 0) return undefined;
   const normal = normalInterval(events, among, isShare, level);
   if (normal !== null) return least === 0 ? normal : shifted(normal, least);

@@ -80,7 +80,9 @@ function oneRun(rho: number) {
   const streams = randomStreams(2027);
   const series = new Float64Array(100_000);
   const truth = meanWait(rho);
-  let [batched, streamed, naive] = [0, 0, 0];
+  let batched = 0;
+  let streamed = 0;
+  let naive = 0;
   for (let e = 0; e < EXPERIMENTS; e++) {
     waits(streams.stream(`one run ${rho} ${e}`), rho, 1000, series);
     batched += covers(batchMeans(series), truth);

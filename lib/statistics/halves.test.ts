@@ -42,7 +42,8 @@ slow(
   () => {
     for (const count of [65_537, 100_001, 1_000_003]) {
       const values = drifting(count);
-      const [found, truth] = [halvesOf(values) as [number, number], kept(values)];
+      const found = halvesOf(values) as [number, number];
+      const truth = kept(values);
       for (const half of [0, 1]) assert.ok(Math.abs(found[half] - truth[half]) < 1e-4 * truth[half]);
       // The two halves together must account for every value.
       const size = 2 ** Math.ceil(Math.log2(count / 2 ** 16));

@@ -6,10 +6,8 @@ import { replicationInterval } from "./interval.ts";
 import { intervalImage } from "./interval-image.ts";
 
 test("a monotonic function maps the ends, and one with a pole, a turn, or a gap gives no interval", () => {
-  const [a, b] = [
-    { low: 2, high: 4 },
-    { low: -1, high: 2 },
-  ];
+  const a = { low: 2, high: 4 };
+  const b = { low: -1, high: 2 };
   assert.deepEqual(
     intervalImage(([x]) => 8 / x, [a]),
     { low: 2, high: 4 },

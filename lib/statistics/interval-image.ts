@@ -6,7 +6,8 @@ interface Bounds {
 }
 
 /** About how many values of the function are computed, and the most along one argument. */
-const [GRID_POINTS, MAX_STEPS] = [1000, 33];
+const GRID_POINTS = 1000;
+const MAX_STEPS = 33;
 
 /**
  * Returns the range of a function while each argument stays within its interval. For one estimate, that range has the
@@ -27,7 +28,8 @@ export function intervalImage(
   const [low, high] = [Math.min, Math.max].map((pick) => values.reduce((a, b) => pick(a, b)));
   const turnsAt = (value: number, index: number): boolean =>
     intervals.some((_, axis) => {
-      const [before, after] = [values[index - steps ** axis], values[index + steps ** axis]];
+      const before = values[index - steps ** axis];
+      const after = values[index + steps ** axis];
       return (
         stepOf(index, axis) % (steps - 1) > 0 && (before - value) * (after - value) > (1e-12 * value) ** 2
       );

@@ -148,7 +148,8 @@ test("a paired comparison detects a difference that two separate intervals miss"
   const a = common.map((x, i) => x + 0.5 + 0.01 * (i % 2));
   const paired = pairedDifference(a, common);
   assert.ok(paired.low > 0.49 && paired.high < 0.52 && paired.varianceReduction > 0.999);
-  const [x, y] = [replicationInterval(a), replicationInterval(common)];
+  const x = replicationInterval(a);
+  const y = replicationInterval(common);
   assert.ok(x.low < y.high && y.low < x.high);
   // The differences alternate between 0.50 and 0.51, so their mean is 0.505 and s² = 0.00003.
   assert.ok(Math.abs(paired.mean - 0.505) < 1e-12);

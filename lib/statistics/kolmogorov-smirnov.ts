@@ -134,8 +134,11 @@ export function kolmogorovSmirnovTwo(a: Series, b: Series): KolmogorovSmirnov {
   const where = "kolmogorovSmirnovTwo";
   const x = sortedCopy(where, "a", a);
   const y = sortedCopy(where, "b", b);
-  const [n, m] = [x.length, y.length];
-  let [i, j, steps] = [0, 0, 0];
+  const n = x.length;
+  const m = y.length;
+  let i = 0;
+  let j = 0;
+  let steps = 0;
   while (i < n && j < m) {
     const value = Math.min(x[i], y[j]);
     while (i < n && x[i] === value) i++;

@@ -9,8 +9,12 @@ import { quantileValues } from "./quantile-values.ts";
 slow("intervals for a p99 and for the difference of two p99s reach their coverage", () => {
   const random = randomStreams(3).stream("draws");
   const truth = Math.log(100); // The p99 of an exponential distribution with mean 1.
-  const [experiments, runs] = [200, 10];
-  let [single, pairs, independent, paired] = [0, 0, 0, 0];
+  const experiments = 200;
+  const runs = 10;
+  let single = 0;
+  let pairs = 0;
+  let independent = 0;
+  let paired = 0;
   for (let i = 0; i < experiments; i++) {
     const counts = [1, 1.2].map(() => [] as BucketCounts[]);
     for (let run = 0; run < runs; run++) {
@@ -19,7 +23,8 @@ slow("intervals for a p99 and for the difference of two p99s reach their coverag
         counts[k].push(BucketCounts.fromJSON(LatencyHistogram.of(draws.map((x) => x * scale)).toJSON()));
     }
     const [a, b] = counts.map((list) => quantileValues(list, 0.99));
-    const [one, apart] = [replicationInterval(a), pairedDifference(b, a)];
+    const one = replicationInterval(a);
+    const apart = pairedDifference(b, a);
     if (one.low <= truth && truth <= one.high) single++;
     if (apart.low <= 0.2 * truth && 0.2 * truth <= apart.high) pairs++;
     independent += one.halfWidth;

@@ -106,7 +106,8 @@ test("with several metrics, the least precise one decides", () => {
   const plan = precisionPlan({ precision: 0.05, maxReplications: 1000 });
   const wide = [9, 10, 11, 9.5, 10.5];
   const narrow = [10, 10.01, 9.99, 10, 10];
-  const [a, b] = [replicationInterval(wide), replicationInterval(narrow)];
+  const a = replicationInterval(wide);
+  const b = replicationInterval(narrow);
   assert.equal(plan.decideAll([b]).reason, "precision reached");
   assert.deepEqual(plan.decideAll([b, a]), plan.decide(wide));
   assert.deepEqual(plan.decideAll([a, b]), plan.decide(wide));

@@ -45,7 +45,8 @@ test("the Sobol' indices of the Ishigami function match their closed form", () =
 
 slow("confidence intervals reach their coverage, with and without noise", () => {
   const noisy: Output = (inputs, random) => ishigami(inputs, random) + 4 * random.normal();
-  let [covered, all] = [0, 0];
+  let covered = 0;
+  let all = 0;
   for (let seed = 0; seed < 12; seed++)
     for (const found of [sharesOf(ishigami, 3, 1, 1, seed), sharesOf(noisy, 3, 1, 2, seed)])
       for (const order of ["firstOrder", "total"] as const)

@@ -95,7 +95,9 @@ export function samplePairs(inputs: number, size: number, random: RandomStream):
 function product(x: Series, y: Series): number {
   const n = x.length;
   if (n === 1) return x[0] * y[0];
-  let [sumX, sumY, same] = [0, 0, 0];
+  let sumX = 0;
+  let sumY = 0;
+  let same = 0;
   for (let i = 0; i < n; i++) {
     sumX += x[i];
     sumY += y[i];

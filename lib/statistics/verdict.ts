@@ -73,7 +73,8 @@ export function verdict(
   checkFinite("verdict", "prediction", prediction);
   if (low > high) throw new DomainError(`verdict: low ${low} must be <= high ${high}`);
   const band = toleranceBand(prediction, tolerance);
-  const [bottom, top] = [prediction - band, prediction + band];
+  const bottom = prediction - band;
+  const top = prediction + band;
   if (low >= bottom && high <= top) return "agrees";
   return high < bottom || low > top ? "differs" : "undecided";
 }

@@ -41,7 +41,8 @@ export type Variant = (
 
 const WHERE = "calibrate";
 /** The relative errors at which a search ends, and above which it has failed. */
-const [AIM, LIMIT] = [0.005, 0.02];
+const AIM = 0.005;
+const LIMIT = 0.02;
 /** Most rounds of single and joint searches for calibrations that affect each other. */
 const MAX_ROUNDS = 3;
 const NOTICE_EVERY_MS = 5000;
@@ -133,7 +134,8 @@ class Fit {
     this.costs = String(costs).split(/\s*,\s*/);
     this.metric = referenceText(reference);
     [this.point, this.fixed, this.points] = pointsFor(variant, at, this.metric === "capacity");
-    const [point, study] = [this.point, variant(this.fixed)];
+    const point = this.point;
+    const study = variant(this.fixed);
     const measured = { point, system: study.systemAt(point), workload: study.workloadAt(point) };
     const protocols = [measured.system.protocol];
     this.domain = domainOf(this.costs, measured, study);

@@ -76,19 +76,15 @@ test("on a LAN, the delay is counted, and the clients' has its own symbol", asyn
 
 test("across regions, the network's delay is one symbol, with a value for each size", async () => {
   const settings = {
-    ...{
-      testbed: "regions",
-      sites: ["Frankfurt", "London", "Madrid"],
-      within: "data/rtt/ibm-cloud-zones-2026.csv",
-    },
-    ...{
-      jitter: 0.02,
-      clients: "leader",
-      keys: 1,
-      payload: "100 KiB",
-      cpuReceive: "20 us",
-      fsync: "p50 1 ms, p99 6 ms",
-    },
+    testbed: "regions",
+    sites: ["Frankfurt", "London", "Madrid"],
+    within: "data/rtt/ibm-cloud-zones-2026.csv",
+    jitter: 0.02,
+    clients: "leader",
+    keys: 1,
+    payload: "100 KiB",
+    cpuReceive: "20 us",
+    fsync: "p50 1 ms, p99 6 ms",
   };
   const result = await derived(
     "raft",

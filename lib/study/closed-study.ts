@@ -59,7 +59,8 @@ export async function withClosedForms<P extends PointShape>(
   const hasUsers = all.some(({ workload }) => workload.arrivals.process === "closed");
   const measures = asked ?? [referenceText(latency), ...(hasUsers ? ["throughput"] : []), UTILIZATION];
   const named = LATENCIES.filter((name) => measures.includes(name));
-  const [notice, signal] = [noticesBeforeRuns(all.length, options), stopSignal(options.signal)];
+  const notice = noticesBeforeRuns(all.length, options);
+  const signal = stopSignal(options.signal);
   let steps = 0;
   const pause = async (): Promise<void> => {
     notice(`${study.title}: deriving closed forms, ${++steps} probes done`);

@@ -193,7 +193,8 @@ export function checkedSeed(
 /** Sets up the progress line and the notice of a long derivation. Two forecasts share that one notice. */
 function progressOf(name: string, options: DeriveOptions) {
   const counter = runCounter(name, 100, options);
-  let [steps, isTold] = [0, false];
+  let steps = 0;
+  let isTold = false;
   const announce = (notice: string): void => {
     if (!isTold) counter.announce(notice);
     isTold = true;

@@ -278,7 +278,9 @@ export async function findPlacements(
     });
     searches.push({ name, subject, ...found });
   }
-  const [rows, warnings, cases]: [PlacementRow[], Warning[], Contender[]] = [[], [], []];
+  const rows: PlacementRow[] = [];
+  const warnings: Warning[] = [];
+  const cases: Contender[] = [];
   const counter = runCounter(
     "place",
     searches.reduce((sum, { best }) => sum + Math.min(top, best.length), 0),

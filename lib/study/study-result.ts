@@ -331,7 +331,9 @@ export class StudyResult<P extends PointShape = PointShape>
     const unlabeled = ({ [label]: _, ...point }: PointShape): P => point as unknown as P;
     const split = Reflect.construct(study.constructor, [
       {
-        ...{ name: study.name, title: study.title, units: study.units },
+        name: study.name,
+        title: study.title,
+        units: study.units,
         system: (point: PointShape) => study.systemAt(unlabeled(point)),
         workload: (point: PointShape) => study.workloadAt(unlabeled(point)),
       },

@@ -99,7 +99,8 @@ slow("a result lists the resources that cost nothing, and scenario defaults leav
 slow(
   "notes on input files reach the assumptions and the JSON, and appear once in a sweep's table",
   async () => {
-    const [times, rtt] = [join(folder, "times.csv"), join(folder, "rtt.csv")];
+    const times = join(folder, "times.csv");
+    const rtt = join(folder, "rtt.csv");
     writeFileSync(times, `latency_ms,status\n${"1,200\n2,200\n".repeat(100)}1,500\n`);
     writeFileSync(rtt, ",a,b,c\na,0,10,20\nb,10,0,30\nc,20,30,0\n");
     const sweep = await study(

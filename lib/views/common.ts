@@ -94,7 +94,8 @@ export abstract class BaseResult {
   }
 
   [RICH_DISPLAY](): Readonly<Record<string, unknown>> {
-    const [table, [forms]] = [this.table(), closedFormsIn(this)];
+    const table = this.table();
+    const [forms] = closedFormsIn(this);
     if (forms === undefined) return { "text/html": table.html(), "text/plain": String(table) };
     // Of all formats, only Markdown has its math typeset by every viewer.
     return {

@@ -93,7 +93,8 @@ export function matchCrossings(solved: readonly Solved[], duels: readonly Sample
   const winners = new Map(duels.map(([value, { winner }]) => [value, winner]));
   const left = new Set(changesIn([...winners]));
   const statusOf = ({ low, high, above }: Solved): Confirmation => {
-    const [below, beyond] = [winners.get(low) ?? null, winners.get(high) ?? null];
+    const below = winners.get(low) ?? null;
+    const beyond = winners.get(high) ?? null;
     if (below === above || (beyond !== null && beyond !== above)) return "contradicted";
     return below === null || beyond === null ? "undecided" : "confirmed";
   };

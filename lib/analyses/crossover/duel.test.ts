@@ -40,7 +40,8 @@ test("an unclear difference gets more runs, unless it is already within the prec
     assert.deepEqual([winner, runs], [null, 5]);
   }
   assert.ok((await noisy(10, 0.055)).runs > 5);
-  const [slower, faster] = [await noisy(11.9, 1), await noisy(8.1, 1)];
+  const slower = await noisy(11.9, 1);
+  const faster = await noisy(8.1, 1);
   assert.deepEqual([slower.winner, faster.winner, slower.runs], [0, 1, faster.runs]);
 });
 

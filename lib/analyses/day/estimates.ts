@@ -67,7 +67,8 @@ export class DayEstimator {
     const rest = (totals: Totals): number =>
       (this.day.get("pieces") - totals.get("pieces")) / (sampled.get("pieces") || 1);
     const ofStrata = strata.map((samples, i): Component => {
-      const [others, weight] = [this.day.plus(means[i], -1), means[i].get("pieces")];
+      const others = this.day.plus(means[i], -1);
+      const weight = means[i].get("pieces");
       const taken = samples.filter((sample) => sample.weight > 0);
       return {
         weight: Math.max(1, weight),
@@ -156,7 +157,8 @@ export class DayEstimator {
   }
 
   private halfWidth(metric: Metric): number {
-    let [variance, squares] = [0, 0];
+    let variance = 0;
+    let squares = 0;
     for (const component of this.components) {
       const runs = component.variants.length;
       if (runs < 2) continue;

@@ -39,7 +39,8 @@ export function piecesOf(schedule: ScheduleSpec, length: number): DayPiece[] {
   const by = (time: number): number => day.at(time).expected;
   const span = Math.max(RISE_SECONDS, day.length / count);
   return Array.from({ length: count }, (_, index) => {
-    const [from, to] = [(index * day.length) / count, ((index + 1) * day.length) / count];
+    const from = (index * day.length) / count;
+    const to = ((index + 1) * day.length) / count;
     const peak = Math.max(innerPeaks[index], day.at(from).rate, day.at(to).rate);
     const rise = by(from + span) - 2 * by(from) + by(from - span);
     return { index, from, to, requests: by(to) - by(from), peak, rise };

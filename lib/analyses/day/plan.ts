@@ -41,7 +41,8 @@ export interface PlanInput extends Pick<Probed, "safeRate" | "lead"> {
 }
 
 export const DEFAULT_RUNS = 6;
-const [MIN_RUNS, MAX_RUNS] = [4, 10];
+const MIN_RUNS = 4;
+const MAX_RUNS = 10;
 /**
  * Lower bound on the simulation budget for the time slices that an accurate result requires. The budget is a
  * number of requests, summed over all runs. The `effort` option cannot reduce the budget below this bound.
@@ -66,7 +67,8 @@ const FULL_DAY_THRESHOLD = 0.7;
  * until this target is met, even if the plan then simulates more than the target number of requests.
  */
 const TARGET_ERROR = 0.1;
-const [MAX_STRATA_OVER_BUDGET, MAX_STRATA] = [24, 60];
+const MAX_STRATA_OVER_BUDGET = 24;
+const MAX_STRATA = 60;
 
 const clamp = (value: number, least: number, most: number): number => Math.min(most, Math.max(least, value));
 const indexesOf = (pieces: Iterable<DayPiece>): number[] => Array.from(pieces, ({ index }) => index);

@@ -44,7 +44,8 @@ export interface Probed {
 /** Minimum length of the warm-up, as a multiple of the backlog's relaxation time. */
 const MIN_RELAXATION_TIMES = 6;
 const POLLS_PER_LEAD = 30;
-const [MIN_POLLS, MAX_POLLS] = [120, 600];
+const MIN_POLLS = 120;
+const MAX_POLLS = 600;
 /**
  * Maximum number of requests up to which a probe is extended. A probe always polls the backlog a minimum
  * number of times, and polls more often only while it stays within this many requests.
@@ -127,7 +128,8 @@ class Prober {
     const flood = Math.max(BACKLOG_LIMIT, Math.min(10 * BACKLOG_LIMIT, rate * settle));
     return this.offer(rate, (session) => {
       const { run } = session;
-      let [ended, answered] = [0, 0];
+      let ended = 0;
+      let answered = 0;
       session.listener = {
         ended(_sentAt, _latency, outcome) {
           ended++;
@@ -175,11 +177,16 @@ function searchSafeRate(
   prober: Prober,
   rates: readonly number[],
 ): Pick<Probed, "safeRate" | "normalBacklog"> {
-  let [safe, unsafe, normalBacklog] = [-1, rates.length, 2];
+  let safe = -1;
+  let unsafe = rates.length;
+  let normalBacklog = 2;
   for (let next = rates.length - 1; unsafe - safe > 1; next = (safe + unsafe) >> 1) {
     const found = prober.probe(rates[next], 1);
     if (found === null) unsafe = next;
-    else [safe, normalBacklog] = [next, found];
+    else {
+      safe = next;
+      normalBacklog = found;
+    }
     if (rates[safe] > MARGIN * rates[unsafe]) break;
   }
   const safeRate = Math.min(rates[safe] ?? 0, MARGIN * (rates[unsafe] ?? Number.POSITIVE_INFINITY));

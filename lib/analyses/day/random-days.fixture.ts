@@ -41,7 +41,9 @@ class Draw {
 
 /** Returns a diurnal load curve that stays below capacity, plus up to three spikes or long overloads. */
 function scheduleOf(draw: Draw, capacity: number): { at: number; rate: number }[] {
-  const [top, swing, phase] = [draw.between(0.3, 0.85), draw.between(0, 0.8), draw.between(0, DAY)];
+  const top = draw.between(0.3, 0.85);
+  const swing = draw.between(0, 0.8);
+  const phase = draw.between(0, DAY);
   const wave = (at: number): number =>
     capacity * top * (1 - (swing * (1 + Math.cos((2 * Math.PI * (at - phase)) / DAY))) / 2);
   const events = Array.from({ length: draw.oneOf([0, 1, 1, 1, 2, 2, 3]) }, () => {
@@ -106,7 +108,8 @@ function autoscaledDay(draw: Draw, capacity: number): Drawn {
 }
 
 function stationDay(draw: Draw, capacity: number): Drawn {
-  const [servers, places] = [draw.oneOf([1, 3]), draw.oneOf([0, 0, 10, 100])];
+  const servers = draw.oneOf([1, 3]);
+  const places = draw.oneOf([0, 0, 10, 100]);
   const serviceTime = servers / capacity;
   const system = station({
     network: lan(1),
@@ -152,7 +155,8 @@ const KINDS = [balancerDay, cachedDay, autoscaledDay, stationDay, balancerDay, c
  */
 export function randomDay(seed: number): RandomDay {
   const draw = new Draw(seed);
-  const [isLarge, isSmall] = [seed % 20 === 0, seed % 20 === 10];
+  const isLarge = seed % 20 === 0;
+  const isSmall = seed % 20 === 10;
   const capacity = isLarge ? draw.between(90, 120) : isSmall ? draw.between(1, 3) : draw.scale(3, 12);
   const { label, system, serviceTime, options } = KINDS[seed % KINDS.length](draw, capacity);
   return {
@@ -171,8 +175,10 @@ export function plainRun(
 ): Record<string, number> {
   const operations = Math.round(new LoadSchedule(load.arrivals as ScheduleSpec).whole);
   const latencies = new Float64Array(operations);
-  const [sent, late] = [new Float64Array(DAY / PIECE), new Float64Array(DAY / PIECE)];
-  let [answered, inTime] = [0, 0];
+  const sent = new Float64Array(DAY / PIECE);
+  const late = new Float64Array(DAY / PIECE);
+  let answered = 0;
+  let inTime = 0;
   const { own } = simulateRun(protocolNamed(system.protocol), system, load, {
     seed,
     operations,

@@ -131,18 +131,23 @@ function adaptedSettings(
 /** Stops arrivals and simulates until the backlog is empty or stops shrinking. */
 function drain(run: SteppedRun): void {
   run.setArrivals(null);
-  let [least, shrankAt] = [run.backlog(1), run.now];
+  let least = run.backlog(1);
+  let shrankAt = run.now;
   while (least > 0 && run.now - shrankAt < STUCK_SECONDS) {
     run.advance(run.now + 1);
     const backlog = run.backlog(1);
-    if (backlog < least) [least, shrankAt] = [backlog, run.now];
+    if (backlog < least) {
+      least = backlog;
+      shrankAt = run.now;
+    }
   }
 }
 
 /** Returns a Poisson arrival process that follows the schedule, beginning `start` seconds into the day. */
 export function arrivalsFrom(schedule: ScheduleSpec, start: number, random: RandomStream): ArrivalProcess {
   const day = new LoadSchedule(schedule);
-  let [last, { expected }] = [start, day.at(start)];
+  let last = start;
+  let { expected } = day.at(start);
   return {
     gap() {
       expected += random.exponential();
@@ -176,7 +181,10 @@ export class CacheWatch {
   check(run: SteppedRun): void {
     if (this.isWarm) return;
     const entries = run.cachedEntries();
-    if (entries > this.entries) [this.entries, this.grewAt] = [entries, run.issued];
+    if (entries > this.entries) {
+      this.entries = entries;
+      this.grewAt = run.issued;
+    }
     const quiet = Math.max(MIN_QUIET_REQUESTS, QUIET_FRACTION * run.issued);
     this.isWarm = run.now >= this.expiry || run.issued - this.grewAt >= quiet;
   }

@@ -15,12 +15,15 @@ import { balancer } from "../../protocols/builders.ts";
 import { PIECE, plainRun, randomDay } from "./random-days.fixture.ts";
 import { simulateDay } from "./simulate-day.ts";
 
-const [FIRST_SEED, DAYS] = [2001, 20];
+const FIRST_SEED = 2001;
+const DAYS = 20;
 
 test("on at least 17 of 20 random days, all intervals cover a full simulation", async (context) => {
   const byMetric = new Map<string, { covered: number; days: number }>();
   const widths: number[] = [];
-  let [covered, sampled, cut] = [0, 0, 0];
+  let covered = 0;
+  let sampled = 0;
+  let cut = 0;
   for (let seed = FIRST_SEED; seed < FIRST_SEED + DAYS; seed++) {
     const day = randomDay(seed);
     const { label, ...options } = day;

@@ -28,7 +28,8 @@ const quiet = { system, workload: DAY, workers: 1, progress: false } as const;
 function exactMean(): number {
   assert.equal(DAY.arrivals.process, "schedule");
   const day = new LoadSchedule(DAY.arrivals as ScheduleSpec);
-  let [time, all] = [0, 0];
+  let time = 0;
+  let all = 0;
   for (let second = 30; second < day.length; second += 60) {
     const { rate } = day.at(second);
     time += rate / (100 - rate);

@@ -246,7 +246,9 @@ function resultOf(...[setup, plan, runs, ...others]: Parameters<typeof dataOf>):
     { ...measures[`clientLatency.${name}`], title: `${own.title}, ${name}` },
   ]);
   return buildDayResult({
-    ...{ ...data, main, measures: { [main]: own, ...Object.fromEntries(tails), ...data.measures } },
+    ...data,
+    main,
+    measures: { [main]: own, ...Object.fromEntries(tails), ...data.measures },
     timeline: data.timeline.map((point, i) => ({ ...point, main: timeline[i].clientLatency })),
     parts: data.parts.map((part, i) => ({ ...part, main: { ...parts[i].clientLatency, p99: parts[i].p99 } })),
   });
@@ -351,7 +353,8 @@ function partResult(
   );
   const simulated = [...followed, ...samples.flat()].flatMap((tally) => tally?.pieces ?? []);
   const busiest = pieces.reduce((most, one) => (one.requests > most.requests ? one : most));
-  const [expected, requests] = [requestsOf(pieces), estimator.day.get("requests")];
+  const expected = requestsOf(pieces);
+  const requests = estimator.day.get("requests");
   return {
     name,
     share: expected / day.whole,

@@ -129,10 +129,14 @@ export class Stretch {
 
   /** Keeps simulating until all measured requests have ended, or none has ended for `STUCK_SECONDS`. */
   finish(): void {
-    let [pending, endedAt] = [this.pending, this.time];
+    let pending = this.pending;
+    let endedAt = this.time;
     while (this.pending > 0 && this.time - endedAt < STUCK_SECONDS) {
       this.advance(this.time + 1);
-      if (this.pending < pending) [pending, endedAt] = [this.pending, this.time];
+      if (this.pending < pending) {
+        pending = this.pending;
+        endedAt = this.time;
+      }
     }
     this.session.listener = null;
   }

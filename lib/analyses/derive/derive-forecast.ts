@@ -26,11 +26,16 @@ export function deriveForecast(name: string, announce: (notice: string) => void)
   const clock = (): number => performance.now() / 1000;
   const begun = clock();
   let kind: keyof typeof IDLE_STEPS = "other";
-  let [since, done, total, cost, isTold] = [begun, 0, 0, 1, false];
+  let since = begun;
+  let done = 0;
+  let total = 0;
+  let cost = 1;
+  let isTold = false;
   return {
     idle(behavior) {
       kind = behavior === "timed" ? "timed" : "other";
-      [since, total] = [clock(), IDLE_STEPS[kind] + LOADED_STEPS * LOADED_COST[kind]];
+      since = clock();
+      total = IDLE_STEPS[kind] + LOADED_STEPS * LOADED_COST[kind];
     },
     loaded() {
       cost = LOADED_COST[kind];

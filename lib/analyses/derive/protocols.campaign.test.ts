@@ -13,7 +13,8 @@ const derive = (name: string, settings: ScenarioSettings = {}): Promise<Derivati
 /** Returns the derived idle latency relative to the hand-written model's, or null if that does not apply. */
 function againstHandWritten({ protocol, model }: Derivation, settings: ScenarioSettings): number | null {
   const other = study(scenario(protocol, { ...settings, rate: "1/s" }));
-  const [system, workload] = [other.systemAt({}), other.workloadAt({})];
+  const system = other.systemAt({});
+  const workload = other.workloadAt({});
   const [spec] = defaultModels([{ point: {}, system, workload }]);
   const written = spec && predict(spec, { point: {}, system, workload }).outputs?.["commitLatency"];
   return written === undefined
@@ -90,7 +91,8 @@ test("the commit protocols send the published numbers of messages", async () => 
 });
 
 test("a chain's busiest server sends one copy, also if the chain has no middle server", async () => {
-  const [long, short] = [await derive("chain", { nodes: 6 }), await derive("chain", { nodes: 3 })];
+  const long = await derive("chain", { nodes: 6 });
+  const short = await derive("chain", { nodes: 3 });
   assert.equal(long.load.write.busiestBytes.text, "s + 2h");
   assert.equal(long.capacity.text, "min(1/(2(t_send + t_recv)), b/(s + 2h))");
   assert.equal(long.load.fromNodes, 4);

@@ -40,7 +40,8 @@ export function adjustDifferences(
   { measure, statistic }: MeasureReference,
   differences: readonly number[],
 ): AdjustedDifferences | null {
-  const [before, after] = [partsAt(a, measure), partsAt(b, measure)];
+  const before = partsAt(a, measure);
+  const after = partsAt(b, measure);
   if (before === null || after === null) return null;
   if (statistic !== "mean") return adjustQuantile(before, after, differences);
   const parts = after.map(({ values, controls }, i) => ({

@@ -8,7 +8,9 @@ import { balancer, station } from "../../protocols/builders.ts";
 import { compareDesigns } from "./designs.ts";
 
 test("confidence intervals of differences cover the exact M/M/c and M/M/1 values", async () => {
-  const [servers, serviceTime, arrivalRate] = [4, 0.01, 300];
+  const servers = 4;
+  const serviceTime = 0.01;
+  const arrivalRate = 300;
   const designs = {
     "one queue": station({ network: networks.lan({ nodes: 1, rtt: 0 }), servers, serviceTime }),
     "at random": balancer({

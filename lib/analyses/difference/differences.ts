@@ -140,7 +140,9 @@ function unpaired(
 ): PairedInterval | undefined {
   const [one, other] = [a, b].map(({ summaries }) => intervalOf(summaries, reference, level));
   if (one === undefined || other === undefined) return undefined;
-  const [mean, low, high] = [other.mean - one.mean, other.low - one.high, other.high - one.low];
+  const mean = other.mean - one.mean;
+  const low = other.low - one.high;
+  const high = other.high - one.low;
   const halfWidth = one.halfWidth + other.halfWidth;
   return { mean, low, high, halfWidth, level, n: one.n, varianceReduction: 0 };
 }

@@ -105,7 +105,8 @@ export function readDifference(
   const own = { seed, measure, minRuns: MIN_RUNS, maxRuns: MAX_RUNS };
   const plain = readAnalysisOptions(where, options, own, subject?.systems[0]);
   const precision = readNumber("study", "precision", options.precision ?? 0.1, domainOf("precision"), true);
-  const [references, { level }] = [plain.measures ?? [], plain];
+  const references = plain.measures ?? [];
+  const { level } = plain;
   const settings = {
     ...plain,
     histories: references.some(needsHistory),

@@ -176,7 +176,8 @@ test("designs that are the same or deterministic stay cheap, and do not differ",
 test("every analysis takes the number and the length of its runs, as options or as settings", async () => {
   const lengths = { runs: 6, operations: 200, warmUp: 50 };
   const settings = { serviceTime: "exponential(mean=1 ms)", rate: 100 };
-  const [A, B] = [{ servers: 1 }, { servers: 2 }];
+  const A = { servers: 1 };
+  const B = { servers: 2 };
   for (const [stated, given] of [
     [lengths, {}],
     [{}, lengths],

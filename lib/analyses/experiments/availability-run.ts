@@ -67,8 +67,12 @@ function measureAvailability(
     if (ceased <= to) changes.push({ time: ceased, up: 0, serving: -1 });
   }
   changes.sort((a, b) => a.time - b.time);
-  let [up, serving, at] = [nodes, 0, 0];
-  let [quorumTime, serviceTime, failovers] = [0, 0, 0];
+  let up = nodes;
+  let serving = 0;
+  let at = 0;
+  let quorumTime = 0;
+  let serviceTime = 0;
+  let failovers = 0;
   for (const { time, up: more, serving: leads } of [...changes, { time: to, up: 0, serving: 0 }]) {
     const passed = Math.max(0, Math.min(time, to) - Math.max(at, from));
     if (up >= quorum) quorumTime += passed;

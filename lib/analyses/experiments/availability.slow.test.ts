@@ -34,7 +34,8 @@ const within = (what: string, { low, high, mean }: Interval, truth: number): voi
   assert.ok(high - low < 0.4 * mean, `${what}: ${low} … ${high} is too wide`);
 };
 
-const [MTTF, MTTR] = [20, 3];
+const MTTF = 20;
+const MTTR = 3;
 const staying = crashing(3, MTTF, MTTR);
 
 test("the fraction of time without a quorum matches the binomial distribution", () => {

@@ -76,7 +76,8 @@ function decideOnce(
   warmUp: number,
   operations: number,
 ): Decision {
-  const [commit, client]: [number[], number[]] = [[], []];
+  const commit: number[] = [];
+  const client: number[] = [];
   const ends = [0, 0, 0];
   const run = simulateRun(protocol, system, workload, {
     seed: seedOfRun(seed, UNSWEPT_KEY, i),

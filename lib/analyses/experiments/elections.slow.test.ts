@@ -75,7 +75,8 @@ thorough(
     });
     const load = workload.closed(1, { clients: "LAN", think: 0.001, retry });
     const result = elections({ system, elections: 300, seed: 3, workload: load });
-    const [answered, serves] = [result.firstAnswer?.mean(0.999), result.unavailability.mean(0.999)];
+    const answered = result.firstAnswer?.mean(0.999);
+    const serves = result.unavailability.mean(0.999);
     assert.ok(answered !== undefined);
     // At a random instant, half of the client's retry interval remains on average. The next node that it
     // tries is up and knows the new leader. Before the election, nodes that have not detected the crash
@@ -111,7 +112,8 @@ thorough(
   () => {
     for (const nodes of [9, 31]) {
       const network = networks.lan({ nodes, rtt: 0.001 });
-      const [min, max] = [0.15, 0.3];
+      const min = 0.15;
+      const max = 0.3;
       const system = zab({
         network,
         electionTimeoutMin: min,

@@ -154,7 +154,8 @@ class PartitionHistory {
   from(side: number): SideRun {
     const here = (row: HistoryRow): boolean => this.sideOf[row.client] === side;
     const mine = this.parted.filter(here);
-    const [reads, writes] = [mine.filter(isRead), mine.filter(isWrite)];
+    const reads = mine.filter(isRead);
+    const writes = mine.filter(isWrite);
     const { staleReads, versionsMissed, secondsStale } = this.staleness(reads.filter(isOk));
     const kept = [...this.acknowledged.values()].flat().filter(here);
     const known = kept.filter(({ key }) => this.survivingValues[side].has(key));

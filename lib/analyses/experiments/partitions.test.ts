@@ -24,7 +24,10 @@ const net = network.fromMatrix({
   place: { a: 1, b: 1, c: 1 },
 });
 /** 200 operations per second over 50 keys, split evenly between the sides. One in five is a write. */
-const [rate, reads, keys, lasts] = [200, 0.8, 50, 5];
+const rate = 200;
+const reads = 0.8;
+const keys = 50;
+const lasts = 5;
 const clients = [
   { at: "node 0", share: 0.25 },
   { at: "node 1", share: 0.25 },

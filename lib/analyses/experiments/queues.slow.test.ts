@@ -90,7 +90,8 @@ test("the same seed gives the same result, and utilization matches the offered l
     policy: "d-choices",
   } as const;
   const short = { seed: 5, customers: 20_000, replications: 4 };
-  const [a, b] = [simulateQueues(group, short), simulateQueues(group, short)];
+  const a = simulateQueues(group, short);
+  const b = simulateQueues(group, short);
   assert.deepEqual(a, b);
   assert.notDeepEqual(a, simulateQueues(group, { ...short, seed: 6 }));
   assert.ok(Math.abs(a.utilisation.mean - 0.3) < 2 * a.utilisation.halfWidth, `${a.utilisation.mean}`);

@@ -14,7 +14,8 @@ export interface StorageTask extends Task {
 
 /** Simulates each run in a task. */
 export function runStorageTask(task: StorageTask): Outcomes<StorageTotals> {
-  const [lifetime, rebuildTime] = [distributionFrom(task.lifetime), distributionFrom(task.rebuildTime)];
+  const lifetime = distributionFrom(task.lifetime);
+  const rebuildTime = distributionFrom(task.rebuildTime);
   return runSeeds(task, (_, replication) =>
     outcomeOf(() => storageRun({ ...task.group, lifetime, rebuildTime, replication })),
   );

@@ -17,7 +17,8 @@ slow("the data loss rate of disjoint groups matches the birth-death chain when M
 });
 
 slow("recovery time is close to the model's: a node's data divided by the total rebuild bandwidth", () => {
-  const [nodes, objects] = [60, 20_000];
+  const nodes = 60;
+  const objects = 20_000;
   const given = { nodes, objects, lifetime: 1e6, rebuildTime: deterministic(1), time: 1e6 };
   const { recoveryTime } = simulateStorage(given, { seed: 1, replications: 4 });
   const wanted = models.recoveryTime({

@@ -192,10 +192,8 @@ function taskOf(given: StorageGiven, options: StorageOptions): StorageTask {
     throw unknownName(WHERE, "placement", placement, ["random", "copysets"]);
   const nodes = checkInteger("nodes", given.nodes, 1, 1e6);
   checkInteger("fragments", fragments, 1, Math.min(nodes, 250));
-  const [lifetime, rebuildTime] = [
-    readDistribution("lifetime", given.lifetime),
-    readDistribution("rebuildTime", given.rebuildTime),
-  ];
+  const lifetime = readDistribution("lifetime", given.lifetime);
+  const rebuildTime = readDistribution("rebuildTime", given.rebuildTime);
   const system: StorageSystem = {
     nodes,
     objects: checkInteger("objects", given.objects ?? nodes, 1, 1e8),

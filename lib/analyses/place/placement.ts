@@ -43,7 +43,8 @@ function caveatsOf(
     own[0].mean.simulated === null
       ? "the simulation has no steady state"
       : (largestMiss(own, [minimize]) ?? largestMiss(own));
-  const [miss, later] = [missOf(sites), failure && missOf(failure.sites)];
+  const miss = missOf(sites);
+  const later = failure && missOf(failure.sites);
   return [
     (miss ?? later) &&
       `${miss ?? `after ${failure?.region} fails, ${later}`}, so another placement may be better`,

@@ -143,7 +143,8 @@ async function run(
     options,
   );
   const rows: RepeatRow<PointShape, string>[] = [];
-  let [done, yielded] = [0, performance.now()];
+  let done = 0;
+  let yielded = performance.now();
   let units: Record<string, RepeatUnit> | undefined;
   try {
     for (const { point, runs, expected } of plans) {

@@ -81,7 +81,8 @@ function findModel(
   return {
     model: model.id,
     valueAt: (point) => {
-      const [system, workload] = [from.systemAt(point), from.workloadAt(point)];
+      const system = from.systemAt(point);
+      const workload = from.workloadAt(point);
       if (!(outputs[0] in model.outputs))
         return impliedValue(predict(spec, { point, system, workload }), outputs[0]);
       try {
@@ -113,7 +114,8 @@ function outcomesFrom({ valueAt }: ModelReader, points: readonly PointShape[], l
       return typeof value === "number" ? exact(value) : null;
     },
     change: (from, to) => {
-      const [before, after] = [values[from], values[to]];
+      const before = values[from];
+      const after = values[to];
       return typeof before === "number" && typeof after === "number" ? exact(after - before) : null;
     },
     reason: (point) => {

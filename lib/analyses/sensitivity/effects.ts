@@ -74,7 +74,8 @@ export function effectsOf(
     reason: outcomes.reason(point),
   });
   return parameters.map(({ name: parameter, from, to }, i) => {
-    const [low, high] = [1 + 2 * i, 2 + 2 * i];
+    const low = 1 + 2 * i;
+    const high = 2 + 2 * i;
     const swing = swingOf(outcomes, [low, high]);
     return { parameter, measure, from: endOf(low, from), to: endOf(high, to), swing };
   });
@@ -87,7 +88,8 @@ export function effectsOf(
  */
 export function swingOf(outcomes: Outcomes, [from, to]: readonly [number, number]): Interval | null {
   const whole = outcomes.change(from, to);
-  const [before, after] = [outcomes.change(from, BASE_POINT), outcomes.change(BASE_POINT, to)];
+  const before = outcomes.change(from, BASE_POINT);
+  const after = outcomes.change(BASE_POINT, to);
   if (whole === null) return null;
   const isTurn = before !== null && after !== null && isSignificant(before) && isSignificant(after);
   const turned = isTurn && before.mean * after.mean < 0 ? [before, after] : [];

@@ -161,7 +161,8 @@ function wholeIfNeeded(
   const middle = Math.round(Number(centre[name]));
   const isWhole = accepts({ ...centre, [name]: middle }) && !accepts({ ...centre, [name]: middle + 0.5 });
   if (!isWhole) return { ...given, isWhole };
-  const [from, to] = [Math.ceil(given.from - 1e-9), Math.floor(given.to + 1e-9)];
+  const from = Math.ceil(given.from - 1e-9);
+  const to = Math.floor(given.to + 1e-9);
   if (from < to) return { ...given, from, to, isWhole };
   if (isAround) return { ...given, from: middle - 1, to: middle + 1, isWhole };
   throw new DomainError(

@@ -288,8 +288,9 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
     const name = reference.statistic === "mean" ? title : `${reference.statistic} of ${title}`;
     const centre = found[1]?.mean ?? 0;
     const heading = `${protocolTitle(this.facts.protocol)}: sensitivity of the ${name} to each parameter`;
+    const titled = { title: heading, [DEFAULT_TITLE]: heading };
     return tornadoFigure({
-      ...{ title: heading, [DEFAULT_TITLE]: heading },
+      ...titled,
       note: "Parameters were varied one at a time, and labels give their values.",
       method: withPrintUnits(this.source()),
       ...warned(this.warnings, 1),

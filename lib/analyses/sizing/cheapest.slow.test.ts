@@ -67,7 +67,10 @@ test("cross-region traffic is billed per GB for both replicated copies of each w
       place: { a: 1, b: 2 },
     }),
   });
-  const [machine, perGB, payload, rate] = [0.1, 0.02, 10_000, 50];
+  const machine = 0.1;
+  const perGB = 0.02;
+  const payload = 10_000;
+  const rate = 50;
   const result = await study({
     system: withPrices(system, { machine, traffic: perGB }),
     workload: workload.poisson(rate, { payload }),

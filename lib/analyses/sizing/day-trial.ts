@@ -74,7 +74,8 @@ export function longScheduleOf(problem: SizingProblem): LongSchedule | null {
 /** Returns whether a sampled day supports the problem's targets, failures, and schedule. */
 function canSample({ from, points, requirements, failures }: SizingProblem): boolean {
   const point = points[points.length - 1];
-  const [system, workload] = [from.systemAt(point), from.workloadAt(point)];
+  const system = from.systemAt(point);
+  const workload = from.workloadAt(point);
   const isReported = ({ reference: { measure, statistic } }: Requirement): boolean =>
     measure === "clientLatency" && (statistic === "mean" || statistic in QUANTILES);
   const hasDeadline = failures.some((failure) => failure(system).some(({ within }) => within !== null));

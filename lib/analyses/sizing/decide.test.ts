@@ -168,7 +168,8 @@ test("a proven overload is tried before the scenarios that need simulation", asy
 
 test("the cost is the one measured without failures, or else the machines' price", async () => {
   const from = source(() => ({ prices: { machineHour: 2 } }));
-  const [priced, unmet] = [await solve(needing(3), { from }), await solve(needing(99), { from })];
+  const priced = await solve(needing(3), { from });
+  const unmet = await solve(needing(99), { from });
   assert.deepEqual([priced.cost, unmet.cost], [{ perMonth: 3 * 2 * 730, machines: 3 }, null]);
   assert.deepEqual(
     [priced, unmet].map(({ reasons }) => reasons.join().includes("$")),

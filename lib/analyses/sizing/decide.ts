@@ -255,7 +255,8 @@ export class Search {
    */
   private async passes(index: number, load = 1): Promise<boolean> {
     const { from, points } = this.question;
-    const [system, workload] = [from.systemAt(points[index]), from.workloadAt(points[index])];
+    const system = from.systemAt(points[index]);
+    const workload = from.workloadAt(points[index]);
     const hopeless = this.scenariosAt(index)
       .map((scenario) => ({ ...scenario, load }))
       .find((scenario) => overloaded(stage(scenario, system, workload, 0)) !== null);

@@ -143,7 +143,8 @@ slow("with a schedule, the search starts at the size that the whole day needs", 
 });
 
 test("a long schedule is sampled unless a sampled day cannot check the targets", () => {
-  const [day, meet] = [dayOf(100, 1000), "clientLatency.p99 <= 1 s"];
+  const day = dayOf(100, 1000);
+  const meet = "clientLatency.p99 <= 1 s";
   const isSampled = (...given: Parameters<typeof problemOf>): boolean | undefined =>
     longScheduleOf(problemOf(...given))?.isSampled;
   const crashing = (point: PointShape): SystemSpec => ({
@@ -213,7 +214,8 @@ test("an estimate has converged only if longer runs confirm it and no backlog ca
       diagnosis: { bottleneck: { utilization: { mean } } },
       summaries: [run],
     }) as unknown as PointOutcome;
-  const [shorter, longer] = [verdicts(0.3396), verdicts(0.3397)];
+  const shorter = verdicts(0.3396);
+  const longer = verdicts(0.3397);
   assert.ok(hasConverged(runs(0.7), shorter, longer));
   assert.ok(!hasConverged(runs(0.7), [], longer), "the runs were never lengthened");
   assert.ok(!hasConverged(runs(0.7), verdicts(0.1), verdicts(0.11)), "the latency grows");

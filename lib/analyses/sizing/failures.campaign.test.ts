@@ -85,7 +85,8 @@ function timeouts(random: RandomStream): Question {
   const timeout = between(random, 0.05, 0.1);
   const allowed = between(random, 0.02, 0.2);
   const limit = rounded(timeout * between(random, 0.65, 0.95));
-  const [isOnLatency, down] = [random.uniform() < 0.5, random.integer(2)];
+  const isOnLatency = random.uniform() < 0.5;
+  const down = random.integer(2);
   return {
     system: splitting(0.01),
     rate,
@@ -131,11 +132,13 @@ function boundedQueues(random: RandomStream): Question {
 /** The first servers are faster or slower than the rest, so it matters which ones crash. */
 function unequalServers(random: RandomStream): Question {
   const rate = between(random, 100, 400);
-  const [fastServers, fastSpeed] = [1 + random.integer(2), oneOf(random, [0.8, 2, 4])];
+  const fastServers = 1 + random.integer(2);
+  const fastSpeed = oneOf(random, [0.8, 2, 4]);
   const down = 1 + random.integer(2);
   const [target, isMet] = latencyTarget(random, 0.0125);
   const survives = (servers: number, crashed: number, crashedFast: number): boolean => {
-    const [fast, others] = [fastServers - crashedFast, servers - fastServers - (crashed - crashedFast)];
+    const fast = fastServers - crashedFast;
+    const others = servers - fastServers - (crashed - crashedFast);
     if (fast < 0 || others < 0) return true;
     const each = rate / (servers - crashed);
     return isMet([...copies(fast, 100 * fastSpeed - each), ...copies(others, 100 - each)]);

@@ -44,7 +44,8 @@ async function solve(
 }
 
 test("a fleet is several numeric replica counts", () => {
-  const [web, db] = [sizes("web.replicas"), sizes("db.servers")];
+  const web = sizes("web.replicas");
+  const db = sizes("db.servers");
   assert.deepEqual(
     [[web, db], [web], [web, sizes("db.workers")], [web, { ...db, isOrdered: false }]].map(isFleet),
     [true, false, false, false],

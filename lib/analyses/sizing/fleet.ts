@@ -89,7 +89,8 @@ export async function cheapestFleet(
     const system = from.systemAt(pointOf(at));
     return { at, cost: machineCost(system) ?? pricedMachines(system) };
   };
-  const [open, seen] = [[priced(least)], new Set<string>()];
+  const open = [priced(least)];
+  const seen = new Set<string>();
   for (let tried = 0; tried < MAX_COMBINATIONS; tried++) {
     const { at } = open.sort((a, b) => a.cost - b.cost).shift() as (typeof open)[number];
     if (await meets(pointOf(at))) return pointOf(at);

@@ -50,11 +50,17 @@ function peakOf(load: WorkloadSpec): WorkloadSpec {
   if (arrivals.process !== "replay") return load;
   const { instants } = arrivals;
   const span = (instants[instants.length - 1] - instants[0]) * PEAK_FRACTION;
-  let [from, to, rate] = [0, instants.length - 1, 0];
+  let from = 0;
+  let to = instants.length - 1;
+  let rate = 0;
   for (let first = 0, next = MIN_PEAK_ARRIVALS; next < instants.length; next++) {
     while (next - first > MIN_PEAK_ARRIVALS && instants[next] - instants[first] > span) first++;
     const here = (next - first) / (instants[next] - instants[first]);
-    if (here > rate) [from, to, rate] = [first, next, here];
+    if (here > rate) {
+      from = first;
+      to = next;
+      rate = here;
+    }
   }
   if (rate === 0) return load; // The trace is too short to have a distinct peak.
   return {

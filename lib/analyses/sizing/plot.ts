@@ -20,7 +20,8 @@ export function sizingPlot(
   words: FigureWords = {},
 ): Chart {
   checkOptions("size: plot", words, []);
-  const [x, title] = [sought.name, `Candidates for ${targets[0]}`];
+  const x = sought.name;
+  const title = `Candidates for ${targets[0]}`;
   const tried = trials
     .filter(({ scenario }) => scenario.load === 1)
     .map(({ point, scenario, state, failure, judgements: [first] }) => {
@@ -39,7 +40,9 @@ export function sizingPlot(
     rows,
     { metric: [statisticTitle(requirement.reference, [protocol]), requirement.dimension] },
     {
-      ...{ warnings, level: estimate.level, hasLegendHeading: true },
+      warnings,
+      level: estimate.level,
+      hasLegendHeading: true,
       unitOf: () => sought.dimension,
     },
   );

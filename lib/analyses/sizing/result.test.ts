@@ -33,10 +33,8 @@ test("only an exact model is reported", () => {
 });
 
 test("warnings are dropped if the failure scenarios make them irrelevant", () => {
-  const [always, phase] = [
-    warning("no-effect", "always idle"),
-    { ...warning("assumption", "fixed phase"), code: "health-check-phase" },
-  ];
+  const always = warning("no-effect", "always idle");
+  const phase = { ...warning("assumption", "fixed phase"), code: "health-check-phase" };
   const needs = [
     need(trial(5, { warnings: [always, warning("no-effect", "idle until a crash"), phase] })),
     need(

@@ -72,11 +72,9 @@ test("several parameters need a price, unless they are replica counts to minimiz
 });
 
 test("the first numeric parameter with several values is searched, for up to 1000 combinations of the others", () => {
-  const [machine, cores, servers] = [
-    listed("machine", "a", "b"),
-    listed("cores", 4),
-    listed("servers", 1, 2),
-  ];
+  const machine = listed("machine", "a", "b");
+  const cores = listed("cores", 4);
+  const servers = listed("servers", 1, 2);
   assert.deepEqual(splitParameters("size", [machine, cores, servers]), {
     count: servers,
     others: [

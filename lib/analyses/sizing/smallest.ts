@@ -143,7 +143,8 @@ export async function findSmallest(
     isShort: isShortSearch(problems[0]),
   });
   const counter = runCounter("size", problems.length * points.length, options);
-  let [trials, simulated] = [0, 0];
+  let trials = 0;
+  let simulated = 0;
   // A search simulates the result in each scenario, once more with headroom, and usually two other candidates.
   const usualTrials =
     (options.highest === true ? 1 : 2) * (1 + failures.length) + Math.min(2, points.length - 1);

@@ -164,7 +164,8 @@ test("a pass waits for rare events, but a miss does not", async () => {
       { requirements: targets("clientLatency <= 2 ms") },
       rare,
     );
-  const [pass, miss] = [await taking(0.001), await taking(0.003)];
+  const pass = await taking(0.001);
+  const miss = await taking(0.003);
   assert.deepEqual([pass.isWhole, pass.doubt, pass.runs], [false, 0.5, 32]);
   assert.deepEqual([miss.isWhole, miss.doubt, miss.runs], [true, 0, 8]);
 });

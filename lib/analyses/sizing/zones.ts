@@ -17,10 +17,8 @@ export function replicasByZone(
   const counts = new Map<string, Map<string, number>>();
   for (const [node, zone] of zonesOf(system).entries()) {
     if (zone === null || down.includes(node)) continue;
-    const [inZone, name] = [
-      counts.get(zone) ?? new Map<string, number>(),
-      role?.(node, system.settings) ?? "node",
-    ];
+    const inZone = counts.get(zone) ?? new Map<string, number>();
+    const name = role?.(node, system.settings) ?? "node";
     counts.set(zone, inZone.set(name, (inZone.get(name) ?? 0) + 1));
   }
   return counts;

@@ -225,7 +225,8 @@ function spanAt(row: StudyRow, { reference }: Target): Span | undefined {
 function sidesOf(group: readonly StudyRow[], target: Target): OneSide[] {
   const { limit } = target;
   const spans = group.map((row) => spanAt(row, target) ?? { ...INFINITE_LATENCY, low: 0 });
-  const [first, last] = [spans[0], spans[spans.length - 1]];
+  const first = spans[0];
+  const last = spans[spans.length - 1];
   const best = spans.reduce((least, span, i) => (span.mean < spans[least].mean ? i : least), 0);
   if (first.low > limit && last.low > limit && spans[best].high <= limit)
     return [
@@ -299,7 +300,8 @@ function endsOf({ parameter, side }: Search): readonly [near: string, far: strin
  */
 function crossing(xs: readonly number[], spans: readonly (Span | undefined)[], limit: number): number | null {
   const above = spans.findIndex((span) => span === undefined || span.mean > limit);
-  const [before, after] = [spans[above - 1]?.mean ?? 0, spans[above]?.mean ?? Infinity];
+  const before = spans[above - 1]?.mean ?? 0;
+  const after = spans[above]?.mean ?? Infinity;
   if (!(before > 0) || after === Infinity) return null;
   const share = (1 / before - 1 / limit) / (1 / before - 1 / after);
   return xs[above - 1] + share * (xs[above] - xs[above - 1]);

@@ -38,10 +38,8 @@ test("a point without a valid interval shows none, also in files and after loadi
 test("a column in two steps equals the one in one step, whatever the unit in between", () => {
   const at = { nodes: 3, rate: 100 };
   const first = result.withColumn("power = throughput / commitLatency");
-  const [two, one] = [
-    first.withColumn("back = power * commitLatency").record(at),
-    result.record(at, "throughput"),
-  ];
+  const two = first.withColumn("back = power * commitLatency").record(at);
+  const one = result.record(at, "throughput");
   assert.deepEqual(
     [first.record(at).unit, two.unit, two.estimate.toPrecision(9)],
     ["1/s^2", one.unit, one.estimate.toPrecision(9)],

@@ -56,12 +56,14 @@ export async function searchJointly(search: JointSearch): Promise<Vector> {
   let errors = await search.errorsAt(values);
   for (let count = 0; count < MAX_STEPS; count++) {
     if (!errors.every(Number.isFinite) || errors.every((error) => Math.abs(error) <= search.tolerance)) break;
-    const [from, step] = [values, await newtonStep(search, values, errors)];
+    const from = values;
+    const step = await newtonStep(search, values, errors);
     for (const length of [1, 0.5, 0.2]) {
       const next = search.allowed(from.map((value, i) => value * Math.exp(length * step[i])));
       const found = await search.errorsAt(next);
       if (!(Math.hypot(...found) < PROGRESS * Math.hypot(...errors))) continue;
-      [values, errors] = [next, found];
+      values = next;
+      errors = found;
       break;
     }
     if (values === from) break;

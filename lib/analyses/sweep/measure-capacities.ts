@@ -51,7 +51,8 @@ async function searchAll(
 ): Promise<void> {
   const job = { work: studyRuns, protocols: [], isShort: tasks.length === 1 };
   const { executor, close } = await openRunner("study", { ...options, on: THREADS }, job);
-  let [next, done] = [0, 0];
+  let next = 0;
+  let done = 0;
   const measure = (): Promise<void> =>
     measureCapacity(tasks[next++], executor, signal).then(() => announce(++done, tasks.length));
   await runConcurrently(executor.workers, () => (next < tasks.length ? measure() : undefined))

@@ -158,7 +158,8 @@ export function withLastModel(
   { rows, compared, notes }: Compared,
   measures: readonly MeasureReference[],
 ): Compared {
-  const [spec, index] = [compared[compared.length - 1], compared.length - 1];
+  const spec = compared[compared.length - 1];
+  const index = compared.length - 1;
   const predictions = rows.map((row) => predict(spec, row));
   refuseInapplicable(predictions);
   const judged = rows.map((row, i) => {

@@ -68,7 +68,9 @@ export interface TimeRecord {
 
 const WHERE = "overTime";
 const OPTIONS = ["interval", "until", "by", "runs", "run", "where"] as const;
-const [USUAL_RUNS, USUAL_INTERVALS, MAX_INTERVALS] = [20, 50, 10_000];
+const USUAL_RUNS = 20;
+const USUAL_INTERVALS = 50;
+const MAX_INTERVALS = 10_000;
 /** More requests than any replay sends. */
 const ENDLESS = 2 ** 29;
 

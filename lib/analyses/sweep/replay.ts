@@ -103,10 +103,8 @@ export class PointResult<P extends PointShape = PointShape> {
   explain(options: ExplainOptions = {}): Explanation {
     const { row, result } = this;
     checkNames("explain", "option", Object.keys(options), ["replication", "request"]);
-    const [index, choice] = [
-      this.runIndex("explain", options),
-      readRequestChoice("explain", options.request),
-    ];
+    const index = this.runIndex("explain", options);
+    const choice = readRequestChoice("explain", options.request);
     if (!hasClients(row.workload)) throw new UsageError("explain: the system must have clients, got none");
     const replayer = new Replayer("explain", { result, row });
     const request = chooseRequest(replayer.run(index, { history: "keep" }).history, choice);

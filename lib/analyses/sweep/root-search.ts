@@ -17,7 +17,8 @@ export interface RootSearch {
 }
 
 const MAX_TRIALS = 16;
-const [MIN_STEP, MAX_STEP] = [0.02, Math.log(30)];
+const MIN_STEP = 0.02;
+const MAX_STEP = Math.log(30);
 /** An error that grows by less than this may be noise. */
 const NOISE = 0.03;
 

@@ -107,7 +107,8 @@ export async function checkPoint(
   if (demand !== null) return unsimulated(overloaded(prediction, overloadText(demand)), "unstable");
   const { settings, finished } = on.context;
   const find = (outcome: PointOutcome): Finding => findingOf(claim, prediction, outcome, settings.level);
-  let [operations, isWhole] = [0, true];
+  let operations = 0;
+  let isWhole = true;
   const outcome = await runPoint(plan, {
     ...on.context,
     finished(one, count, runs) {
@@ -147,7 +148,8 @@ export function findingOf(
   { diagnosis, summaries, control, plan }: PointOutcome,
   level: number,
 ): Finding {
-  const [state, { isImproving }] = [judgedState({ ...diagnosis, ...plan }), diagnosis];
+  const state = judgedState({ ...diagnosis, ...plan });
+  const { isImproving } = diagnosis;
   const reason = diagnosis.reason ?? state;
   if (state === "unstable") return overloaded(prediction, reason);
   if (!hasMeans(state) && state !== "unsettled") return without("undecided", reason);

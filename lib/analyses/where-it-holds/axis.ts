@@ -104,7 +104,8 @@ export function axisOf(
   fineness: Fineness,
   accepts: (value: number) => boolean,
 ): Axis {
-  const [from, to] = [values[0], values[values.length - 1]];
+  const from = values[0];
+  const to = values[values.length - 1];
   const scale = from > 0 && to / from >= WIDE ? "log" : "linear";
   if (isList) return listAxis({ name, dimension, scale }, values, fineness.grid);
   const isInteger = values.every(Number.isInteger) && (dimension === "size" || !accepts(from + 0.5));
@@ -120,7 +121,8 @@ function listAxis(named: Named, values: readonly number[], count: number): Axis 
     ...named,
     grid: [...new Set(fractions(count).map((at) => values[Math.round(at * (values.length - 1))]))],
     between(low, high) {
-      const [i, j] = [values.indexOf(low), values.indexOf(high)];
+      const i = values.indexOf(low);
+      const j = values.indexOf(high);
       return j - i > 1 ? values[Math.floor((i + j) / 2)] : null;
     },
     nearest: (value) => values.reduce((a, b) => (Math.abs(b - value) < Math.abs(a - value) ? b : a)),

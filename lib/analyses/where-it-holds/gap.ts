@@ -223,7 +223,8 @@ async function combined(
       features: parts.flatMap(({ suspect }) => suspect.features),
       switches: parts.flatMap(({ suspect }) => suspect.switches),
     });
-  let [kept, best]: [Trial[], Trial | undefined] = [singles.slice(0, 1), undefined];
+  let kept: Trial[] = singles.slice(0, 1);
+  let best: Trial | undefined;
   for (const next of singles.slice(1)) {
     kept = [...kept, next];
     best = await together(kept);
@@ -232,7 +233,10 @@ async function combined(
   for (const one of isClosed(best) ? kept.slice(0, -1).reverse() : []) {
     const rest = kept.filter((other) => other !== one);
     const without = rest.length > 1 ? await together(rest) : undefined;
-    if (isClosed(without)) [kept, best] = [rest, without];
+    if (isClosed(without)) {
+      kept = rest;
+      best = without;
+    }
   }
   return best;
 }
@@ -289,22 +293,22 @@ function gapAt(
         : (base.checked ?? (await run(unchanged)).checked);
     const components = traced ? await componentsText(on, claim, traced) : null;
     const explained = new GapResult({
-      ...{
-        model: spec.model.title,
-        metric: {
-          ...metricInfo(reference.measure, protocols),
-          title: metricTitle(reference.measure, protocols),
-        },
-        statistic: reference.statistic,
+      model: spec.model.title,
+      metric: {
+        ...metricInfo(reference.measure, protocols),
+        title: metricTitle(reference.measure, protocols),
       },
-      ...{ point: row.point, at: pointText(result, row.point), tolerance: relative, level, seed },
-      ...{
-        base: base.row,
-        singles: singles.map((trial) => trial.row),
-        several: several?.row,
-        untested,
-        components,
-      },
+      statistic: reference.statistic,
+      point: row.point,
+      at: pointText(result, row.point),
+      tolerance: relative,
+      level,
+      seed,
+      base: base.row,
+      singles: singles.map((trial) => trial.row),
+      several: several?.row,
+      untested,
+      components,
       settings: row.predictions.find(({ model }) => model === one.model)?.ignoredSettings ?? [],
       warnings: rowsBeside([row], [reference])[0].warnings,
       operations: on.operations(),

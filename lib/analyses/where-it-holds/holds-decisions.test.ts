@@ -24,11 +24,9 @@ function assertOpen(a: Checked, b: Checked, expected: boolean): void {
 }
 
 test("an interval is bisected if the model holds at one end, or may hold in between", () => {
-  const [inside, above, below] = [
-    checked(1, "inside", 0.01),
-    checked(1, "outside", 0.5),
-    checked(1, "outside", -0.3),
-  ];
+  const inside = checked(1, "inside", 0.01);
+  const above = checked(1, "outside", 0.5);
+  const below = checked(1, "outside", -0.3);
   assertOpen(inside, above, true);
   assertOpen(inside, checked(1, "overloaded"), true);
   assertOpen(above, below, true);

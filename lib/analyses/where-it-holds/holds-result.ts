@@ -145,7 +145,8 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
     const lines = this.mainLines;
     if (second === undefined) return [lineText(lines[0])];
     const at = (line: Line): string => settingsText([second], { [second.name]: line.at });
-    const [first, last] = [lines[0], lines[lines.length - 1]];
+    const first = lines[0];
+    const last = lines[lines.length - 1];
     const across = this.boundaries.filter(({ parameter }) => parameter === second.name).length;
     const isAcross = across > this.boundaries.length - across;
     const others = this.found.lines.filter(({ axis }) => axis === second);

@@ -34,7 +34,8 @@ function utilizationText({ bottleneck }: ValidityRow): string | null {
 
 /** Describes the last point of a region. Along the rate, the utilization comes first. */
 function endText(axis: Axis, one: Checked, note: string | null): string {
-  const [value, busy] = [settingsText([axis], one.row.point), utilizationText(one.row)];
+  const value = settingsText([axis], one.row.point);
+  const busy = utilizationText(one.row);
   const [first, ...others] = [...(axis.name === "rate" ? [busy, value] : [value, busy]), note].filter(
     Boolean,
   );
@@ -51,7 +52,8 @@ function edgeText(axis: Axis, { holds, inside: [, inside], beyond }: Edge): stri
 /** Describes where the model holds along one parameter, such as "up to 72% utilization of the …". */
 export function lineText(line: Line): string {
   const { axis, samples } = line;
-  const [[, first], [, last]] = [samples[0], samples[samples.length - 1]];
+  const [, first] = samples[0];
+  const [, last] = samples[samples.length - 1];
   const regions = regionsOf(line).map(({ from, to }) => {
     if (to !== null)
       return `${from === null ? "" : `from ${edgeText(axis, from)} `}up to ${edgeText(axis, to)}`;

@@ -63,10 +63,8 @@ test("a constant error is matched with the component of the closest size, within
 });
 
 test("an error that changed by 40% is matched with the component that changed as much", async () => {
-  const [before, after] = [
-    { cpu: 1, cpuWait: 2 },
-    { cpu: 10, cpuWait: 6 },
-  ];
+  const before = { cpu: 1, cpuWait: 2 };
+  const after = { cpu: 10, cpuWait: 6 };
   assert.equal(await blame(after, { best: [6, before] }), "cpuWait by growth: 6, not 2");
   assert.equal(await blame(after, { best: [6.1, before] }), "cpu by size: 10, not 0");
   assert.equal(await blame(after, { best: [14, before] }), "cpuWait by growth: 6, not 2");

@@ -114,7 +114,8 @@ export async function missedComponent(
 /** States the component as a sentence. */
 export function missedText({ component, basis, simulated, baseline, missing }: MissedComponent): string {
   const time = (seconds: number): string => (Math.abs(seconds) < 1e-12 ? "0" : quantityText(seconds, "time"));
-  const [label, error] = [LABELS[component], time(Math.abs(missing))];
+  const label = LABELS[component];
+  const error = time(Math.abs(missing));
   if (basis === "model")
     return `It ${missing > 0 ? "underestimates" : "overestimates"} ${label}: ${time(baseline)} predicted, ${time(simulated)} simulated.`;
   const gap = `The ${missing > 0 ? "missing" : "excess"} ${error} best matches ${label}`;

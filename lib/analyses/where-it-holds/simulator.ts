@@ -205,14 +205,16 @@ export async function withSimulator<T>(setup: Setup, search: (on: Simulator) => 
 }
 
 async function capacityOf(plan: PointPlan, context: RunContext): Promise<Capacity> {
-  const [{ system, workload }, { executor, signal }] = [plan, context];
+  const { system, workload } = plan;
+  const { executor, signal } = context;
   const task = missingCapacity(() => saturationOf(system, workload));
   if (task) await measureCapacity(task, executor, signal);
   const found = saturationOf(system, workload);
   const warnings = found.doubt ? [capacityWarning(found.doubt)] : [];
   if (!capacityRunOf(system, workload).recurs) return { ...boundsOf(found), warnings };
   // The search leaves out recurring faults. Each of these runs has a second one that includes them.
-  const [runs, own] = [[] as RunSummary[], { ...context, measures: [CAPACITY] }];
+  const runs = [] as RunSummary[];
+  const own = { ...context, measures: [CAPACITY] };
   const brief = withOperations({ ...plan, warmUpUntil: 0 }, MIN_STEADY_OPERATIONS);
   const limit = await runRound(brief, own, { first: 0, count: MIN_RUNS, warmUp: 0 }, runs);
   if (limit !== null) throw new LimitError(limit);
@@ -234,7 +236,8 @@ interface Meter {
 function meterOf({ where, points, settings, options: { onProgress, progress } }: Setup): Meter {
   const line = onProgress === undefined && progress !== false ? progressLine() : undefined;
   const expected = 3 * points.length * settings.minReplications;
-  let [operations, done] = [0, 0];
+  let operations = 0;
+  let done = 0;
   const text = (): string => `${where}: ${done} runs, ${operations.toLocaleString("en-US")} operations`;
   return {
     add(more, runs) {

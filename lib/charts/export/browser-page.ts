@@ -59,7 +59,8 @@ function connect(path: string): Connection {
   const child = spawn(path, [...FLAGS, `--user-data-dir=${profile}`], {
     stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"],
   });
-  const [commands, replies] = [child.stdio[3] as Writable, child.stdio[4] as Readable];
+  const commands = child.stdio[3] as Writable;
+  const replies = child.stdio[4] as Readable;
   const exited = new Promise<Error>((resolve) => {
     child.on("error", resolve);
     child.on("exit", (code, signal) =>
@@ -70,7 +71,8 @@ function connect(path: string): Connection {
   for (const pipe of [commands, replies]) pipe.on("error", () => {});
   type Reply = { id: number; result: Fields; error?: { message: string } };
   const waiting = new Map<number, (reply: Reply) => void>();
-  let [partial, lastId] = ["", 0];
+  let partial = "";
+  let lastId = 0;
   replies.setEncoding("utf8").on("data", (text: string) => {
     const messages = text.split("\0");
     messages[0] = partial + messages[0];

@@ -33,7 +33,8 @@ export function captionHtml(
 ): string {
   const caption = captionOf(figure);
   const style = "max-width:860px;margin:4px 0 0;font-size:13px;line-height:1.4;opacity:0.8";
-  const [text, method] = [escapeHtml(caption), methodHtml(figure)];
+  const text = escapeHtml(caption);
+  const method = methodHtml(figure);
   // A paragraph cannot contain the folded element, and a figure must end with its caption.
   const [inside, after] = tag === "p" ? [text, method] : [text + method, ""];
   return (inside && `<${tag} style="${style}">${inside}</${tag}>`) + after;

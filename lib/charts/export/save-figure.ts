@@ -191,7 +191,8 @@ function staleFiles({ figure, path, formats: [format] }: ExportJob, captioned?: 
     );
   const replacesCaption = sizes.length > 0 && IMAGE_FORMATS.includes(format) && !sizes.some(isSaved);
   const isStale = (other: FigureFormat): boolean => {
-    const [values, isImage] = [recordOf(`${path}.${other}`)?.values, IMAGE_FORMATS.includes(other)];
+    const values = recordOf(`${path}.${other}`)?.values;
+    const isImage = IMAGE_FORMATS.includes(other);
     return values === undefined ? isImage : !current.includes(values) || (isImage && replacesCaption);
   };
   return others.filter(isStale).map((other) => `${path}.${other}`);

@@ -282,7 +282,9 @@ function nameLabels(
   const middles: number[] = [];
   const last = bars[bars.length - 1];
   const halves = wrapped.map(({ length }) => (NAME.line * length) / 2 + 1);
-  let [top, floor, ceiling] = [0, 0, height];
+  let top = 0;
+  let floor = 0;
+  let ceiling = height;
   const centers = components.map(({ name }, i) => {
     const size = (height * (last.parts[name] ?? 0)) / y.factor / (y.range[1] - y.range[0]);
     top += size;
@@ -300,9 +302,19 @@ function nameLabels(
   return components.map(({ color }, i) => {
     const bend = [edge + KEY.leader, height - centers[i]] as const;
     const note = {
-      ...{ name: "label", text: joinLines(wrapped[i]), font: { size: NAME.size, color: INK.text } },
-      ...{ xref: "paper", x: edge / width, xshift: KEY.swatch + 3, xanchor: "left", align: "left" },
-      ...{ yref: "paper", y: centers[i] / height, yanchor: "middle", showarrow: false, borderpad: 0 },
+      name: "label",
+      text: joinLines(wrapped[i]),
+      font: { size: NAME.size, color: INK.text },
+      xref: "paper",
+      x: edge / width,
+      xshift: KEY.swatch + 3,
+      xanchor: "left",
+      align: "left",
+      yref: "paper",
+      y: centers[i] / height,
+      yanchor: "middle",
+      showarrow: false,
+      borderpad: 0,
     } as Partial<Annotations>;
     const leader = strokeIn(plot, [edge + 1, height - middles[i]], bend, INK.muted);
     return { note, shapes: [leader, strokeIn(plot, bend, [edge + KEY.swatch, bend[1]], color, 8)] };

@@ -37,7 +37,8 @@ test("downsampling a million samples keeps exact points, including the extreme t
   const sorted = samples.slice().sort((a, b) => a - b);
   for (let i = 1; i < stairs.x.length; i += 2) {
     // A step's lower corner is the fraction of samples above it. Find that rank by binary search.
-    let [low, high] = [0, sorted.length];
+    let low = 0;
+    let high = sorted.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (sorted[middle] <= stairs.x[i]) low = middle + 1;

@@ -131,7 +131,10 @@ function verdictTraces(
         at.map(([x]) => x),
         at.map(([, y]) => y),
         {
-          ...{ mode: "markers", name: `${verdict} (${own.length})`, legendgroup: verdict, showlegend: true },
+          mode: "markers",
+          name: `${verdict} (${own.length})`,
+          legendgroup: verdict,
+          showlegend: true,
           marker: { symbol, size: 8, color, line: edge },
           text: own.map(({ point }) => hover(point, axis)),
           hoverinfo: "text",

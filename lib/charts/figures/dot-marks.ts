@@ -61,7 +61,9 @@ function dotOf({ symbol, color }: SeriesStyle, fill: string): object {
 const UNSEEN = { symbol: "circle", size: SIZE, color: "rgba(0,0,0,0)" };
 
 const starOnBar = (isFitted: boolean): object => ({
-  ...{ symbol: "star", size: 9, color: isFitted ? INK.paper : INK.text },
+  symbol: "star",
+  size: 9,
+  color: isFitted ? INK.paper : INK.text,
   line: { width: 0.8, color: isFitted ? INK.text : INK.paper },
 });
 
@@ -71,7 +73,10 @@ const diamonds = (
   position: (row: number) => number,
   width: number,
 ): Partial<PlotData> => ({
-  ...{ type: "scatter", mode: "markers", showlegend: false, hoverinfo: "skip" },
+  type: "scatter",
+  mode: "markers",
+  showlegend: false,
+  hoverinfo: "skip",
   x: predictions.map(({ y }) => y),
   y: predictions.map(({ x }) => position(x)),
   marker: {
@@ -176,7 +181,10 @@ function valueAt({ x, length }: Rows, pixels: number): number {
 /** Writes a sign at the start of the axis in each category without a simulated value. */
 function missingMarks(line: SeriesLine, position: (row: number) => number, rows: Rows): object {
   return {
-    ...{ type: "scatter", mode: "text", showlegend: false, hoverinfo: "skip" },
+    type: "scatter",
+    mode: "text",
+    showlegend: false,
+    hoverinfo: "skip",
     x: line.missing.map(() => valueAt(rows, rows.isUpright ? 9 : 15)),
     y: line.missing.map(position),
     text: line.missing.map(() => rows.missingSign),

@@ -240,8 +240,15 @@ function categoryAxis(
 /** Draws the lines between rows, which tie each dot to its name. */
 const dividers = (rows: number): Partial<Shape>[] =>
   Array.from({ length: rows - 1 }, (_, i) => ({
-    ...{ type: "line", layer: "below", xref: "paper", yref: "paper", x0: 0, x1: 1 },
-    ...{ y0: (i + 1) / rows, y1: (i + 1) / rows, line: { color: INK.grid, width: 1 } },
+    type: "line",
+    layer: "below",
+    xref: "paper",
+    yref: "paper",
+    x0: 0,
+    x1: 1,
+    y0: (i + 1) / rows,
+    y1: (i + 1) / rows,
+    line: { color: INK.grid, width: 1 },
   }));
 
 /** Turns a trace of rows into one of columns. */

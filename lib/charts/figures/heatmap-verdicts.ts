@@ -68,7 +68,10 @@ export function outline(cells: readonly VerdictCell[], { edges }: MarkGeometry):
   const segments: Segment[] = [];
   for (const { i, j, verdict } of cells) {
     if (verdict !== marked) continue;
-    const [x0, x1, y0, y1] = [edges.x[i], edges.x[i + 1], edges.y[j], edges.y[j + 1]];
+    const x0 = edges.x[i];
+    const x1 = edges.x[i + 1];
+    const y0 = edges.y[j];
+    const y1 = edges.y[j + 1];
     if (outside(i - 1, j))
       segments.push([
         [x0, y0],
@@ -107,7 +110,8 @@ export function strips(cells: readonly VerdictCell[], { edges, x, y, plot }: Mar
       },
     };
   };
-  const [sx, sy] = [scaleOf(x, edges.x, plot.width), scaleOf(y, edges.y, plot.height)];
+  const sx = scaleOf(x, edges.x, plot.width);
+  const sy = scaleOf(y, edges.y, plot.height);
   const segments = cells
     .filter((cell) => cell.verdict === "undecided")
     .flatMap(({ i, j }): Segment[] => {

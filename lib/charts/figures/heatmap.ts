@@ -147,10 +147,12 @@ function readGrid(where: string, input: HeatmapFigureInput): Grid {
     }
     if (cell.value !== undefined) finite(where, `cells[${i}].value`, cell.value);
   }
-  const [xs, ys] = [distinct("x"), distinct("y")];
+  const xs = distinct("x");
+  const ys = distinct("y");
   const rows: (HeatmapCell | undefined)[][] = ys.map(() => xs.map(() => undefined));
   for (const cell of cells) {
-    const [i, j] = [xs.indexOf(cell.x), ys.indexOf(cell.y)];
+    const i = xs.indexOf(cell.x);
+    const j = ys.indexOf(cell.y);
     if (rows[j][i] !== undefined)
       throw new DomainError(
         `${where}: each cell must occur once, got x ${show(cell.x)}, y ${show(cell.y)} twice`,

@@ -53,7 +53,9 @@ function draw(where: string, input: Framed<LanesInput>): Figure {
     // A slot that is taken while another is held must leave that one visible.
     const thickness = form === "thick" ? Math.max(6, WIDTHS.thick + 2 - 3 * rank) : WIDTHS[form];
     return {
-      ...{ type: "scatter", name: escapeText(kind), showlegend: true },
+      type: "scatter",
+      name: escapeText(kind),
+      showlegend: true,
       x: own.flatMap(({ from, to }) => [from / x.factor, to / x.factor, null]),
       y: own.flatMap(({ lane }) => [-lanes.indexOf(lane), -lanes.indexOf(lane), null]),
       ...(form === "cross"

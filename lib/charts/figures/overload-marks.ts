@@ -122,15 +122,17 @@ export function edgeWords(lines: readonly SeriesLine[], styling: Styling, axes: 
         placed.map(({ x }) => x),
         placed.map(({ y }) => y),
         {
-          ...{
-            mode: "markers+text",
-            // A blank marker keeps lines from striking the word out.
-            marker: { symbol: "square", size: 14, color: INK.paper, line: { width: 0 } },
-            text: placed.map(({ text }) => text),
-            textfont: { size: 11, color: style.color },
-          },
-          ...{ name: escapeText(`${line.series} ${kind}`.trim()), legendgroup: name, hoverinfo: "name" },
-          ...{ xaxis: axes.xref, yaxis: axes.yref, cliponaxis: false },
+          mode: "markers+text",
+          // A blank marker keeps lines from striking the word out.
+          marker: { symbol: "square", size: 14, color: INK.paper, line: { width: 0 } },
+          text: placed.map(({ text }) => text),
+          textfont: { size: 11, color: style.color },
+          name: escapeText(`${line.series} ${kind}`.trim()),
+          legendgroup: name,
+          hoverinfo: "name",
+          xaxis: axes.xref,
+          yaxis: axes.yref,
+          cliponaxis: false,
         },
       );
     }),

@@ -201,10 +201,12 @@ function draw(where: string, input: Framed<PanelsInput>): Figure {
   const notes: Partial<Annotations>[] = [];
   let y = top;
   const placed = rows.flatMap(({ heading, above, below, plot }, row) => {
-    const [start, height] = [y, Math.max(100, Math.floor(plot * stretch))];
+    const start = y;
+    const height = Math.max(100, Math.floor(plot * stretch));
     y += heading + above + height + below;
     return natural.slice(row * columns, (row + 1) * columns).map((one, column): Placed => {
-      const [i, { t, b }] = [row * columns + column, viewOf(one).layout.margin];
+      const i = row * columns + column;
+      const { t, b } = viewOf(one).layout.margin;
       notes.push({ text: joinLines(headings[i]), xshift: column * cell, yshift: top - start });
       const figure = drawAt(i, { height: Math.ceil(Math.max(160, t + height + b)) });
       return { figure, left: column * cell, top: start + heading + above - t };
@@ -234,8 +236,15 @@ function draw(where: string, input: Framed<PanelsInput>): Figure {
 }
 
 const HEADING = {
-  ...{ showarrow: false, xref: "paper", yref: "paper", x: 0, y: 1 },
-  ...{ xanchor: "left", yanchor: "top", align: "left", borderpad: 0 },
+  showarrow: false,
+  xref: "paper",
+  yref: "paper",
+  x: 0,
+  y: 1,
+  xanchor: "left",
+  yanchor: "top",
+  align: "left",
+  borderpad: 0,
 } as Partial<Annotations>;
 
 /** States once what all panels share, and names the panels of every other statement. */
@@ -253,7 +262,9 @@ function byPanel(texts: readonly (readonly string[])[]): string[] {
 
 /** Moves the traces, axes, annotations, and shapes of each chart to its place within `whole`. */
 function join(placed: readonly Placed[], whole: Box): { data: Data[]; layout: Partial<Layout> } {
-  const [data, annotations, shapes]: [Data[], Partial<Annotations>[], Partial<Shape>[]] = [[], [], []];
+  const data: Data[] = [];
+  const annotations: Partial<Annotations>[] = [];
+  const shapes: Partial<Shape>[] = [];
   const axes: Record<string, Partial<LayoutAxis>> = {};
   for (const { figure, left, top } of placed) {
     const box = plotBox(viewOf(figure).layout);
@@ -268,7 +279,8 @@ function join(placed: readonly Placed[], whole: Box): { data: Data[]; layout: Pa
       1 - (top + box.top + (1 - Number(at)) * box.height - whole.top) / whole.height;
     for (const [key, axis] of Object.entries(figure.layout) as [string, Partial<LayoutAxis>][]) {
       if (!isAxisKey(key)) continue;
-      const [isX, number] = [key[0] === "x", key.slice(5)];
+      const isX = key[0] === "x";
+      const number = key.slice(5);
       axes[axisKey(rename(key[0] + number))] = {
         ...axis,
         domain: (axis.domain ?? [0, 1]).map(isX ? toX : toY).map((at) => Math.min(1, Math.max(0, at))),

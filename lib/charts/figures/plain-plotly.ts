@@ -66,7 +66,8 @@ export function laidOut(
   const { width, height } = layout;
   const styles = seriesStyles(traces.length);
   const xs = [...new Set(traces.flatMap((one) => one.x))];
-  const [xName, yName] = [titleOf(layout.xaxis) || "x", titleOf(layout.yaxis) || "y"];
+  const xName = titleOf(layout.xaxis) || "x";
+  const yName = titleOf(layout.yaxis) || "y";
   const x = isBar
     ? withTicks(
         makeAxis("x", { name: xName, range: [-0.5, xs.length - 0.5] }, []),
@@ -106,10 +107,8 @@ export function laidOut(
       };
     });
   }) as Data[];
-  const [text, needs] = [
-    { ...(width && { width }), ...(height && { height }), title: titleOf(layout), ...size },
-    { tickWidth: tickWidth(y, 12) },
-  ];
+  const text = { ...(width && { width }), ...(height && { height }), title: titleOf(layout), ...size };
+  const needs = { tickWidth: tickWidth(y, 12) };
   const area = areaOf(text, data, needs);
   return { data, layout: { ...baseLayout(text, data, area, needs), ...axesIn(area, x, y) }, config: CONFIG };
 }

@@ -26,7 +26,10 @@ const reference = (
   label = "",
 ): Data =>
   trace(x, y, {
-    ...{ name: escapeText(label), xaxis: axes.xref, yaxis: axes.yref, legendgroup: "target" },
+    name: escapeText(label),
+    xaxis: axes.xref,
+    yaxis: axes.yref,
+    legendgroup: "target",
     ...(label && { meta: { label, color: INK.muted, isReference: true } satisfies LineLabel }),
     ...parts,
   });

@@ -257,7 +257,8 @@ export function passesByPoints({ simulated, model, modelGaps }: SeriesLine): boo
   const [from, to] = extent([...simulated, ...curve].map(({ x }) => x));
   if (curve.length < 2 || simulated.some(({ x }) => modelGaps.includes(x))) return simulated.length === 0;
   return simulated.every(({ x, y, low = y, high = y }) => {
-    const [across, up] = [REACH.x * (to - from), REACH.y * Math.abs(y) + (high - low) / 2];
+    const across = REACH.x * (to - from);
+    const up = REACH.y * Math.abs(y) + (high - low) / 2;
     const scaled = curve.map((at) => [(100 * (at.x - x)) / across, (100 * (at.y - y)) / (up || 1)] as const);
     const around = { left: -100, top: -100, width: 200, height: 200 };
     return clipLine(around, scaled).some(Boolean);
@@ -270,7 +271,8 @@ export function valuesOf(
   y: AxisInput,
   xScale?: AxisInput["scale"],
 ): { xs: number[]; ys: number[] } {
-  const [xs, ys]: [number[], number[]] = [[], []];
+  const xs: number[] = [];
+  const ys: number[] = [];
   for (const { lines, input } of panels) {
     const points = lines.flatMap(({ simulated, measured, bounds }) => [...simulated, ...measured, ...bounds]);
     const observed = points.flatMap((point) => [point.y, ...endsToShow(point, y), ...(point.range ?? [])]);
@@ -296,7 +298,8 @@ export function valuesOf(
 /** Minimum number of points from which the shape of a curve reveals an asymptote. */
 const DENSE = 30;
 /** Numbers of steps in a sampled curve that is straight, and in one that bends everywhere. */
-const [COARSE_STEPS, FINE_STEPS] = [12, 48];
+const COARSE_STEPS = 12;
+const FINE_STEPS = 48;
 
 /** Repeats the points of a curve's coarse parts, so that its quantiles do not depend on where it was refined. */
 function evenlyWeighted(model: readonly ModelPoint[], scale: AxisInput["scale"]): readonly ModelPoint[] {

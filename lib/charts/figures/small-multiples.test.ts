@@ -16,7 +16,8 @@ slow("panels share axes and do not overlap, and only the outer ones have axis ti
   const { layout } = gridFigure();
   const domains = [1, 2, 3, 4, 5].map((i) => {
     const suffix = i === 1 ? "" : String(i);
-    const [x, y] = [axis(layout, `xaxis${suffix}`), axis(layout, `yaxis${suffix}`)];
+    const x = axis(layout, `xaxis${suffix}`);
+    const y = axis(layout, `yaxis${suffix}`);
     assert.deepEqual(x.range, layout.xaxis?.range);
     assert.deepEqual(y.range, layout.yaxis?.range);
     if (i > 1) assert.equal(x.matches, "x");
@@ -70,7 +71,8 @@ test("a panel labels one unstable model, but not several", () => {
 
 test("a panel gets its own range and tick labels if a shared range would squeeze its data", () => {
   const { layout } = smallMultiples({ ...axes, panels: [panel("a", 0.01), panel("b", 0.5)] });
-  const [first, second] = [axis(layout, "yaxis"), axis(layout, "yaxis2")];
+  const first = axis(layout, "yaxis");
+  const second = axis(layout, "yaxis2");
   assert.deepEqual(
     [first.range, second.range],
     [

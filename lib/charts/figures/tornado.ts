@@ -147,7 +147,8 @@ function axisFor(
     ),
   ];
   if (input.x.range !== undefined) return makeAxis(`${where}: x`, input.x, values);
-  const [low, high] = [Math.min(...values), Math.max(...values)];
+  const low = Math.min(...values);
+  const high = Math.max(...values);
   const widest = Math.max(...ends.map(({ end }) => textWidth(textOf(end), TEXT)));
   const pixels = area.width - area.left - area.right;
   const margin = Math.min(0.3, (widest + 2 * GAP) / pixels);
@@ -159,12 +160,14 @@ function axisFor(
 const textOf = ({ label, value }: TornadoEnd): string =>
   value === undefined ? `${label}: no steady state` : label;
 
-const [DARK, LIGHT] = [seriesStyles(1)[0].color, "#f2c14e"];
+const DARK = seriesStyles(1)[0].color;
+const LIGHT = "#f2c14e";
 const colourOf = (isHigh: boolean): string => (isHigh ? DARK : LIGHT);
 
 function barOf({ name, end, isHigh, bottom, top }: DrawnBar, centre: number, x: Axis): Data[] {
   if (end.value === undefined) return [];
-  const [from, to] = [centre / x.factor, end.value / x.factor];
+  const from = centre / x.factor;
+  const to = end.value / x.factor;
   const { low, high } = end;
   const middle = (bottom + top) / 2;
   const text = [name, `${end.label}: ${valueText(x, end.value)}`].map(escapeText).join("<br>");

@@ -239,13 +239,15 @@ export function drawMarks(
   const drawn = [...view.marks]
     .sort((a, b) => a.time - b.time)
     .filter((mark) => {
-      const [key, x] = [`${mark.process} ${mark.kind}`, layout.x(mark.time)];
+      const key = `${mark.process} ${mark.kind}`;
+      const x = layout.x(mark.time);
       if (x - (last.get(key) ?? Number.NEGATIVE_INFINITY) < apart) return false;
       last.set(key, x);
       return true;
     });
   const svg = drawn.map((mark) => {
-    const [x, y] = [layout.x(mark.time), layout.y(mark.process)];
+    const x = layout.x(mark.time);
+    const y = layout.y(mark.process);
     placer.take({ left: x - MARK, right: x + MARK, top: y - MARK, bottom: y + MARK });
     return shapeAt(MARKS[mark.kind], x, y);
   });
@@ -261,7 +263,8 @@ function labelMarks(marks: readonly TraceMark[], layout: SpaceTimeLayout, placer
     .filter((mark) => mark.label !== "");
   const texts: string[] = [];
   for (const mark of named) {
-    const [x, y] = [layout.x(mark.time), layout.y(mark.process)];
+    const x = layout.x(mark.time);
+    const y = layout.y(mark.process);
     const label = mark.kind === "step" ? mark.label : truncate(mark.label);
     const half = textWidth(label, SIZE) / 2 + 3;
     // Try above the mark first, then below. Shift sideways to stay in the plot or avoid a neighbor.

@@ -148,7 +148,8 @@ test("supports stepping by key, filters, dragging, and the overview strip", {
 
   const box = await page.locator(".st-plot").boundingBox();
   assert.ok(box !== null);
-  const [x, y] = [box.x + box.width / 2, box.y + 40];
+  const x = box.x + box.width / 2;
+  const y = box.y + 40;
   await page.keyboard.press("0");
   await page.mouse.move(x, y + 60);
   await page.keyboard.down("Shift");

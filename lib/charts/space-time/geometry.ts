@@ -44,7 +44,8 @@ const LOST_AT = 0.6;
 /** Computes the strokes of an arrow. */
 export function strokesOf(arrow: Arrow, projection: Projection): ArrowStrokes {
   if (arrow.from === arrow.to) return loop(arrow, projection);
-  const [y0, y1] = [projection.y(arrow.from), projection.y(arrow.to)];
+  const y0 = projection.y(arrow.from);
+  const y1 = projection.y(arrow.to);
   const down = y1 > y0 ? 1 : -1;
   const [sent, left, end] = [arrow.sent, arrow.left, arrow.end].map(projection.x);
   const handled = arrow.handled === null ? end : projection.x(arrow.handled);
@@ -75,7 +76,8 @@ function isLostOnTheWay(arrow: Arrow): boolean {
 /** Draws a message from a process to itself as an arc above the process's line. */
 function loop(arrow: Arrow, projection: Projection): ArrowStrokes {
   const y = projection.y(arrow.from);
-  const [from, to] = [projection.x(arrow.sent), projection.x(arrow.handled ?? arrow.end)];
+  const from = projection.x(arrow.sent);
+  const to = projection.x(arrow.handled ?? arrow.end);
   const height = 3 * LANE;
   const arc: Point[] = Array.from({ length: 9 }, (_, i) => {
     const t = i / 8;
@@ -105,7 +107,8 @@ function clip(points: readonly Point[], { left, right }: Projection): Point[] {
     if (last === undefined || last[0] !== point[0] || last[1] !== point[1]) inside.push(point);
   };
   for (let i = 1; i < points.length; i++) {
-    const [a, b] = [points[i - 1], points[i]];
+    const a = points[i - 1];
+    const b = points[i];
     if (b[0] < left || a[0] > right) continue;
     const at = (x: number): Point => between(a, b, (x - a[0]) / (b[0] - a[0]));
     push(a[0] < left ? at(left) : a);

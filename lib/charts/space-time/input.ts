@@ -162,7 +162,8 @@ export function bytesText(bytes: number): string {
 }
 
 function checkWindow(label: string, from: number, to: number): void {
-  const [start, end] = [finite(WHERE, `${label} from`, from), finite(WHERE, `${label} to`, to)];
+  const start = finite(WHERE, `${label} from`, from);
+  const end = finite(WHERE, `${label} to`, to);
   if (!(start < end))
     throw new DomainError(`${WHERE}: ${label} from must be before to, got ${show(start)} to ${show(end)}`);
 }

@@ -106,7 +106,8 @@ function arrowKeys(view: SpaceTimeView, drawn: Arrows, width: ReturnType<typeof 
 }
 
 function queueSymbol(x: number, y: number): string {
-  const [top, bottom] = [y - 7, y + 7];
+  const top = y - 7;
+  const bottom = y + 7;
   const rails = `M${num(x)},${num(top)}h44M${num(x)},${num(bottom)}h44`;
   const way = `M${num(x + 4)},${num(top)}v3h18L${num(x + 32)},${num(bottom - 3)}h9v3`;
   return (

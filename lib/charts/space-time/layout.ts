@@ -190,7 +190,10 @@ export class LabelPlacer {
       if (least === 0) break;
       if (this.#taken.some((other) => overlap(rect, other))) continue;
       const hidden = this.#strokes.reduce((sum, stroke) => sum + (crosses(stroke, rect) ? 1 : 0), 0);
-      if (hidden < least) [found, least] = [rect, hidden];
+      if (hidden < least) {
+        found = rect;
+        least = hidden;
+      }
     }
     if (found !== undefined) this.take(found);
     return found;
@@ -204,7 +207,8 @@ function overlap(a: Rect, b: Rect): boolean {
 /** Returns true if a polyline intersects a rectangle. */
 function crosses(points: readonly Point[], box: Rect): boolean {
   for (let i = 1; i < points.length; i++) {
-    const [[x0, y0], [x1, y1]] = [points[i - 1], points[i]];
+    const [x0, y0] = points[i - 1];
+    const [x1, y1] = points[i];
     if (x1 < box.left || x0 > box.right) continue;
     const at = (x: number) => (x1 === x0 ? y0 : y0 + ((x - x0) / (x1 - x0)) * (y1 - y0));
     const [a, b] = x1 === x0 ? [y0, y1] : [at(Math.max(x0, box.left)), at(Math.min(x1, box.right))];

@@ -105,7 +105,8 @@ export function packTrace(view: SpaceTimeView): PackedTrace {
   const out = new Varints();
   packMessages(messages, out, step, (message) => [indexOf(message.kind), label(message.kind)]);
   for (const { process, kind, from, to, label: word } of [...spans].sort((a, b) => a.from - b.from)) {
-    const [start, end] = [step(from), step(to)];
+    const start = step(from);
+    const end = step(to);
     for (const value of [process, SPAN_KINDS.indexOf(kind), label(word), start, end - start]) out.push(value);
   }
   for (const { process, kind, time, label: word } of [...marks].sort((a, b) => a.time - b.time))

@@ -163,7 +163,8 @@ test("the interactive and static diagrams compute the same strokes", () => {
       assert.ok(Math.hypot(x - b[k][0], y - b[k][1]) < 1e-3, `message ${i}, point ${k}: ${[x, y]} ${b[k]}`);
   };
   ours.forEach((arrow, i) => {
-    const [here, there] = [strokesOf(arrow, place), page.strokesOf(arrows[i], place)];
+    const here = strokesOf(arrow, place);
+    const there = page.strokesOf(arrows[i], place);
     close(there.path, here.path, i);
     close(there.wait, here.wait, i);
     close(there.tip === undefined ? [] : [there.tip], here.tip === undefined ? [] : [here.tip.at], i);
@@ -211,7 +212,8 @@ test("the page formats times, sizes, and ticks like the static diagram", () => {
     [0.1, 0.12],
     [3, 9],
   ]) {
-    const [there, here] = [page.timeAxis(from, to, 10), timeScale(from, to, 10)];
+    const there = page.timeAxis(from, to, 10);
+    const here = timeScale(from, to, 10);
     assert.equal(there.title, here.title);
     assert.deepEqual(
       there.ticks.map((tick) => tick.text),

@@ -44,7 +44,8 @@ function scalesOf(svg: string, names: readonly string[]): { x: (t: number) => nu
     assert.ok(found, `no text ${text}`);
     return [Number(found[1]), Number(found[2])];
   };
-  const [[x0], [x1]] = [at("0.2"), at("0.8")];
+  const [x0] = at("0.2");
+  const [x1] = at("0.8");
   return {
     x: (time) => x0 + ((time - 0.2) / 0.6) * (x1 - x0),
     // A name's baseline is 0.35 of the font size below its process's line.

@@ -98,7 +98,8 @@ function drawBackdrop(
   strokes.forEach(({ tip, cross }, i) => {
     const at = cross ?? tip?.at;
     if (at === undefined) return;
-    const [[x, y], half] = [at, drawn[i].quorum ? QUORUM.radius : 4];
+    const [x, y] = at;
+    const half = drawn[i].quorum ? QUORUM.radius : 4;
     placer.take({ left: x - half, right: x + half, top: y - half, bottom: y + half });
   });
   const cuts = drawCuts(view, layout);

@@ -25,7 +25,8 @@ export interface PanelView {
 
 /** Builds the panel for a pair of axes within the plot area. */
 export function panelOf(x: AxisView, y: AxisView, plot: Box): PanelView {
-  const [[x0, x1], [y0, y1]] = [x.domain, y.domain];
+  const [x0, x1] = x.domain;
+  const [y0, y1] = y.domain;
   const box = {
     left: plot.left + x0 * plot.width,
     width: (x1 - x0) * plot.width,

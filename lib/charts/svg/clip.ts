@@ -16,7 +16,8 @@ export function clampTo({ left, top, width, height }: Box, [x, y]: Point): Point
 export function clipLine(box: Box, points: readonly (Point | undefined)[]): (Point | undefined)[] {
   const parts: (Point | undefined)[] = [];
   for (let i = 1; i < points.length; i++) {
-    const [from, to] = [points[i - 1], points[i]];
+    const from = points[i - 1];
+    const to = points[i];
     const segment = from && to && clipSegment(box, from, to);
     if (segment === undefined) continue;
     if (parts.at(-1) !== segment[0]) parts.push(undefined, segment[0]);

@@ -27,7 +27,8 @@ export function legend(traces: readonly TraceView[], plot: Box, layout: LayoutVi
   const frame = { x: box.left, y: box.top, width: box.width, height: box.height };
   const background = opacity === 0 ? "" : element("rect", { ...frame, fill: color, "fill-opacity": opacity });
   const parts = entries.map(({ trace, text, left, top, middle }) => {
-    const [x, y] = [box.left + left, box.top + top + size];
+    const x = box.left + left;
+    const y = box.top + top + size;
     if (trace === null)
       return textAt(text, x, y, { size: layout.legend.title ? size : size + 1, color: INK.text });
     return sample(trace, x, box.top + middle) + textAt(text, x + SAMPLE + 5, y, { size, color: INK.text });

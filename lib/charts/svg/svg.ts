@@ -85,7 +85,8 @@ function panelsOf(traces: readonly TraceView[], layout: LayoutView, plot: Box): 
   for (const trace of traces) {
     const key = keyOf(trace);
     if (panels.has(key)) continue;
-    const [x, y] = [layout.axes[axisKey(trace.xaxis)], layout.axes[axisKey(trace.yaxis)]];
+    const x = layout.axes[axisKey(trace.xaxis)];
+    const y = layout.axes[axisKey(trace.yaxis)];
     if (x === undefined || y === undefined)
       throw new UsageError(`staticSvg: figure must have axes for each trace, got none for ${key}`);
     panels.set(key, panelOf(x, y, plot));

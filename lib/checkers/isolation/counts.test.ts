@@ -32,7 +32,8 @@ slow("each anomaly planted in a long history is counted exactly once", () => {
     const fixture = known[stream.integer(known.length)];
     if (fixture.anomaly !== null) planted[fixture.anomaly] = (planted[fixture.anomaly] ?? 0) + 1;
     return fixture.history.map((one): CheckedTransaction => {
-      const [invoked, completed] = [one.invoked + 10 * place, one.completed + 10 * place];
+      const invoked = one.invoked + 10 * place;
+      const completed = one.completed + 10 * place;
       const accesses = one.accesses.map((access) => ({ ...access, key: access.key + 3 * place }));
       return { ...one, id: 10 * place + one.id, accesses, invoked, completed };
     });
@@ -81,7 +82,8 @@ slow("snapshots without first-committer-wins give only lost updates and write co
       continue;
     }
     const [{ id, invoked, snapshot }] = open.splice(stream.integer(open.length), 1);
-    const [seen, written] = [stream.integer(4), stream.integer(4)];
+    const seen = stream.integer(4);
+    const written = stream.integer(4);
     const replaced = state[written];
     if (seen === written && snapshot[seen] !== replaced) lost++;
     state = state.map((value, key) => (key === written ? id : value));

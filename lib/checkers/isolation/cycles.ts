@@ -64,7 +64,9 @@ export function cyclicComponents({ nodes, first, to }: Digraph): Int32Array {
   const low = new Int32Array(nodes);
   const path = new Int32Array(nodes);
   const open = new Int32Array(nodes);
-  let [visited, opened, found] = [0, 0, 0];
+  let visited = 0;
+  let opened = 0;
+  let found = 0;
   const enter = (node: number): void => {
     order[node] = low[node] = ++visited;
     open[opened++] = node;

@@ -132,7 +132,8 @@ function addRealTimeEdges(
   }
   for (let at = 0; at < transactions.length; at++) {
     if (!counts[at]) continue;
-    let [low, high] = [0, ends.length];
+    let low = 0;
+    let high = ends.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (rules.precedes(ends[middle].time, transactions[at].invoked)) low = middle + 1;

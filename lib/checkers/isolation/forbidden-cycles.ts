@@ -92,7 +92,8 @@ export class ForbiddenCycles {
     const { to } = graph.digraph;
     if (!this.hasBackEdge(node)) return null;
     const allows = (edge: number, from: number): boolean => {
-      const [before, after] = [graph.transactionOf(from), graph.transactionOf(to[edge])];
+      const before = graph.transactionOf(from);
+      const after = graph.transactionOf(to[edge]);
       const isOtherHalf = to[edge] === (node ^ 1);
       if (after > node >> 1 || isOtherHalf) return false;
       if (isSingle && graph.isAnti(edge) !== (from === node)) return false;

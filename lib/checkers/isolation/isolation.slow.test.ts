@@ -90,7 +90,8 @@ test("without replaced fields, read-modify-write histories match the oracles", (
 test("with blind writes, the version-order search matches the oracles", () => {
   const strong = (history: History): boolean => bruteForceSnapshot(history, true);
   const judged = [...TRUTH.slice(2), ["strong-snapshot", strong] as const];
-  let [found, hidden] = [0, 0];
+  let found = 0;
+  let hidden = 0;
   for (const history of JUDGED.slice(0, cases(1000)).map(({ history }) => untold(history))) {
     for (const [level, holds] of judged) {
       const { verdict, witness } = isolation(history, { level });

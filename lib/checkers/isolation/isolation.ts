@@ -149,7 +149,9 @@ function noValidOrderWitness(
 ): IsolationWitness {
   const graph = new Dependencies("isolation", transactions, rules);
   const links = graph.kind.map((kind, i): Link => {
-    const [version, from, to] = [graph.version[i], graph.from[i], graph.to[i]];
+    const version = graph.version[i];
+    const from = graph.from[i];
+    const to = graph.to[i];
     return { kind, from, to, key: graph.versions.key[version], value: graph.versions.value[version] };
   });
   const members = graph.transactions;

@@ -15,7 +15,8 @@ function describeTransaction(transaction: CheckedTransaction): string {
 }
 
 function describeDependency({ kind, from, to, key, value }: Dependency): string {
-  const [a, b] = [from === null ? "no transaction" : `T${from}`, `T${to}`];
+  const a = from === null ? "no transaction" : `T${from}`;
+  const b = `T${to}`;
   const version = value === undefined ? "" : value === NO_VALUE ? "the initial value" : `version ${value}`;
   const why = {
     ww:

@@ -51,7 +51,8 @@ function endedBefore(a: Zone, b: Zone, rules: RegisterRules): boolean {
  */
 function regressionOf(zones: readonly [Zone, Zone], rules: RegisterRules): Regression {
   const [a, b] = zones;
-  const [first, second] = [endedBefore(a, b, rules), endedBefore(b, a, rules)];
+  const first = endedBefore(a, b, rules);
+  const second = endedBefore(b, a, rules);
   const ordered = first || second;
   const [older, newer] = first || (!second && a.until >= b.until) ? [a, b] : [b, a];
   return { older, newer, read: older.last as CheckedOperation, ordered };

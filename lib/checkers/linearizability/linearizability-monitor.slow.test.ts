@@ -224,7 +224,8 @@ test("invalid rows and a decreasing openSince are rejected", () => {
 
 test("IdTable behaves like a Map", () => {
   const stream = randomStreams(15).stream("table");
-  const [table, map] = [new IdTable(), new Map<number, number>()];
+  const table = new IdTable();
+  const map = new Map<number, number>();
   for (let i = 0; i < cases(100_000); i++) {
     const id = stream.integer(3000) * (stream.uniform() < 0.5 ? 1 : 1024) + (i % 2) * 2 ** 32;
     assert.equal(table.get(id), map.get(id) ?? -1);

@@ -226,7 +226,8 @@ export class LinearizabilityMonitor {
     if (zones.key[slot] !== key) {
       // Two reads returned the same value for different keys. Until the value's write is reported, it is
       // unknown which read is wrong.
-      const [other, reader] = [keys.key[zones.key[slot]], zones.sinceId[slot]];
+      const other = keys.key[zones.key[slot]];
+      const reader = zones.sinceId[slot];
       const how = Number.isNaN(zones.began[slot])
         ? `which read ${reader} also returned for key ${other}`
         : "which was not written to this key";

@@ -41,7 +41,9 @@ export function linearizableCalls(
     if (known === undefined) keys.set(operation.key, [operation]);
     else known.push(operation);
   }
-  let [operations, taken, undecided] = [0, 0, false];
+  let operations = 0;
+  let taken = 0;
+  let undecided = false;
   for (const all of keys.values()) {
     const counting = all.filter(
       ({ outcome, call }) => outcome === "ok" || (outcome === "unknown" && !call.reads),

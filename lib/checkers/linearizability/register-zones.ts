@@ -76,12 +76,19 @@ export function zoneConflict(
     if (read.kind === "write") continue;
     const zone = zones.get(read.value);
     if (zone === undefined) return { kind: "unwritten", read };
-    const [begins, ends] = [rules.begins(read), rules.ends(read)];
+    const begins = rules.begins(read);
+    const ends = rules.ends(read);
     if (zone.write !== null && ends < rules.begins(zone.write))
       return { kind: "early", read, write: zone.write };
     zone.reads.push(read);
-    if (ends < zone.since) [zone.since, zone.first] = [ends, read];
-    if (begins > zone.until) [zone.until, zone.last] = [begins, read];
+    if (ends < zone.since) {
+      zone.since = ends;
+      zone.first = read;
+    }
+    if (begins > zone.until) {
+      zone.until = begins;
+      zone.last = read;
+    }
   }
   // If a write has an unknown outcome and was never read, its zone has `since` = ∞ and conflicts with no
   // other zone.
@@ -112,7 +119,8 @@ function cycleOfTwo(zones: readonly Zone[]): ZoneConflict | null {
 
 /** Counts the zones among the first `limit` whose `since` is before `time`. */
 function countSince(sorted: readonly Zone[], limit: number, time: number): number {
-  let [low, high] = [0, limit];
+  let low = 0;
+  let high = limit;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (sorted[middle].since < time) low = middle + 1;

@@ -120,8 +120,11 @@ export class ZoneSweep {
     let owner = NONE;
     for (let i = 0; i < count && since[sorted[i]] < settled; i++) {
       const at = until[sorted[i]];
-      if (at > latest) [second, latest, owner] = [latest, at, sorted[i]];
-      else if (at > second) second = at;
+      if (at > latest) {
+        second = latest;
+        latest = at;
+        owner = sorted[i];
+      } else if (at > second) second = at;
     }
     let last = NONE;
     let heldUntil = Number.NEGATIVE_INFINITY;
@@ -145,7 +148,8 @@ export class ZoneSweep {
   /** Counts the zones among the first `limit` whose `since` is before `time`. */
   private countSince(limit: number, time: number): number {
     const { since } = this.zones;
-    let [low, high] = [0, limit];
+    let low = 0;
+    let high = limit;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (since[this.sorted[middle]] < time) low = middle + 1;

@@ -42,7 +42,8 @@ export class EventLists {
 
   private growNodes(): void {
     const { nodeTime, nodePayload, nodeNext } = this;
-    const [first, length] = [nodeTime.length, Math.max(FIRST_CAPACITY, 2 * nodeTime.length)];
+    const first = nodeTime.length;
+    const length = Math.max(FIRST_CAPACITY, 2 * nodeTime.length);
     this.nodeTime = new Float64Array(length);
     this.nodeTime.set(nodeTime);
     this.nodePayload = new Int32Array(length);

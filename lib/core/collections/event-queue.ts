@@ -324,7 +324,8 @@ export class EventQueue extends EventLists {
 
   /** Splits a list into a new rung. Returns false if its times are too close or no more rungs are allowed. */
   private splitList(list: number, count: number): boolean {
-    let [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+    let min = Number.POSITIVE_INFINITY;
+    let max = Number.NEGATIVE_INFINITY;
     for (let k = list; k !== NIL; k = this.nodeNext[k]) {
       min = Math.min(min, this.nodeTime[k]);
       max = Math.max(max, this.nodeTime[k]);

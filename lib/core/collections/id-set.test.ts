@@ -63,7 +63,8 @@ test("memory stays bounded regardless of the number of IDs", () => {
 
 test("merge gives the union, before and after the ring wraps", () => {
   for (const shift of [0, 2 * MOST]) {
-    const [a, b] = [new IdSet(), new IdSet()];
+    const a = new IdSet();
+    const b = new IdSet();
     for (const id of [1, 64, 95]) a.add(id + shift);
     for (const id of [0, 64, 300]) b.add(id + shift);
     a.merge(b);

@@ -16,7 +16,9 @@ test("any sequence of operations gives the same entries as a plain map", () => {
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const log = new SlidingLog<number>(1);
       const plain = new Map<number, number>();
-      let [first, end, value] = [1, 1, 0];
+      let first = 1;
+      let end = 1;
+      let value = 0;
       for (const { what, n } of steps) {
         const before = { end, rewrites: log.rewrites, entries: new Map(plain) };
         if (what === "append") {

@@ -7,10 +7,12 @@ import { ValueStore } from "./value-store.ts";
 test("matches a Map for small and large keys, and copies are independent", () => {
   const stream = randomStreams(1).stream("keys");
   const anyKey = () => stream.integer(stream.integer(2) === 0 ? 2000 : 1_000_000);
-  const [store, table] = [new ValueStore(), new Map<number, number>()];
+  const store = new ValueStore();
+  const table = new Map<number, number>();
   const inOrder = (of: Map<number, number>) => [...of].sort(([a], [b]) => a - b);
   for (let value = 0; value < 5000; value++) {
-    const [written, other] = [anyKey(), anyKey()];
+    const written = anyKey();
+    const other = anyKey();
     store.set(written, value);
     table.set(written, value);
     assert.equal(store.get(other), table.get(other) ?? -1);

@@ -18,7 +18,8 @@ export function discountDraw(stream: RandomStream, words: number): void {
 
 /** Returns the number of words, up to `most`, by which a stream is ahead of its copy. */
 function wordsOf(stream: RandomStream, most: number): number {
-  const [last, copy] = [stream.state(), new RandomStream(...(copies.get(stream) ?? stream).state())];
+  const last = stream.state();
+  const copy = new RandomStream(...(copies.get(stream) ?? stream).state());
   let count = 0;
   for (; count < most && copy.state().some((word, i) => word !== last[i]); count++) copy.nextInt32();
   return count;

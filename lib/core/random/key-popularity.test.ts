@@ -34,7 +34,8 @@ function draws(sampler: KeySampler, count: number, seed: number, operation = 0, 
 
 /** Returns the chi-square p-value, pooling adjacent keys into cells of at least 20 expected samples. */
 function pValue(counts: Float64Array, total: number, probability: (key: number) => number): number {
-  const [seen, expected] = [[0], [0]];
+  const seen = [0];
+  const expected = [0];
   for (let key = 0; key < counts.length; key++) {
     if (expected[expected.length - 1] >= 20) {
       seen.push(0);
@@ -44,7 +45,8 @@ function pValue(counts: Float64Array, total: number, probability: (key: number) 
     expected[expected.length - 1] += total * probability(key);
   }
   if (expected[expected.length - 1] < 5) {
-    const [rest, weight] = [seen.pop() ?? 0, expected.pop() ?? 0];
+    const rest = seen.pop() ?? 0;
+    const weight = expected.pop() ?? 0;
     seen[seen.length - 1] += rest;
     expected[expected.length - 1] += weight;
   }
@@ -129,11 +131,13 @@ test("the chi-square test detects a Zipf exponent that is 2% off, and a missing 
 });
 
 slow("Zipf over a million keys passes the Kolmogorov–Smirnov and chi-square tests", () => {
-  const [keys, total] = [1_000_000, 500_000];
+  const keys = 1_000_000;
+  const total = 500_000;
   for (const exponent of few([0.99, 1.2])) {
     const sampler = keySampler(popularity.zipf(keys, exponent));
     const counts = draws(sampler, total, 11);
-    let [seen, distance] = [0, 0];
+    let seen = 0;
+    let distance = 0;
     const whole = harmonicNumber(keys, exponent);
     let law = 0;
     for (let key = 0; key < keys; key++) {

@@ -8,8 +8,14 @@ const mul = (x: bigint, y: bigint): bigint => (x * y) & MASK;
 
 /** An independent BigInt implementation of MurmurHash3_x86_128 over bytes, including the tail. */
 function reference(bytes: Uint8Array, seed: bigint): bigint[] {
-  const [c1, c2, c3, c4] = [0x239b961bn, 0xab0e9789n, 0x38b34ae5n, 0xa1e38b93n];
-  let [h1, h2, h3, h4] = [seed, seed, seed, seed];
+  const c1 = 0x239b961bn;
+  const c2 = 0xab0e9789n;
+  const c3 = 0x38b34ae5n;
+  const c4 = 0xa1e38b93n;
+  let h1 = seed;
+  let h2 = seed;
+  let h3 = seed;
+  let h4 = seed;
   const byte = (i: number): bigint => BigInt(bytes[i] ?? 0);
   const word = (at: number): bigint =>
     byte(at) | (byte(at + 1) << 8n) | (byte(at + 2) << 16n) | (byte(at + 3) << 24n);

@@ -28,7 +28,8 @@ function placeOfSteps(keys: readonly string[], tree: unknown): string {
 /** Splits a path into keys. Names may contain dots, so the longest existing name matches first. */
 function keysOf(where: string, description: Tree, path: string): string[] {
   const keys: string[] = [];
-  let [rest, tree] = [`${path.replace(/\[(\d+)\]/g, ".$1")}.`, description as unknown];
+  let rest = `${path.replace(/\[(\d+)\]/g, ".$1")}.`;
+  let tree = description as unknown;
   while (rest !== "") {
     const known = typeof tree === "object" && tree !== null ? Object.keys(tree) : [];
     const [match] = known.filter((name) => rest.startsWith(`${name}.`)).sort((a, b) => b.length - a.length);
@@ -40,7 +41,8 @@ function keysOf(where: string, description: Tree, path: string): string[] {
     if (match === undefined && key === "steps" && /^steps\.\d/.test(rest))
       throw new UsageError(`${where}: ${path} does not exist, because ${placeOfSteps(keys, tree)}`);
     keys.push(key);
-    [rest, tree] = [rest.slice(key.length + 1), match === undefined ? undefined : (tree as Tree)[key]];
+    rest = rest.slice(key.length + 1);
+    tree = match === undefined ? undefined : (tree as Tree)[key];
   }
   return keys;
 }

@@ -130,7 +130,8 @@ function parse(where: string, input: ServicesInput): ServiceGraph {
 type Programs = ReadonlyMap<string | undefined, Steps>;
 
 function programsOf(fields: FieldReader, reader: StepReader, given: ServiceInput, service: number): Programs {
-  const [name, scope] = [fields.names[service], { service, held: [] }];
+  const name = fields.names[service];
+  const scope = { service, held: [] };
   const programs = new Map<string | undefined, Steps>();
   if ("store" in given) programs.set(undefined, []);
   if (given.steps !== undefined) programs.set(undefined, reader.steps(`${name}.steps`, given.steps, scope));

@@ -10,9 +10,29 @@ export const POLICIES = [
 ] as const;
 
 export const SERVICE_FIELDS = [
-  ...["steps", "endpoints", "replicas", "servers", "workers", "cores", "scheduling", "pool", "sockets"],
-  ...["slowdown", "queue", "shed", "async", "policy", "healthCheck", "autoscaler", "zones", "at", "machine"],
-  ...["timeout", "external", "includesNetwork", "guessed"],
+  "steps",
+  "endpoints",
+  "replicas",
+  "servers",
+  "workers",
+  "cores",
+  "scheduling",
+  "pool",
+  "sockets",
+  "slowdown",
+  "queue",
+  "shed",
+  "async",
+  "policy",
+  "healthCheck",
+  "autoscaler",
+  "zones",
+  "at",
+  "machine",
+  "timeout",
+  "external",
+  "includesNetwork",
+  "guessed",
 ];
 export const STORE_FIELDS = ["store", "replicas", "servers", "settings", "zones", "at", "machine"];
 

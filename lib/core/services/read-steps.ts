@@ -8,8 +8,21 @@ import { count, type FieldReader, POSITIVE_TIME, SHARE, TIME, UNLIMITED } from "
 import type { Duration, ServiceCall, ServiceStep, Steps } from "./graph.ts";
 
 const CALL = [
-  ...["call", "timeout", "retries", "backoff", "budget", "pool", "breaker", "deadline", "optional"],
-  ...["byKey", "hedge", "reads", "endpoint", "steps", "delay"],
+  "call",
+  "timeout",
+  "retries",
+  "backoff",
+  "budget",
+  "pool",
+  "breaker",
+  "deadline",
+  "optional",
+  "byKey",
+  "hedge",
+  "reads",
+  "endpoint",
+  "steps",
+  "delay",
 ];
 const KINDS = [
   ...(["work", "call", "calls", "cache", "queue", "wait", "parallel", "oneOf", "repeat", "hold"] as const),

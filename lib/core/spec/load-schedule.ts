@@ -49,7 +49,8 @@ export class LoadSchedule {
     let piece = expected[this.piece] <= left ? this.piece : 0;
     while (piece < times.length - 2 && expected[piece + 1] <= left) piece++;
     this.piece = piece;
-    const [from, to] = [rates[piece], rates[piece + 1]];
+    const from = rates[piece];
+    const to = rates[piece + 1];
     const slope = (to - from) / (times[piece + 1] - times[piece]);
     const more = left - expected[piece];
     // Solve from·t + slope·t²/2 = more, using the form of the quadratic formula that avoids cancellation.
@@ -77,7 +78,8 @@ export class LoadSchedule {
       const rate = rates[rates.length - 1];
       return { rate, expected: (cycles + 1) * whole + (inside - length) * rate };
     }
-    const [from, to] = [times[next - 1], times[next]];
+    const from = times[next - 1];
+    const to = times[next];
     const rate = rates[next - 1] + ((rates[next] - rates[next - 1]) * (inside - from)) / (to - from);
     return {
       rate,
@@ -87,7 +89,8 @@ export class LoadSchedule {
 
   /** Returns the index of the first point after `time`, or the number of points if there is none. */
   private firstAfter(time: number): number {
-    let [low, high] = [0, this.times.length];
+    let low = 0;
+    let high = this.times.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (this.times[middle] > time) high = middle;

@@ -30,7 +30,8 @@ export function longestRtt(
   between: "nodes" | "sites",
 ): number {
   if (pairDelays !== undefined) return 2 * pairDelays.longest;
-  const [means, { length }] = [meanDelays(oneWay), oneWay];
+  const means = meanDelays(oneWay);
+  const { length } = oneWay;
   const nodes = oneWay.map(() => (between === "sites" ? 2 : 0));
   if (between === "nodes") for (const site of placement) nodes[site]++;
   let longest = 0;

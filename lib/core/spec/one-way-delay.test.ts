@@ -10,7 +10,8 @@ const oneWayOf = (rtt: Distribution): Distribution =>
 
 /** Returns the distribution of idle pings on a network with the given round-trip time. */
 function pings(rtt: Distribution): Distribution {
-  const [oneWay, random] = [oneWayOf(rtt), randomStreams(1).stream("pings")];
+  const oneWay = oneWayOf(rtt);
+  const random = randomStreams(1).stream("pings");
   return empirical(Array.from({ length: 50_000 }, () => oneWay.sample(random) + oneWay.sample(random)));
 }
 

@@ -67,7 +67,8 @@ interface Bin {
 
 function binsOf(roundTrip: Distribution, times: readonly number[]): Bin[] {
   const edges = times.flatMap((time) => {
-    const [below, above] = [time * (1 - ROUNDING), time * (1 + ROUNDING)];
+    const below = time * (1 - ROUNDING);
+    const above = time * (1 + ROUNDING);
     return roundTrip.cdf(above) - roundTrip.cdf(below) >= NOTABLE_ATOM ? [below, above] : [above];
   });
   const cumulative = [0, ...edges.map((edge) => roundTrip.cdf(edge)), 1];

@@ -20,9 +20,33 @@ const MAX_KEPT_PATHS = 4e6;
 
 /** The built-in values that a function's variables may hold, or be instances of. */
 const BUILT_INS = {
-  ...{ Object, Function, Array, Map, Set, WeakMap, WeakSet, Math, Number, String, Symbol, RegExp },
-  ...{ ArrayBuffer, Float64Array, Float32Array, Int32Array, Uint32Array, Int16Array, Uint16Array },
-  ...{ Int8Array, Uint8Array, Boolean, BigInt, JSON, Error, TypeError, RangeError },
+  Object,
+  Function,
+  Array,
+  Map,
+  Set,
+  WeakMap,
+  WeakSet,
+  Math,
+  Number,
+  String,
+  Symbol,
+  RegExp,
+  ArrayBuffer,
+  Float64Array,
+  Float32Array,
+  Int32Array,
+  Uint32Array,
+  Int16Array,
+  Uint16Array,
+  Int8Array,
+  Uint8Array,
+  Boolean,
+  BigInt,
+  JSON,
+  Error,
+  TypeError,
+  RangeError,
 };
 
 const prepared = new WeakMap<PairDelaySource, PairDelay>();
@@ -65,7 +89,8 @@ function ofGraph(vertices: number, edges: readonly number[]): PairDelay {
   const first = new Int32Array(vertices + 1);
   for (let at = 0; at < edges.length; at++) if (at % 3 < 2) first[edges[at]]++;
   for (let vertex = 1; vertex <= vertices; vertex++) first[vertex] += first[vertex - 1];
-  const [ends, delays] = [new Int32Array(first[vertices]), new Float64Array(first[vertices])];
+  const ends = new Int32Array(first[vertices]);
+  const delays = new Float64Array(first[vertices]);
   for (let at = 0; at < edges.length; at += 3)
     for (let side = 0; side < 2; side++) {
       const index = --first[edges[at + side]];

@@ -44,7 +44,8 @@ export function connectionSettings(
   const names = Object.keys(CONNECTION_CHOICES) as (keyof ConnectionSettings)[];
   return Object.fromEntries(
     names.flatMap((name) => {
-      const [value, choices]: [unknown, readonly string[]] = [given[name], CONNECTION_CHOICES[name]];
+      const value: unknown = given[name];
+      const choices: readonly string[] = CONNECTION_CHOICES[name];
       if (value === undefined) return [];
       if (!choices.includes(value as string)) throw unknownName(where, name, String(value), choices);
       return [[name, value]];

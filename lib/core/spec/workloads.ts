@@ -203,7 +203,8 @@ function scheduleOf(
   for (const [i, point] of given.entries()) checkNestedKeys(where, `points[${i}]`, point, ["at", "rate"]);
   const times = given.map(({ at }) => parseQuantity(`${where}: at`, at, "time"));
   const points = given.map(({ rate }, i) => {
-    const [time, before] = [times[i], times[i - 1]];
+    const time = times[i];
+    const before = times[i - 1];
     // A time may appear twice, which makes a step.
     const mayRepeat = i > 1 && before > times[i - 2];
     const least = i === 0 ? { min: 0, max: 0 } : mayRepeat ? { min: before } : { above: before };
@@ -251,7 +252,8 @@ function replayOf(given: readonly TimeInput[], speed: number): ReplaySpec {
       : parseQuantity(`${where}: instants[${i}]`, time, "time");
   };
   const instants: number[] = [];
-  let [first, before] = [0, Number.NEGATIVE_INFINITY];
+  let first = 0;
+  let before = Number.NEGATIVE_INFINITY;
   for (let i = 0; i < given.length; i++) {
     const time = secondsAt(i);
     if (time < before)

@@ -174,7 +174,8 @@ slow("a quorum skips a crashed or slow follower, but a chain needs a timeout", (
 });
 
 slow("the search finds the same optimum as simulating every placement", async () => {
-  const [sites, clients] = [[..."abcd"], [..."aef"]];
+  const sites = [..."abcd"];
+  const clients = [..."aef"];
   const all = sites
     .flatMap((a) => sites.flatMap((b) => sites.map((c) => [a, b, c])))
     .filter((one) => new Set(one).size === 3);
@@ -193,7 +194,8 @@ slow("the search finds the same optimum as simulating every placement", async ()
   ] as const) {
     const seen = (at: readonly string[]): number =>
       clients.reduce((sum, site) => sum + simulatedMean(placed(name, at), spaced(site)), 0);
-    const [system, workload] = [placed(name, "abc"), load(1, clients)];
+    const system = placed(name, "abc");
+    const workload = load(1, clients);
     const scorer = new Scorer(system, workload, graphsOf(system, workload));
     const { best, exhaustive, evaluated } = await new PlacementSearch(scorer, goal).run(pause);
     assert.deepEqual([exhaustive, evaluated], [true, distinct]);

@@ -108,7 +108,8 @@ function linesOf({ steps, actions, reply, nearest }: Graph, isRanked: boolean): 
     known[step] ??= action < 0 ? quorum(step) : [...termsOf(after[0]), ...ownTerms(actions[action])];
     return known[step];
   };
-  const [path, exit] = [termsOf(reply), name(nodeOf(reply))];
+  const path = termsOf(reply);
+  const exit = name(nodeOf(reply));
   const markup = sum(exit === "<L>" ? ["R(c, L)", ...path] : ["d(c, L)", ...path, `d(${exit}, c)`]);
   const main = markup.replace(RANKED_TRIP, (_, rank) =>
     named("#[R(<L>, <j>) for j ≠ <L>]", Number(rank), nodes - 1),

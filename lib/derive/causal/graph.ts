@@ -47,7 +47,9 @@ class Steps {
 
   /** Returns true only if `late` cannot complete before `early`. */
   private implies(late: number, early: number): boolean {
-    const [a, b, key] = [this.list[late], this.list[early], `${late} ${early}`];
+    const a = this.list[late];
+    const b = this.list[early];
+    const key = `${late} ${early}`;
     const result =
       this.implied.get(key) ??
       (late === early ||
@@ -73,7 +75,8 @@ class Steps {
     if (after.length <= 1) return after[0] ?? 0;
     // "k of S, or x and k − 1 of S" is "k of S and x."
     for (const i of needed === 1 && after.length === 2 ? [0, 1] : []) {
-      const [some, both] = [this.list[after[i]], this.conjuncts(after[1 - i])];
+      const some = this.list[after[i]];
+      const both = this.conjuncts(after[1 - i]);
       const rest = both.filter(
         (step) =>
           this.list[step].needed !== some.needed - 1 || String(this.list[step].after) !== String(some.after),
@@ -179,7 +182,8 @@ function wire(trial: Trial, actions: readonly Recorded[], pastOnly = false): Wir
 }
 
 /** Requests to record per node: at first, and if they turn out to differ. */
-const [FEW_VARIANTS, MANY_VARIANTS] = [6, 100];
+const FEW_VARIANTS = 6;
+const MANY_VARIANTS = 100;
 const MAX_GRAPHS = 64;
 const MAX_CACHED = 1000;
 const wirings = new WeakMap<object, Map<string, Wiring>>();

@@ -72,7 +72,8 @@ export function costsOf(
   const { egress, ingress, framing } = system.network;
   const header = Number(system.settings["headerBytes"] ?? 0);
   return ({ kind, from, at, size, cpu }) => {
-    const [source, target] = [machines[from], machines[at]];
+    const source = machines[from];
+    const target = machines[at];
     const hasValue = (kind === "request") === (request === "write");
     const isFree = kind === "request" && !isRemote && !system.cpu.loopback;
     const bytes = kind === "send" ? size : isFree ? 0 : header + (hasValue ? meanOf(workload.payload) : 0);

@@ -118,7 +118,8 @@ class Sampler {
           : this.travel(route, machines.length + route.group, at, sent + route.costs[0].transfer);
       const reached = arrived + (route.softwareDelay?.sample(random) ?? 0);
       const missing = route.graph.steps.map(({ needed }) => needed);
-      const [cpu, nic] = [machines.map(() => sent), machines.map(() => sent)];
+      const cpu = machines.map(() => sent);
+      const nic = machines.map(() => sent);
       this.requests.push({ id, route, sent, reached, missing, cpu, nic, commit: Infinity, client: Infinity });
       this.queue.push(reached, id * MAX_STEPS);
     }
@@ -197,7 +198,10 @@ function summarize(requests: readonly Request[], metric: "commit" | "client"): L
   const counts = new Map<Route, number>();
   for (const { route } of requests) counts.set(route, (counts.get(route) ?? 0) + 1);
   const total = [...counts.keys()].reduce((sum, { share }) => sum + share, 0);
-  let [mean, p50, p99, below] = [0, 0, 0, 0];
+  let mean = 0;
+  let p50 = 0;
+  let p99 = 0;
+  let below = 0;
   for (const { route, time } of requests
     .map((one) => ({ route: one.route, time: one[metric] }))
     .sort((a, b) => a.time - b.time)) {

@@ -22,7 +22,8 @@ export const isMet = (trigger: Trigger, arrived: Inputs): boolean =>
 
 /** Returns a minimal set that passes the test, and a maximal set that fails it. */
 function boundary(order: Inputs, test: Test): Inputs[] {
-  let [least, most]: Inputs[] = [order, []];
+  let least: Inputs = order;
+  let most: Inputs = [];
   for (const input of order) {
     if (test(without(least, input))) least = without(least, input);
     if (!test([...most, input])) most = [...most, input];

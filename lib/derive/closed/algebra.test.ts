@@ -30,7 +30,8 @@ test("a term has the value of the expression that it was read from, and so has i
   const pick = (choices: readonly string[]): string => choices[random.integer(choices.length)];
   const expression = (depth: number): string => {
     if (depth === 0) return pick(["a", "b", "c", "2", "0.5"]);
-    const [x, y] = [expression(depth - 1), expression(random.integer(depth))];
+    const x = expression(depth - 1);
+    const y = expression(random.integer(depth));
     return pick([
       ...["+", "-", "*"].map((op) => `(${x} ${op} ${y})`),
       `(${x} / (${y}^2 + 1))`,
@@ -42,7 +43,8 @@ test("a term has the value of the expression that it was read from, and so has i
   const values = { a: 1.3, b: 0.7, c: 2.9 };
   for (let i = 0; i < 300; i++) {
     const text = expression(4);
-    const [term, wanted] = [termOf(text), evaluated(text, values)];
+    const term = termOf(text);
+    const wanted = evaluated(text, values);
     // The text has six digits of each factor.
     for (const found of [valueAt(term, values), evaluated(textOf(term), values)])
       assert.ok(Math.abs(found - wanted) <= 1e-4 * (1 + Math.abs(wanted)), `${text} → ${textOf(term)}`);

@@ -40,7 +40,8 @@ const asProduct = (term: Term): Product => (term.kind === "product" ? term : { .
 export const termsIn = (term: Term): readonly Term[] => (term.kind === "sum" ? term.terms : [term]);
 
 export function product(over: readonly Term[], under: readonly Term[] = []): Term {
-  const [top, bottom] = [over.map(asProduct), under.map(asProduct)];
+  const top = over.map(asProduct);
+  const bottom = under.map(asProduct);
   const factorOf = (parts: readonly Product[]): number => parts.reduce((all, one) => all * one.factor, 1);
   const factor = factorOf(top) / factorOf(bottom);
   if (factor === 0) return number(0);

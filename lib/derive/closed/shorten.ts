@@ -118,7 +118,10 @@ export function pruned(
       for (const one of kept.includes(name) ? [] : shorter(term, isWhole, targets[0].inputs)) {
         const candidate = { ...system, [name]: one };
         const error = best !== system && least === 0 ? Number.POSITIVE_INFINITY : errorOf(candidate, least);
-        if (error < least || (error === least && best === system)) [best, least] = [candidate, error];
+        if (error < least || (error === least && best === system)) {
+          best = candidate;
+          least = error;
+        }
       }
     if (best === system) return system;
     system = neededFor(best, results);

@@ -86,7 +86,8 @@ slow(
       ]),
     );
     for (const order of ORDERS) {
-      const [better, worse] = [half.get(order.better), half.get(order.worse)];
+      const better = half.get(order.better);
+      const worse = half.get(order.worse);
       if (better === undefined || worse === undefined) continue;
       const row = orderOf(order, 100, 0.5, better, worse);
       const told = `${order.better} before ${order.worse}: ${row.difference.mean}`;

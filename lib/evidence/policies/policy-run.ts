@@ -77,7 +77,8 @@ function byQueues(task: PolicyRun, system: SystemSpec, keys: number): PolicyResu
 
 function byMessages(task: PolicyRun, system: SystemSpec, keys: number): PolicyResult {
   const { servers, rho, warmUp, operations, seed } = task;
-  let [sum, count] = [0, 0];
+  let sum = 0;
+  let count = 0;
   const load = workload.poisson(servers * rho, keys > 1 ? { keys } : {});
   const run = simulateRun(protocolNamed("balancer"), system, load, {
     seed,

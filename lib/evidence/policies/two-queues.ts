@@ -70,7 +70,8 @@ export function twoQueueTime(policy: TwoQueuePolicy, rho: number): number {
     balance(p, policy, arrivals, maxLength);
     if (change < ACCURACY) break;
   }
-  let [mass, present] = [0, 0];
+  let mass = 0;
+  let present = 0;
   for (let a = 0; a <= maxLength; a++)
     for (let b = 0; b <= a; b++) {
       mass += p[a * width + b];
@@ -119,7 +120,8 @@ function balance(p: Float64Array, policy: TwoQueuePolicy, arrivals: number, maxL
   let scale = 1;
   let up = 0;
   for (let total = 0; total <= 2 * maxLength; total++) {
-    const [from, to] = [Math.ceil(total / 2), maxLongerQueue(policy, total, maxLength)];
+    const from = Math.ceil(total / 2);
+    const to = maxLongerQueue(policy, total, maxLength);
     let down = 0;
     for (let a = from; a <= to; a++) down += p[a * width + total - a] * (total === a ? 1 : 2);
     if (total > 0) scale = down > 0 ? up / down : 0;

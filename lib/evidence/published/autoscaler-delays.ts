@@ -15,7 +15,8 @@ import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 const build = systemBuilder(balancer);
 /** Number of runs. In each run, the load rises at a different point in the autoscaler's polling interval. */
 const RUNS = 15;
-const [SERVERS, SERVICE] = [10, 0.05];
+const SERVERS = 10;
+const SERVICE = 0.05;
 
 /**
  * Returns the seconds spent above the target utilization after the load rises from 60% to 90% at time `rise`.

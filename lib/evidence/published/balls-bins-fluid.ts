@@ -47,7 +47,8 @@ export const ballsBinsFluid: Reproduction = {
     "all 4 rows, computed from the fluid limit and also simulated in 40 runs, each of which throws a million balls into a million bins",
   async run(context) {
     const cases = new Cases(this.table);
-    const [fluid, simulation] = [cases.tolerance("1e-4 fluid"), cases.tolerance("sim n=1e6 +-5e-4")];
+    const fluid = cases.tolerance("1e-4 fluid");
+    const simulation = cases.tolerance("sim n=1e6 +-5e-4");
     for (const [i, row] of cases.table.rows.entries()) {
       const choices = Number(row.d);
       const name = `d ${choices}`;

@@ -104,7 +104,8 @@ export const bitcoinStaleInterval: Reproduction = {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20% on the stale rate above 1%");
     for (const row of cases.table.rows) {
-      const [interval, published] = [Number(row.interval_s), Number(row.stale_percent)];
+      const interval = Number(row.interval_s);
+      const published = Number(row.stale_percent);
       const betweenMiners = RELAYS[String(row.relay)];
       const withOthers = interval > LONG_INTERVAL;
       if (betweenMiners === undefined || published < 1 || (withOthers && !LONG_SIMULATED.includes(interval)))

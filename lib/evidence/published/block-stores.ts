@@ -30,7 +30,8 @@ export const gfsRecovery: Reproduction = {
   async run(context) {
     const cases = new Cases(this.table);
     const row = cases.table.rows[0];
-    const [blocks, streams] = [Number(row.chunks), Number(row.clonings_at_once)];
+    const blocks = Number(row.chunks);
+    const streams = Number(row.clonings_at_once);
     const given = {
       blocks,
       streams,

@@ -18,7 +18,8 @@ export const nakamotoDoubleSpend: Reproduction = {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-7");
     for (const row of cases.table.rows) {
-      const [attackerShare, confirmations] = [Number(row.q), Number(row.z)];
+      const attackerShare = Number(row.q);
+      const confirmations = Number(row.z);
       const { nakamotoRisk } = models.doubleSpend({ attackerShare, confirmations });
       const name = `attacker ${attackerShare}, ${confirmations} blocks`;
       cases.formula(
@@ -89,7 +90,8 @@ export const selfishMiningRevenue: Reproduction = {
     "all rows are computed with the model; the rows in which the attacker has a quarter of the hash power are also simulated",
   async run({ seed, effort, signal }) {
     const cases = new Cases(this.table);
-    const [formula, simulation] = [cases.tolerance("1e-4"), cases.tolerance("sim 0.3pp")];
+    const formula = cases.tolerance("1e-4");
+    const simulation = cases.tolerance("sim 0.3pp");
     for (const row of cases.table.rows) {
       const [attackerShare, followers, published] = [row.alpha, row.gamma, row.relative_revenue].map(Number);
       const name = `attacker ${attackerShare}, followers ${followers}`;

@@ -15,12 +15,16 @@ export const chordLoad: Reproduction = {
     "the number of keys per node is computed with the model, and also measured on 200 simulated rings of 10,000 nodes with 500,000 keys",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
-    const [largest, percentile] = [cases.tolerance("max 8.1..11.3"), cases.tolerance("p99 2%")];
+    const largest = cases.tolerance("max 8.1..11.3");
+    const percentile = cases.tolerance("p99 2%");
     for (const row of cases.table.rows) {
-      const [nodes, keys, points] = [Number(row.nodes), Number(row.keys), Number(row.virtual_nodes)];
+      const nodes = Number(row.nodes);
+      const keys = Number(row.keys);
+      const points = Number(row.virtual_nodes);
       const name = `${nodes} nodes, ${keys} keys`;
       const model = models.keyShares({ nodes, points, keysPerNode: keys / nodes });
-      const [max, p99] = [Number(row.max_over_mean), Number(row.p99_over_mean)];
+      const max = Number(row.max_over_mean);
+      const p99 = Number(row.p99_over_mean);
       cases.formula(
         name,
         "fullest node over mean, formula",
@@ -30,7 +34,8 @@ export const chordLoad: Reproduction = {
         SINGLE_RUN_NOTE,
       );
       cases.formula(name, "99th percentile over mean, formula", p99, model.quantileOverMean, percentile);
-      const [maxima, percentiles]: [number[], number[]] = [[], []];
+      const maxima: number[] = [];
+      const percentiles: number[] = [];
       for (let r = 0; r < REPLICATIONS * effort; r++) {
         const loads = ringLoads(nodes, keys, points, (seed * 1009 + r) >>> 0);
         maxima.push((loads[nodes - 1] * nodes) / keys);

@@ -69,10 +69,8 @@ function simulated(protocol: Protocol, colocated: boolean): { messages: number; 
   const messages = (trace?.messages ?? []).filter(
     ({ from, to, kind }) => Math.max(from, to) < nodes && kind !== "ack",
   );
-  const [begun, known] = [
-    Math.min(...messages.map(({ sent }) => sent)),
-    Math.max(...messages.map(({ handled }) => handled ?? Number.NaN)),
-  ];
+  const begun = Math.min(...messages.map(({ sent }) => sent));
+  const known = Math.max(...messages.map(({ handled }) => handled ?? Number.NaN));
   return { messages: messages.length, delays: Math.round(known - begun) };
 }
 

@@ -57,7 +57,8 @@ export const compartmentalizedPaxos: Reproduction = {
       const { maxThroughput } = at(proxies, replicas, fitted);
       cases.calibrated(name, throughput, measured(name), maxThroughput, tolerance);
     }
-    const [plain, whole] = ["MultiPaxos", "Compartmentalized MultiPaxos"];
+    const plain = "MultiPaxos";
+    const whole = "Compartmentalized MultiPaxos";
     const best = at(10, 3, fitted);
     cases.calibrated(whole, throughput, measured(whole), best.maxThroughput, tolerance);
     cases.formula(plain, throughput, measured(plain), best.directThroughput, tolerance, ROLES_NOTE);

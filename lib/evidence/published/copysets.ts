@@ -28,7 +28,9 @@ export const copysetsProbability: Reproduction = {
     for (const row of cases.table.rows) {
       if (row.p_loss_published === "") continue;
       const name = String(row.system);
-      const [nodes, replicas, failedNodes] = [Number(row.N), Number(row.R), Number(row.failed_nodes)];
+      const nodes = Number(row.N);
+      const replicas = Number(row.R);
+      const failedNodes = Number(row.failed_nodes);
       const scatterWidth = row.S === "N-1" ? nodes - 1 : Number(row.S);
       // Each chunk on a node is one of R replicas.
       const perNode = /^(\d+) chunks\/node/.exec(String(row.copysets_used));
@@ -154,7 +156,8 @@ export const copysetsHdfsRecovery: Reproduction = {
     }).recoveryTime;
     const bandwidth = atOne / (Number(first.avg_scatter) * Number(first.recovery_s));
     for (const row of cases.table.rows) {
-      const [least, scatterWidth] = [Number(row.min_scatter), Number(row.avg_scatter)];
+      const least = Number(row.min_scatter);
+      const scatterWidth = Number(row.avg_scatter);
       const name = `${row.scheme}, scatter width ${scatterWidth}`;
       const { recoveryTime } = models.recoveryTime({ nodeData: HDFS.nodeData, scatterWidth, bandwidth });
       const measure = "recovery of a node, formula [s]";

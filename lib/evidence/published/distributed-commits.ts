@@ -161,7 +161,8 @@ export const spanner2pcScaling: Reproduction = {
     for (const { participants, mean } of rows) {
       if (participants > MAX_SIMULATED) continue;
       const ours = simulated(participants);
-      const [name, measure] = [`participants ${participants}`, "mean commit latency, spanner simulated [ms]"];
+      const name = `participants ${participants}`;
+      const measure = "mean commit latency, spanner simulated [ms]";
       if (participants === one.participants) cases.calibrated(name, measure, mean, ours, tolerance);
       else {
         const note = participants > SERVERS ? SHARED_SERVERS_NOTE : SIMULATION_NOTE;

@@ -13,7 +13,9 @@ export const raidMttdl: Reproduction = {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1%");
     for (const row of cases.table.rows) {
-      const [data, inGroup, checks] = [Number(row.D), Number(row.G), Number(row.C)];
+      const data = Number(row.D);
+      const inGroup = Number(row.G);
+      const checks = Number(row.C);
       // The paper treats a group as lost when a second disk fails, regardless of its number of check disks.
       const fragments = inGroup + checks;
       const { mttdlOfAll, productError } = models.timeToDataLoss({
@@ -50,7 +52,8 @@ export const checkpointYoungDaly: Reproduction = {
       const given = { checkpoint: `${row.C_min} min`, mttf: `${row.MTBF_min} min` };
       const { young, daly, optimum } = models.checkpointInterval(given);
       const name = `checkpoint ${row.C_min} min, MTBF ${row.MTBF_min} min`;
-      const [first, second] = [Number(row.young_interval_min), Number(row.daly_interval_min)];
+      const first = Number(row.young_interval_min);
+      const second = Number(row.daly_interval_min);
       cases.formula(name, "checkpoint interval by Young [min]", first, young / 60, tolerance);
       cases.formula(name, "checkpoint interval by Daly [min]", second, daly / 60, tolerance);
       cases.formula(name, "checkpoint interval, exact [min]", second, optimum / 60, tolerance);

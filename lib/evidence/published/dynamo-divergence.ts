@@ -20,7 +20,8 @@ export const dynamoDivergence: Reproduction = {
     "whether conflicting versions arise independently; the write rates and partitions that a simulation would need are not published",
   async run() {
     const cases = new Cases(this.table);
-    const [whole, other] = [cases.tolerance("1e-3 abs"), cases.tolerance("10%")];
+    const whole = cases.tolerance("1e-3 abs");
+    const other = cases.tolerance("10%");
     const shares = cases.table.rows.map((row) => Number(row.fraction_of_requests));
     // For events this rare, the Poisson mean is almost exactly the fraction of requests with two versions.
     const mean = shares[1];

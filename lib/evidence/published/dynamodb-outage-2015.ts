@@ -15,7 +15,10 @@ import { Cases, overRuns, type Reproduction } from "./case.ts";
  * largest number from which the `restartHerd` model predicts recovery. In normal operation, the storage
  * servers use 14% of the metadata service's capacity.
  */
-const [SERVERS, TIMEOUT, CAPACITY, THINK_TIME] = [65, 10, 5, 90];
+const SERVERS = 65;
+const TIMEOUT = 10;
+const CAPACITY = 5;
+const THINK_TIME = 90;
 const METADATA = 2;
 
 /**

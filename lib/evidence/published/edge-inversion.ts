@@ -18,7 +18,8 @@ export const edgeInversion: Reproduction = {
     const exact = cases.tolerance("1e-3");
     const near = cases.tolerance("simulation 2%");
     for (const [i, row] of cases.table.rows.entries()) {
-      const [sites, load] = [Number(row.sites), Number(row.utilisation)];
+      const sites = Number(row.sites);
+      const load = Number(row.utilisation);
       const edge = models.mm1({ arrivalRate: load, serviceTime: 1 }).responseTime;
       const pool = models.mmc({ arrivalRate: load * sites, serviceTime: 1, servers: sites }).responseTime;
       const name = `${sites} sites, load ${load}`;

@@ -51,7 +51,8 @@ export const phiAccrualExperiment: Reproduction = {
     const value = (quantity: string): number =>
       Number(cases.table.rows.find((row) => row.quantity === quantity)?.value);
     // Treat a round trip as two independent, identically distributed one-way delays.
-    const [mean, deviation] = [value("RTT mean") / 2, value("RTT sd") / Math.SQRT2];
+    const mean = value("RTT mean") / 2;
+    const deviation = value("RTT sd") / Math.SQRT2;
     const { arrivalInterval, arrivalDeviation } = models.failureDetectorQuality({
       detector: "phi-accrual",
       interval: value("sending interval mean") / 1e3,
@@ -59,7 +60,8 @@ export const phiAccrualExperiment: Reproduction = {
       delay: `normalTruncated(mean=${mean} ms, sd=${deviation} ms)`,
     });
     const name = "Japan to Switzerland";
-    const [gap, spread] = [value("interarrival mean"), value("interarrival sd")];
+    const gap = value("interarrival mean");
+    const spread = value("interarrival sd");
     cases.formula(name, "time between arrivals, mean, formula [ms]", gap, 1e3 * arrivalInterval, tolerance);
     cases.formula(
       name,

@@ -65,7 +65,8 @@ function latencies(
     const placement = shuffle([...regions.placement], () => random.uniform());
     const system = systemBuilder(hotstuff)({ network: { ...regions, placement }, ...settings });
     // Run long enough for every node to be the leader.
-    const [warmUp, operations] = [Math.ceil(2 * rate), Math.ceil(12 * rate)];
+    const warmUp = Math.ceil(2 * rate);
+    const operations = Math.ceil(12 * rate);
     const run = simulateRun(erased(hotstuff), system, load, { seed, warmUp, operations, history: "keep" });
     return [MS * run.own.blockTime, MS * mean(latenciesOf(run))];
   });
@@ -128,7 +129,8 @@ export const bftHotstuffRuns: Reproduction = {
     let done = 0;
     for (const [key, times] of runs) {
       const [protocol, nodes, offered] = key.split(",");
-      const [least, most] = [Math.min(...times), Math.max(...times)];
+      const least = Math.min(...times);
+      const most = Math.max(...times);
       const [block] = await latencies(KINDS[protocol], Number(nodes), Number(offered), context);
       const name = `${protocol}, ${nodes} nodes, ${offered}/s, measured ${least} to ${most} ms`;
       const tolerance = { relative, absolute: (most - least) / 2 };

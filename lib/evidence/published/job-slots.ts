@@ -13,7 +13,8 @@ export const sparrowZeroWait: Reproduction = {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-4");
     for (const row of cases.table.rows) {
-      const [tasks, utilisation] = [Number(row.tasks), Number(row.utilisation)];
+      const tasks = Number(row.tasks);
+      const utilisation = Number(row.utilisation);
       const model = models.freeSlots({ tasks, utilisation });
       const name = `${tasks} tasks, ${utilisation} of the slots taken`;
       const compare = (strategy: string, published: unknown, ours: number): void => {

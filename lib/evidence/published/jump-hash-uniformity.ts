@@ -51,14 +51,16 @@ export const jumpHashUniformity: Reproduction = {
     "ring hashing is checked with the model and by sampling random rings of 1000 buckets; jump hash is checked with its exact 31-bit Markov chain",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
-    const [deviation, interval] = [cases.tolerance("sd 1%"), cases.tolerance("CI 2%")];
+    const deviation = cases.tolerance("sd 1%");
+    const interval = cases.tolerance("CI 2%");
     // The smallest values are printed with one or two digits, so their rounding error exceeds 2%.
     const printed = (tolerance: { readonly relative?: number }) => ({ ...tolerance, absolute: 0.005 });
     for (const [i, row] of cases.table.rows.entries()) {
       const points = Number(row.points_per_bucket);
       const name = points > 0 ? `ring, ${points} points a bucket` : "jump";
       const published = Number(row.standard_error);
-      const [low, high] = [Number(row.ci99_low), Number(row.ci99_high)];
+      const low = Number(row.ci99_low);
+      const high = Number(row.ci99_high);
       if (points === 0) {
         const shares = jumpShares(BUCKETS);
         const ours = relativeSpread(shares);

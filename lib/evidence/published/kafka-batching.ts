@@ -23,7 +23,8 @@ export function batchCosts(
   small: { readonly batch: number; readonly rate: number },
   large: { readonly batch: number; readonly rate: number },
 ): { readonly fixed: number; readonly each: number } {
-  const [a, b] = [small.batch / small.rate, large.batch / large.rate];
+  const a = small.batch / small.rate;
+  const b = large.batch / large.rate;
   const each = (b - a) / (large.batch - small.batch);
   return { fixed: a - small.batch * each, each };
 }

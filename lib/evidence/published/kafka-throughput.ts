@@ -82,7 +82,8 @@ export const kafkaLinkedinThroughput: Reproduction = {
         seed,
         signal,
       );
-      const [name, published] = [String(row.case), Number(row.records_per_s)];
+      const name = String(row.case);
+      const published = Number(row.records_per_s);
       if (i === 0) cases.calibrated(name, MEASURE, published, found, tolerance);
       else
         cases.simulated(
@@ -107,7 +108,8 @@ export const kafkaRecordSize: Reproduction = {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20% throughput");
     const { rows } = cases.table;
-    const [smallest, largest] = [rows[0], rows[rows.length - 1]];
+    const smallest = rows[0];
+    const largest = rows[rows.length - 1];
     const recordTime = 1 / Number(smallest.records_per_s);
     const bandwidth = 8 * Number(largest.records_per_s) * (Number(largest.record_bytes) + OVERHEAD);
     for (const [i, row] of rows.entries()) {
@@ -118,7 +120,8 @@ export const kafkaRecordSize: Reproduction = {
         seed,
         signal,
       );
-      const [name, published] = [`${recordBytes} B`, Number(row.records_per_s)];
+      const name = `${recordBytes} B`;
+      const published = Number(row.records_per_s);
       if (row === smallest || row === largest) cases.calibrated(name, MEASURE, published, found, tolerance);
       else cases.simulated(name, MEASURE, published, found, tolerance);
       progress((i + 1) / rows.length);

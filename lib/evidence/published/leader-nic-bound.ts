@@ -20,11 +20,9 @@ export const leaderNicBound: Reproduction = {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("5%");
     for (const [i, row] of cases.table.rows.entries()) {
-      const [nodes, bandwidth, messageSize] = [
-        Number(row.n),
-        Number(row.bandwidth_bit_s),
-        Number(row.size_bytes),
-      ];
+      const nodes = Number(row.n);
+      const bandwidth = Number(row.bandwidth_bit_s);
+      const messageSize = Number(row.size_bytes);
       const name = `n ${nodes}`;
       const published = Number(row.max_ops_s_computed);
       const { maxRate } = models.nicBound({ nodes, messageSize, bandwidth });

@@ -61,7 +61,8 @@ function stageOf(routing: keyof typeof ROUTINGS, rate: number, seconds: number, 
     const gap = exponential(1 / perSecond);
     return Array.from({ length: count }, () => (now += gap.sample(random)));
   };
-  const [first, measured] = [poisson(0, 15, 750), poisson(STAGE_START, rate, rate * seconds)];
+  const first = poisson(0, 15, 750);
+  const measured = poisson(STAGE_START, rate, rate * seconds);
   const system = build({
     network: networks.lan({ nodes: SERVERS + 1, rtt: 0 }),
     ...QWEN,
@@ -101,10 +102,8 @@ export const llmRateLadder: Reproduction = {
     const cases = new Cases(this.table);
     const rows = cases.table.rows.filter(({ deployment }) => deployment === "Qwen3-32B run 1");
     const ladder = rows.filter(({ routing }) => routing === "round robin");
-    const [rates, times] = [
-      ladder.map((row) => Number(row.offered_s)),
-      ladder.map((row) => Number(row.ttft_p90_s)),
-    ];
+    const rates = ladder.map((row) => Number(row.offered_s));
+    const times = ladder.map((row) => Number(row.ttft_p90_s));
     const near = rates.slice(0, 5);
     const ours = await overRuns(context, (seed) => {
       const p90 = near.map((rate, i) => stageOf("round robin", rate, Number(ladder[i].seconds), seed).p90);
@@ -121,7 +120,8 @@ export const llmRateLadder: Reproduction = {
     const tried = rows.filter(({ offered_s }) => [3, 15, 30, 60].includes(Number(offered_s)));
     for (const [i, row] of tried.entries()) {
       const routing = String(row.routing) as keyof typeof ROUTINGS;
-      const [rate, seconds] = [Number(row.offered_s), Number(row.seconds)];
+      const rate = Number(row.offered_s);
+      const seconds = Number(row.seconds);
       const mean = await overRuns(context, (seed) => stageOf(routing, rate, seconds, seed).mean);
       cases.simulated(
         `${routing}, ${rate} per second`,

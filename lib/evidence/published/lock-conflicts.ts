@@ -45,7 +45,8 @@ export const grayDangersScaling: Reproduction = {
       // Use long transactions, because the first and last actions would distort the exponent in short ones.
       const rate = (nodes: number, actions: number): number =>
         conflictsOf(nodes, 1000 * actions, 1e-3 * nodes ** copies, 1e14)[counted];
-      const [nodes, actions] = [Number(row.nodes_exponent), Number(row.actions_exponent)];
+      const nodes = Number(row.nodes_exponent);
+      const actions = Number(row.actions_exponent);
       if (nodes > 0)
         cases.formula(
           name,

@@ -60,7 +60,8 @@ export const logcabinThroughput: Reproduction = {
     }));
     const saturated = (servers: number): number =>
       rows.find((row) => row.threads === SATURATED && row.servers === servers)?.rate ?? Number.NaN;
-    const [first, last] = [saturated(SERVERS.first), saturated(SERVERS.last)];
+    const first = saturated(SERVERS.first);
+    const last = saturated(SERVERS.last);
     const isFitted = ({ threads, servers }: (typeof rows)[number]): boolean =>
       threads === SATURATED && (servers === SERVERS.first || servers === SERVERS.last);
     for (const row of rows.filter(({ threads }) => threads === SATURATED)) {
@@ -148,7 +149,8 @@ function throughputOf(threads: number, servers: number, costs: Costs, context: R
  * rises.
  */
 function solve(guess: number, wanted: number, throughput: (cost: number) => number): number {
-  let [low, high] = [guess / 1.6, guess * 1.6];
+  let low = guess / 1.6;
+  let high = guess * 1.6;
   while (throughput(low) < wanted) low /= 2;
   while (throughput(high) > wanted) high *= 2;
   for (let i = 0; i < 8; i++) {

@@ -43,7 +43,9 @@ export const maglevImbalance: Reproduction = {
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
     for (const [i, row] of cases.table.rows.entries()) {
-      const [method, size, backends] = [String(row.method), Number(row.table_size), Number(row.backends)];
+      const method = String(row.method);
+      const size = Number(row.table_size);
+      const backends = Number(row.backends);
       const nodes = Array.from({ length: backends }, (_, node) => node);
       const name = `${method}, ${size} entries`;
       if (method === "maglev") {

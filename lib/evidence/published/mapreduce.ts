@@ -13,7 +13,9 @@ import { Cases, type ReproduceContext, type Reproduction, shifted, yieldOrAbort 
 const build = systemBuilder(jobScheduler);
 
 /** Numbers of workers, stragglers ("all but 5 reducers done"), and killed workers. */
-const [WORKERS, SLOW, KILLED] = [1746, 5, 200];
+const WORKERS = 1746;
+const SLOW = 5;
+const KILLED = 200;
 /**
  * Time at which the workers are killed, in seconds. The paper says "several minutes into the computation".
  */
@@ -23,7 +25,9 @@ const KILLED_AT = 300;
  * that order, to three published times: 200 s for the map phase, 891 s for the sort, and 1283 s for the sort
  * without backup tasks.
  */
-const [MAP, REDUCE, SLOWDOWN] = [14.5, 217, 4.5];
+const MAP = 14.5;
+const REDUCE = 217;
+const SLOWDOWN = 4.5;
 const RUNS = 4;
 
 interface Sort {

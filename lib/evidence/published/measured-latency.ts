@@ -43,11 +43,9 @@ export async function compareLatency(cases: Cases, point: Point, context: Reprod
     ["median", "p50_ms", "10% of the median", point.note],
     ["p99", "p99_ms", "10% of p99", TAIL_NOTE],
   ] as const) {
-    const [measure, published, tolerance] = [
-      `${statistic} [ms]`,
-      Number(row[column]),
-      cases.tolerance(words),
-    ];
+    const measure = `${statistic} [ms]`;
+    const published = Number(row[column]);
+    const tolerance = cases.tolerance(words);
     const ours = { ...latency[statistic], runRange: ranges?.[statistic] };
     if (point.isCalibrated) cases.calibrated(name, measure, published, ours, tolerance);
     else cases.simulated(name, measure, published, ours, tolerance, note);

@@ -53,7 +53,9 @@ export const mesosRampup: Reproduction = {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("2% simulation against the exact column");
     for (const row of cases.table.rows) {
-      const [slots, beta, exact] = [Number(row.k), Number(row.beta), Number(row.rampup_exp_exact)];
+      const slots = Number(row.k);
+      const beta = Number(row.beta);
+      const exact = Number(row.rampup_exp_exact);
       const name = `${slots} slots`;
       if (beta === 1) {
         const model = models.fanOutLatency({ response: exponential(1), servers: slots });

@@ -157,10 +157,8 @@ export const mutexCosts: Reproduction = {
       add(row, "time to enter, low load, simulation [T]", cells.response_low_load, toEnter, "response");
       if (row === "Maekawa (K=sqrt N)") {
         const runs = inRandomOrder(row, context);
-        const [messages, delay] = [
-          runs.map(perEntry),
-          runs.map((run) => inMessageDelays(run, "synchronisationDelay")),
-        ];
+        const messages = runs.map(perEntry);
+        const delay = runs.map((run) => inMessageDelays(run, "synchronisationDelay"));
         add(
           row,
           "messages, heavy load in random order, simulation",

@@ -55,7 +55,9 @@ export const bftWanMysticeti: Reproduction = {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("20%");
     for (const [i, row] of cases.table.rows.entries()) {
-      const [nodes, dead, offered] = [Number(row.nodes), Number(row.faults), Number(row.offered_tx_s)];
+      const nodes = Number(row.nodes);
+      const dead = Number(row.faults);
+      const offered = Number(row.offered_tx_s);
       const system = systemBuilder(mysticeti)({
         network: inRegions(REGIONS[row.regions], nodes),
         roundDelay: 0,

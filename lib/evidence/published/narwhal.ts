@@ -91,9 +91,11 @@ async function compareTusk(
   );
   for (const [i, row] of rows.entries()) {
     const { name, offered } = caseOf(row);
-    const [nodes, workers] = [Number(row.nodes), Number(row.workers)];
+    const nodes = Number(row.nodes);
+    const workers = Number(row.workers);
     const [order, end] = await latencies({ nodes, offered, workers }, context);
-    const [consensus, all] = [Number(row.consensus_ms), Number(row.end_to_end_ms)];
+    const consensus = Number(row.consensus_ms);
+    const all = Number(row.end_to_end_ms);
     cases.simulated(name, "time to order a batch, simulated [ms]", consensus, order, tolerance, UNEXPLAINED);
     cases.simulated(name, "time to the first commit, simulated [ms]", all, end, tolerance, UNEXPLAINED);
     context.progress((i + 1) / rows.length);

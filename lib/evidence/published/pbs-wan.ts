@@ -56,7 +56,8 @@ interface SampleSets {
 /** Samples one write and a subsequent read, for all values of R and W at once. */
 function draw(random: RandomStream, { reads, writes, fresh }: SampleSets): void {
   const [send, other] = TRACES["LNKD-DISK"];
-  const [writer, reader] = [random.integer(REPLICAS), random.integer(REPLICAS)];
+  const writer = random.integer(REPLICAS);
+  const reader = random.integer(REPLICAS);
   const replicas = Array.from({ length: REPLICAS }, (_, replica) => {
     const [toWrite, toRead] = [writer, reader].map((asked) => (asked === replica ? 0 : WAN_DELAY));
     const reached = toWrite + send.sample(random);
@@ -84,7 +85,8 @@ export const pbsTVisibilityWan: Reproduction = {
   tried: "all 6 rows, by sampling two million writes and reads from the authors' model",
   async run({ seed, effort, signal, progress }) {
     const cases = new Cases(this.table);
-    const [latency, time] = [cases.tolerance("latencies 3%"), cases.tolerance("t 10%")];
+    const latency = cases.tolerance("latencies 3%");
+    const time = cases.tolerance("t 10%");
     const draws = Math.ceil((effort * DRAWS) / BATCH_SIZE) * BATCH_SIZE;
     const each = (): Samples[] => Array.from({ length: REPLICAS }, () => new Samples(draws));
     const samples: SampleSets = { reads: each(), writes: each(), fresh: each().map(each) };
@@ -96,7 +98,8 @@ export const pbsTVisibilityWan: Reproduction = {
       await yieldOrAbort(signal);
     }
     for (const row of cases.table.rows) {
-      const [r, w] = [Number(row.R), Number(row.W)];
+      const r = Number(row.R);
+      const w = Number(row.W);
       const name = `WAN, R ${r}, W ${w}`;
       const compare = (
         measure: string,

@@ -37,9 +37,11 @@ export const pbsTVisibility: Reproduction = {
     "all 18 rows, from the exact distribution of the authors' model: the latencies and the time until 99.9% of reads are fresh",
   async run() {
     const cases = new Cases(this.table);
-    const [latency, time] = [cases.tolerance("latencies 3%"), cases.tolerance("t 10%")];
+    const latency = cases.tolerance("latencies 3%");
+    const time = cases.tolerance("t 10%");
     for (const row of cases.table.rows) {
-      const [read, write] = [Number(row.R), Number(row.W)];
+      const read = Number(row.R);
+      const write = Number(row.W);
       const [send, other] = TRACES[String(row.trace)];
       const delays = { send, acknowledge: other, ask: other, answer: other };
       const model = models.quorumStaleness({ replicas: 3, read, write, ...delays, probability: 0.999 });
@@ -61,7 +63,8 @@ export const pbsTVisibility: Reproduction = {
         latency,
         SAMPLING_NOTE,
       );
-      const [published, ours] = [Number(row.t_p999_ms), ms(model.visibleAfter)];
+      const published = Number(row.t_p999_ms);
+      const ours = ms(model.visibleAfter);
       const late = published > 0 && ours > published ? EARLY_CROSSING_NOTE : undefined;
       cases.formula(name, "until 99.9 % of reads are fresh, formula [ms]", published, ours, time, late);
     }

@@ -23,7 +23,8 @@ const context: ReproduceContext = {
 };
 
 test("jump hash: exact bucket fractions match an enumeration of all small random sequences", () => {
-  const [steps, buckets] = [32, 4];
+  const steps = 32;
+  const buckets = 4;
   const counts = new Array<number>(buckets).fill(0);
   // A key jumps at most buckets − 1 times, so four random numbers from 1 to `steps` cover every path.
   for (let a = 1; a <= steps; a++)
@@ -31,7 +32,8 @@ test("jump hash: exact bucket fractions match an enumeration of all small random
       for (let c = 1; c <= steps; c++)
         for (let d = 1; d <= steps; d++) {
           const xs = [a, b, c, d];
-          let [bucket, next] = [0, 0];
+          let bucket = 0;
+          let next = 0;
           for (let i = 0; next < buckets; i++) {
             bucket = next;
             next = Math.floor((bucket + 1) * (steps / xs[i]));

@@ -13,7 +13,8 @@ const build = systemBuilder(monitoring);
 type MonitoringSettings = Omit<Parameters<typeof build>[0], "network">;
 
 /** Number of monitored targets per run, and number of runs. Each target has one incident. */
-const [TARGETS, RUNS] = [900, 12];
+const TARGETS = 900;
+const RUNS = 12;
 
 /** Returns a metric's mean over runs in which every target has one incident. */
 async function meanOf(
@@ -78,7 +79,8 @@ export const prometheusMeasured: Reproduction = {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("2% on the mean");
     for (const [i, row] of cases.table.rows.entries()) {
-      const [scrapeInterval, evaluationInterval] = [Number(row.scrape_s), Number(row.eval_s)];
+      const scrapeInterval = Number(row.scrape_s);
+      const evaluationInterval = Number(row.eval_s);
       const name = `every ${scrapeInterval} s and ${evaluationInterval} s`;
       const given = {
         scrapeInterval,

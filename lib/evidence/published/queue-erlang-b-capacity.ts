@@ -30,7 +30,8 @@ export function lostShare(
   stream: RandomStream,
 ): number {
   const busyUntil = new Float64Array(servers);
-  let [now, lost] = [0, 0];
+  let now = 0;
+  let lost = 0;
   const warmUp = Math.ceil(arrivals / 10);
   for (let i = -warmUp; i < arrivals; i++) {
     now += stream.exponential() / load;
@@ -70,7 +71,8 @@ export const queueErlangBCapacity: Reproduction = {
         for (let i = 0; i < REPLICATIONS; i++) {
           await yieldOrAbort(signal);
           const streams = randomStreams(seedOfRun(seed, `erlang b ${servers} ${distributionName}`, i));
-          const [load, arrivals] = [Number(offered_erlang), Math.ceil(5e5 * effort)];
+          const load = Number(offered_erlang);
+          const arrivals = Math.ceil(5e5 * effort);
           shares.push(lostShare(Number(servers), load, service, arrivals, streams.stream("queue")));
         }
         progress(++done / (chosen.length * Object.keys(SERVICE).length));

@@ -49,7 +49,8 @@ export function forkJoinRun(rho: number, jobs: number, stream: RandomStream): Fo
     for (let w = 0, groups = QUEUES / 2; w < WIDTHS.length; w++, groups /= 2) {
       let sum = 0;
       for (let g = 0; g < groups; g++) {
-        const [a, b] = [longest[2 * g], longest[2 * g + 1]];
+        const a = longest[2 * g];
+        const b = longest[2 * g + 1];
         longest[g] = a > b ? a : b;
         sum += longest[g];
       }

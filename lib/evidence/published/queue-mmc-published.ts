@@ -9,7 +9,8 @@ export const queueMmcPublished: Reproduction = {
   tried: "both rows are computed with the M/M/c model and also simulated as a single server with c cores",
   async run(context) {
     const cases = new Cases(this.table);
-    const [formula, simulation] = [cases.tolerance("1e-3 abs"), cases.tolerance("sim 1%")];
+    const formula = cases.tolerance("1e-3 abs");
+    const simulation = cases.tolerance("sim 1%");
     const rows = cases.table.rows.map((row) => ({
       name: `lambda ${row.lambda}, mu ${row.mu}, c ${row.c}`,
       arrivalRate: Number(row.lambda),

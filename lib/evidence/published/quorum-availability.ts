@@ -9,7 +9,9 @@ export const quorumAvailability: Reproduction = {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-9");
     for (const row of cases.table.rows) {
-      const [nodes, quorum, nodeAvailability] = [Number(row.N), Number(row.q), Number(row.node_availability)];
+      const nodes = Number(row.N);
+      const quorum = Number(row.q);
+      const nodeAvailability = Number(row.node_availability);
       const { availability } = models.quorumAvailability({ nodes, quorum, nodeAvailability });
       const name = `N ${nodes}, q ${quorum}, A ${nodeAvailability}`;
       cases.formula(name, "availability, formula", Number(row.quorum_availability), availability, tolerance);

@@ -18,10 +18,8 @@ export const raftSplitVote: Reproduction = {
     "all 9 rows are computed with the model, and each row is also measured in 1e5 simulated Raft elections",
   async run(context) {
     const cases = new Cases(this.table);
-    const [formula, simulation] = [
-      cases.tolerance("closed form 0.05pp"),
-      cases.tolerance("sim 1e5 elections +-0.3pp"),
-    ];
+    const formula = cases.tolerance("closed form 0.05pp");
+    const simulation = cases.tolerance("sim 1e5 elections +-0.3pp");
     const rows = cases.table.rows.map((row) => ({
       servers: Number(row.n),
       available: Number(row.available_s),

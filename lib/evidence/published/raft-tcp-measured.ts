@@ -19,7 +19,8 @@ const SHARING_NOTE =
 /** Returns the arrival times of a measured run, in seconds. */
 function arrivalsOf(row: Row): number[] {
   const times: number[] = [];
-  let [time, state] = [0, Number(row["seed"])];
+  let time = 0;
+  let state = Number(row["seed"]);
   while (time < Number(row["seconds"])) {
     times.push(time);
     state = (state * MINSTD.multiplier) % MINSTD.modulus;

@@ -20,11 +20,9 @@ export const replicatedWritesMeasured: Reproduction = {
     const { rows } = cases.table;
     for (const [i, row] of rows.entries()) {
       const product = String(row.product) as keyof typeof LOG_MEASUREMENTS;
-      const [fsync, megabits, isRead] = [
-        Number(row.fsync_ms),
-        Number(row.egress_mbit_s),
-        row.operation === "get",
-      ];
+      const fsync = Number(row.fsync_ms);
+      const megabits = Number(row.egress_mbit_s);
+      const isRead = row.operation === "get";
       const limit = megabits > 0 ? { egress: 1e6 * megabits, framing: IP_PACKETS } : {};
       const system = products[product]({
         network: networks.lan({ nodes: Number(row.servers), rtt: ms(10.11), ...limit }),

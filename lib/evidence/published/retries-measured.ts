@@ -9,7 +9,8 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
-const [SERVERS, RUNS] = [8, 20];
+const SERVERS = 8;
+const RUNS = 20;
 /** Total server capacity, in requests per second. */
 const CAPACITY = SERVERS / 0.04;
 const recoveryCondition = "recoveredAfterPause";
@@ -45,7 +46,8 @@ export const retriesMeasured: Reproduction = {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("10 points on the share of runs");
     for (const [i, row] of cases.table.rows.entries()) {
-      const [retries, load] = [Number(row.retries), Number(row.load)];
+      const retries = Number(row.retries);
+      const load = Number(row.load);
       const back = Array.from({ length: RUNS }, (_, run) =>
         recovers(retries, load, String(row.abortonclose), seed + run),
       );

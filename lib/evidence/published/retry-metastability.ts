@@ -13,7 +13,8 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
 const build = systemBuilder(balancer);
-const [SERVERS, SERVICE] = [4, 0.01];
+const SERVERS = 4;
+const SERVICE = 0.01;
 
 /** Returns true if the system recovers from a 1 s pause within a 150 s run. */
 function recovers(

@@ -17,7 +17,8 @@ export const seedFormulaWellposed: Reproduction = {
     const exact = cases.tolerance("exact");
     for (const row of cases.table.rows) {
       const nodes = Number(row.n);
-      const [messageSize, bandwidth] = [Number(row.msg_bytes), Number(row.bandwidth_bit_s)];
+      const messageSize = Number(row.msg_bytes);
+      const bandwidth = Number(row.bandwidth_bit_s);
       const messageTime = Number(row.t_cpu_per_msg_us) / MICRO;
       const nicTime = models.nicBound({ nodes, messageSize, bandwidth }).delay * MICRO;
       const cpuTime = models.cpuBound({ nodes, messageTime }).delay * MICRO;

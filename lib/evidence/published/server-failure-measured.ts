@@ -8,7 +8,9 @@ import { simulateRun } from "../../simulation/timed/run.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { Cases, type Reproduction, yieldOrAbort } from "./case.ts";
 
-const [SERVERS, RATE, RUNS] = [8, 100, 200];
+const SERVERS = 8;
+const RATE = 100;
+const RUNS = 200;
 
 const SMALL_COUNT_NOTE =
   "only the requests already on the failed server are lost. Over eight server failures, 3 lost requests were measured, and the simulation expects 5.3. Sampling noise alone gives 3 or fewer in one of five such experiments";

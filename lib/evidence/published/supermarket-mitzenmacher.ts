@@ -44,7 +44,8 @@ export const supermarketMitzenmacher: Reproduction = {
       });
       const note = choices === 3 && lambda >= 0.95 ? LOW_CERTAINTY : undefined;
       const published = Number(row.simulation_published);
-      const [limit, sim] = ["time in system, many servers, formula", "time in system, 100 servers, "];
+      const limit = "time in system, many servers, formula";
+      const sim = "time in system, 100 servers, ";
       cases.formula(name, limit, Number(row.prediction), model.limitResponseTime, prediction);
       cases.formula(
         name,

@@ -78,7 +78,11 @@ export function simulateChoices(task: ChoicesTask): ChoicesRun {
   const order = Int32Array.from({ length: n }, (_, i) => i);
   const position = Int32Array.from(order);
   const arrivals = n * lambda;
-  let [busy, present, area, busyArea, time] = [0, 0, 0, 0, 0];
+  let busy = 0;
+  let present = 0;
+  let area = 0;
+  let busyArea = 0;
+  let time = 0;
   for (let event = -Math.floor(events / 10); event < events; event++) {
     const rate = arrivals + busy;
     if (event >= 0) {
@@ -120,7 +124,8 @@ export const choicesRuns: Work<CallTask<ChoicesTask>, ChoicesRun> = {
 export function controlledInterval(runs: readonly ChoicesRun[]): Interval {
   const n = runs.length;
   const mean = (of: (run: ChoicesRun) => number): number => runs.reduce((sum, run) => sum + of(run), 0) / n;
-  const [time, busy] = [mean((run) => run.time), mean((run) => run.busy)];
+  const time = mean((run) => run.time);
+  const busy = mean((run) => run.busy);
   const spread = mean((run) => (run.busy - busy) ** 2) * n;
   const slope = (mean((run) => (run.busy - busy) * (run.time - time)) * n) / spread;
   const left = mean((run) => (run.time - time - slope * (run.busy - busy)) ** 2) * n;

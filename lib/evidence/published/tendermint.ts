@@ -25,7 +25,9 @@ const SATURATION_NOTE =
  * Transactions per simulated operation, maximum transactions per block (CometBFT's default mempool size), and
  * seconds of load.
  */
-const [BUNDLE, MEMPOOL, SECONDS] = [5, 5000, 89];
+const BUNDLE = 5;
+const MEMPOOL = 5000;
+const SECONDS = 89;
 /** The highest rate that the measured network sustained, in transactions per second. */
 const SUSTAINED = 400;
 
@@ -62,11 +64,13 @@ export const tendermintSaturation: Reproduction = {
     "mean latency is compared up to saturation, and throughput is compared beyond saturation. The simulation has 10 validators instead of 175. The gossip delay and the time to check a transaction are each fitted at one rate",
   async run(context) {
     const cases = new Cases(this.table);
-    const [latency, throughput] = [cases.tolerance("30% latency"), cases.tolerance("15% throughput")];
+    const latency = cases.tolerance("30% latency");
+    const throughput = cases.tolerance("15% throughput");
     const { rows } = cases.table;
     const [idle] = rows;
     const busy = rows.find((row) => Number(row.connections) === 2 && Number(row.rate_each) === 200) ?? idle;
-    let [delay, checkTime] = [0, 0];
+    let delay = 0;
+    let checkTime = 0;
     const fit = (row: typeof idle, at: (value: number) => [number, number], most: number): number =>
       solve(
         (value) => simulate(...at(value), Number(row.offered_tx_s), context.seed)[0],

@@ -26,7 +26,8 @@ export const uslFits: Reproduction = {
       const name = String(row.dataset);
       // A cell such as "7.0 (=sqrt(.98/.02))" holds a number followed by its derivation.
       const peak = Number.parseFloat(String(row.N_peak_published));
-      const [contention, coherency] = [Number(row.alpha_contention), Number(row.beta_coherency)];
+      const contention = Number(row.alpha_contention);
+      const coherency = Number(row.beta_coherency);
       if (!Object.hasOwn(DATA, name)) {
         const { peakNodes } = usl({ nodes: 1, contention, coherency });
         cases.formula(name, "peak, formula [nodes]", peak, peakNodes, tolerance);

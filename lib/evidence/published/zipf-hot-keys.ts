@@ -27,7 +27,8 @@ export const zipfHotKeys: Reproduction = {
     const cases = new Cases(this.table);
     const tolerance = cases.tolerance("1e-4");
     for (const [i, row] of cases.table.rows.entries()) {
-      const [s, keys] = [Number(row.s), Number(row.N)];
+      const s = Number(row.s);
+      const keys = Number(row.N);
       const name = `s ${s}, ${keys} keys`;
       const thousandth = keys / 1000;
       // Sort, because with 10,000 keys, the top 0.1% is smaller than the top 100.

@@ -17,7 +17,8 @@ const SATURATION_NOTE =
 
 /** Finds, by bisection, the service time at which `clients` workers achieve the given throughput. */
 function serviceFor(clients: number, throughput: number, thinkTime: (service: number) => number): number {
-  let [low, high] = [0, 1 / throughput];
+  let low = 0;
+  let high = 1 / throughput;
   for (let i = 0; i < 100; i++) {
     const serviceTime = (low + high) / 2;
     const got = models.closedLoop({ clients, serviceTime, thinkTime: thinkTime(serviceTime) }).throughput;
@@ -45,7 +46,8 @@ export const zookeeperCreate: Reproduction = {
       for (const clients of [1, 10, 20]) {
         const { throughput } = models.closedLoop({ clients, serviceTime, thinkTime });
         const fit = (servers === 3 && clients !== 10) || (servers === 9 && clients === 20);
-        const [name, published] = [`${clients} workers, ${servers} servers`, measured(clients, servers)];
+        const name = `${clients} workers, ${servers} servers`;
+        const published = measured(clients, servers);
         const measure = "creates, mean-value analysis [1/s]";
         if (fit) cases.calibrated(name, measure, published, throughput, tolerance);
         else

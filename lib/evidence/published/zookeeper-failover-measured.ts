@@ -48,7 +48,8 @@ export const zookeeperFailoverMeasured: Reproduction = {
         outage(isPartition, Number(row.servers), Number(row.rtt_ms) / 1000, seed + run),
       );
       const name = `leader ${isPartition ? "cut off" : "killed"}, ${row.servers} servers`;
-      const [measure, published] = ["time without writes [s]", Number(row.outage_mean_s)];
+      const measure = "time without writes [s]";
+      const published = Number(row.outage_mean_s);
       if (isPartition) cases.simulated(name, measure, published, replicationInterval(times), tolerance);
       else cases.calibrated(name, measure, published, replicationInterval(times), tolerance);
       await yieldOrAbort(signal);

@@ -20,7 +20,8 @@ export const zookeeperThroughput: Reproduction = {
       reads: Number(row.reads100_ops_s),
       writes: Number(row.writes100_ops_s),
     }));
-    const [first, last] = [rows[0], rows[rows.length - 1]];
+    const first = rows[0];
+    const last = rows[rows.length - 1];
     const slope = (last.reads - first.reads) / (last.nodes - first.nodes);
     for (const row of rows) {
       const name = `${row.nodes} servers`;

@@ -63,10 +63,16 @@ const fio: Format = (_path, text) => {
   if (!/^\s*(?:clat|lat|sync) percentiles \(\w+\):|^\s*(?:c?lat) \(\w+\): *min=/m.test(text))
     return undefined;
   const runs = new Runs();
-  let [job, way, kind, unit] = ["", "", "", 1];
+  let job = "";
+  let way = "";
+  let kind = "";
+  let unit = 1;
   for (const line of linesOf(text)) {
     const start = /^\s*(\S.*?): \(groupid=/.exec(line);
-    if (start !== null) [job, way] = [start[1], ""];
+    if (start !== null) {
+      job = start[1];
+      way = "";
+    }
     way = /^\s*(read|write|trim|mixed)\s*:/.exec(line)?.[1] ?? (/^\s*fsync\//.test(line) ? "sync" : way);
     const title = /^\s*(clat|lat|sync)(?: percentiles)? \((\w+)\):/.exec(line);
     if (title !== null) [kind, unit] = [title[1], perSecond(title[2])];
@@ -231,7 +237,8 @@ const apacheBench: Format = (_path, text) => {
 const cockroach: Format = (_path, text) => {
   const totals = [...text.matchAll(/^_elapsed_+errors_+ops\(total\).*\r?\n(.*)/gm)].map(
     ([lines, row]): Found => {
-      const [names, cells] = [lines.split(/\s/)[0].split(/_+/).slice(1), row.trim().split(/\s+/)];
+      const names = lines.split(/\s/)[0].split(/_+/).slice(1);
+      const cells = row.trim().split(/\s+/);
       const times = names.flatMap((name, i): Entry[] =>
         name.endsWith("(ms)") ? [[name.slice(0, -4).replace("pMax", "max"), Number(cells[i]) / 1000]] : [],
       );

@@ -41,8 +41,11 @@ interface Trend {
 
 /** Summarizes a column. It stops early if the values are neither sorted nor small enough to be probabilities. */
 function trendOf(table: NumberTable, column: number): Trend {
-  let [first, last] = [Number.NaN, Number.NaN];
-  let [sum, rises, falls] = [0, 0, 0];
+  let first = Number.NaN;
+  let last = Number.NaN;
+  let sum = 0;
+  let rises = 0;
+  let falls = 0;
   for (const row of table.every()) {
     const value = numberAt(row, column);
     if (Number.isNaN(value)) continue;
@@ -73,7 +76,8 @@ function kindOf(table: NumberTable, column: number): "cumulative" | "weights" | 
   if (DENSITY.test(name)) return "weights";
   if (POSITION.test(name) || timeColumns([name]).length > 0) return undefined;
   const { first, last, sum, isSorted } = trendOf(table, column);
-  const [low, high] = [Math.min(first, last), Math.max(first, last)];
+  const low = Math.min(first, last);
+  const high = Math.max(first, last);
   const whole = high <= 1.001 ? 1 : 100;
   // A CDF rises to almost 1, and its complement falls to almost 0.
   const isCdf = (margin: number): boolean =>
@@ -180,7 +184,8 @@ export function readCdf(
 ): Cdf & { readonly notes: readonly string[] } {
   const { probability, isCumulative } = columns;
   const where = `${table.sheet.path}: column ${show(nameOf(table, probability))}`;
-  const [times, values]: [number[], number[]] = [[], []];
+  const times: number[] = [];
+  const values: number[] = [];
   let rows = 0;
   latencies.forEach((time, row) => {
     rows++;

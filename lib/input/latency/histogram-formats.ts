@@ -74,7 +74,8 @@ function mergeIntervals(path: string, intervals: readonly Interval[], given: num
  * latency, read as microseconds, would exceed the log's duration, the unit must be nanoseconds.
  */
 function inferUnit(path: string, greatest: number, intervals: readonly Interval[]): number {
-  const [ns, us] = [1e9, 1e6];
+  const ns = 1e9;
+  const us = 1e6;
   const end = Math.max(...intervals.map(({ start, length }) => start + length));
   // Interval times are relative either to the start of the log or to the Unix epoch.
   const begin = end < 1e8 ? 0 : Math.min(...intervals.map(({ start }) => start));

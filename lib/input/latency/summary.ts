@@ -76,7 +76,8 @@ function interpolated(summary: LatencySummary, exponent = 1): Distribution | und
       : lognormal({ mean, scv: (deviation / mean) ** 2 });
   const decades = Math.min(6, Math.max(2, Math.ceil(Math.log10(summary.count ?? DEFAULT_COUNT))));
   const whole = 10 ** (decades + 2);
-  const [values, weights]: [number[], number[]] = [[], []];
+  const values: number[] = [];
+  const weights: number[] = [];
   let reached = 0;
   for (let decade = 0; decade < decades; decade++) {
     const step = (0.005 * whole) / 10 ** decade;
@@ -118,7 +119,8 @@ function knots({
 function timeAt(known: readonly (readonly [number, number])[], p: number, exponent: number): number {
   const next = known.findIndex(([share]) => share >= p);
   const right = Math.max(1, next < 0 ? known.length - 1 : next);
-  const [[p0, low], [p1, high]] = [known[right - 1], known[right]];
+  const [p0, low] = known[right - 1];
+  const [p1, high] = known[right];
   const even = (normalQuantile(p) - normalQuantile(p0)) / (normalQuantile(p1) - normalQuantile(p0));
   const part = even > 0 && even < 1 ? even ** exponent : even;
   // Histograms in whole milliseconds can start at 0, which has no logarithm, so interpolate linearly.

@@ -225,7 +225,8 @@ class Histogram {
   private readonly weights: number[] = [];
 
   constructor(table: NumberTable, column: number) {
-    [this.table, this.column] = [table, column];
+    this.table = table;
+    this.column = column;
     this.isCumulative = /cum/i.test(table.names[column]);
   }
 

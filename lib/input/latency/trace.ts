@@ -106,7 +106,10 @@ function overlapping(requests: readonly Request[]): { from: number; to: number; 
   for (const [from, seconds] of [...requests].sort((a, b) => a[0] - b[0])) {
     const last = periods[periods.length - 1];
     if (last === undefined || from > last.to) periods.push({ from, to: from + seconds, longest: seconds });
-    else [last.to, last.longest] = [Math.max(last.to, from + seconds), Math.max(last.longest, seconds)];
+    else {
+      last.to = Math.max(last.to, from + seconds);
+      last.longest = Math.max(last.longest, seconds);
+    }
   }
   return periods;
 }
@@ -151,7 +154,8 @@ function traceIn(table: NumberTable, named: number | undefined, givenUnit: numbe
     words
       .map((word) => names.findIndex((name, i) => i !== column && wordsOf(name).includes(word)))
       .find((i) => i >= 0) ?? -1;
-  const [ends, starts] = [withWord(END_WORDS), withWord(START_WORDS)];
+  const ends = withWord(END_WORDS);
+  const starts = withWord(START_WORDS);
   if (starts < 0 && ends < 0) {
     let elapsed = 0;
     const requests = latencies.map((latency): Request => {
@@ -171,7 +175,8 @@ function traceIn(table: NumberTable, named: number | undefined, givenUnit: numbe
 
 /** Reads a column of dates, Unix times, or times since the start of the trace, in seconds. */
 function instantsIn(table: NumberTable, column: number, rows: readonly SheetRow[], known?: number): number[] {
-  const [{ path }, name] = [table.sheet, nameOf(table, column)];
+  const { path } = table.sheet;
+  const name = nameOf(table, column);
   const dates = rows.map(({ cells }) => instantOf(cells[column] ?? "", "month first"));
   if (dates.every((date) => date !== undefined)) return dates.map((date) => (date as number) / 1e3);
   const { values, rows: own, inSeconds } = numbersIn(table, column);

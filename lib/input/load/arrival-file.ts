@@ -115,7 +115,8 @@ function arrivalTable(sheet: Sheet): {
   );
   const table = numberTable(sheet, kind?.is, "numbers, or dates such as 2026-10-13 09:00:00");
   if (kind !== CLOCKS) return { table, kind };
-  const [[day], [time]] = [columnsOf(table, isDay), columnsOf(table, CLOCKS.is)];
+  const [day] = columnsOf(table, isDay);
+  const [time] = columnsOf(table, CLOCKS.is);
   if (day === undefined || time === undefined) return { table, kind };
   const joined = (row: SheetRow): SheetRow => ({
     line: row.line,
@@ -170,7 +171,9 @@ const DAY = 86_400;
 function readClocks(table: NumberTable, column: number): ParsedTimes {
   const cells = new MeasuredCells(table, column);
   const times: number[] = [];
-  let [days, before, isSure] = [0, 0, false];
+  let days = 0;
+  let before = 0;
+  let isSure = false;
   let first: readonly [text: string, row: SheetRow] | undefined;
   for (const [text, row] of cells) {
     const time = clockTime(text);

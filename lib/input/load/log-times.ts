@@ -55,7 +55,8 @@ const MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
  * timestamps have no year, the function advances the year whenever the month wraps around.
  */
 function reader(): (text: string) => string {
-  let [year, last] = [2000, 0];
+  let year = 2000;
+  let last = 0;
   const timeIn = (line: string): string => {
     // A line with no timestamp becomes a missing value.
     const time = instantIn(line) ?? (line.trim() === "" ? "" : "-");

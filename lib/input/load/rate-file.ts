@@ -61,7 +61,8 @@ export function recordedRates(path: string): RecordedRates {
   const file = publishedNames().includes(given) ? `data/published/${given}.csv` : given;
   const source = openTable(file);
   const range = rangeSheet(source);
-  const [sheet, isQuery] = [range ?? sheetIn(source), range !== undefined];
+  const sheet = range ?? sheetIn(source);
+  const isQuery = range !== undefined;
   const whole = numberTable(
     sheet,
     (text) => isAmount(text) || isTime(text),
@@ -195,7 +196,8 @@ function inOrder(
   const wrong = samples.findIndex(({ at }, i) => i > 0 && !(at > samples[i - 1].at));
   if (wrong < 0) return samples;
   const { path } = table.sheet;
-  const [before, { at, row }] = [samples[wrong - 1], samples[wrong]];
+  const before = samples[wrong - 1];
+  const { at, row } = samples[wrong];
   const series = row.cells.findIndex(
     (text, i) => !used.includes(i) && !isAmount(text) && text !== before.row.cells[i],
   );
@@ -219,7 +221,8 @@ function intervalOf(samples: readonly Sample[]): number {
     .slice(1)
     .map(({ at }, i) => at - samples[i].at)
     .sort((a, b) => a - b);
-  const [shortest, median] = [steps[0], steps[Math.floor((steps.length - 1) / 2)]];
+  const shortest = steps[0];
+  const median = steps[Math.floor((steps.length - 1) / 2)];
   const isGrid = steps.every((step) => Math.abs(step / shortest - Math.round(step / shortest)) < 1e-6);
   // Timestamps in whole seconds that jitter are all multiples of 1 s, so the shortest step must be common.
   return isGrid && steps[Math.floor(steps.length / 10)] === shortest && median <= 10 * shortest
@@ -287,7 +290,8 @@ function counterRates(path: string, samples: readonly Sample[]): RecordedRates {
   const start = samples[0].at;
   const interval = intervalOf(samples);
   const points: { at: number; rate: number }[] = [];
-  const [resets, gaps]: number[][] = [[], []];
+  const resets: number[] = [];
+  const gaps: number[] = [];
   for (const [i, { at, value, row }] of samples.slice(1).entries()) {
     const before = samples[i];
     if (value < before.value) resets.push(row.line);

@@ -146,7 +146,8 @@ function readDates({ texts, error }: TimeCells): RowTimes {
 
 /** Reads times of day. Without a date, a backward jump of more than 12 hours is taken as crossing midnight. */
 function readClocks({ texts, error }: TimeCells, isAlone: boolean): RowTimes {
-  let [days, before] = [0, 0];
+  let days = 0;
+  let before = 0;
   const times = texts.map((text, i) => {
     if (!isClock(text)) throw error(i, "must be a time of day");
     const time = clockTime(text) ?? DAY;

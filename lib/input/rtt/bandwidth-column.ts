@@ -26,21 +26,41 @@ const CAPACITY =
 
 /** The words that may stand beside them. Any other word could make the column a load, a price, or a spread. */
 const QUALIFIERS = [
-  ...["rate", "bitrate", "throughput", "in", "of", "per", "between", "inter", "cross", "total", "egress"],
-  ...["net", "network", "wan", "path", "pair", "port", "nic", "site", "sites", "region", "dc", "tcp", "udp"],
-  ...[
-    "avg",
-    "average",
-    "mean",
-    "median",
-    "p50",
-    "nominal",
-    "effective",
-    "estimated",
-    "measured",
-    "iperf",
-    "iperf3",
-  ],
+  "rate",
+  "bitrate",
+  "throughput",
+  "in",
+  "of",
+  "per",
+  "between",
+  "inter",
+  "cross",
+  "total",
+  "egress",
+  "net",
+  "network",
+  "wan",
+  "path",
+  "pair",
+  "port",
+  "nic",
+  "site",
+  "sites",
+  "region",
+  "dc",
+  "tcp",
+  "udp",
+  "avg",
+  "average",
+  "mean",
+  "median",
+  "p50",
+  "nominal",
+  "effective",
+  "estimated",
+  "measured",
+  "iperf",
+  "iperf3",
 ];
 
 /** Whether a heading names a capacity, or is only a unit. */
@@ -69,7 +89,8 @@ export const numberOf = (text: string): string => text.replace(UNIT, "").trim();
 
 /** Returns a cell's bandwidth in bit/s. */
 export function bandwidthIn(path: string, { text, line, column }: Cell, numerals: Numerals): number {
-  const [number, own] = [numberOf(text), unitOf(text)];
+  const number = numberOf(text);
+  const own = unitOf(text);
   const value = (numerals.read(number) ?? 0) * (own ?? unitOf(column) ?? 0);
   if (value > 0) return value;
   throw new DataError(

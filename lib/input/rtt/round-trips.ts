@@ -142,7 +142,8 @@ function tripsIn(sheet: Sheet, layout: Layout, sites: readonly string[] | undefi
     const [number, unit] = numberAndUnit(entry.text);
     numerals.see(number, entry.line, entry.column);
     hasUnits ||= unit !== "" && unitIn([unit]) !== undefined;
-    const [from, to] = [entry.from.toLowerCase(), entry.to.toLowerCase()];
+    const from = entry.from.toLowerCase();
+    const to = entry.to.toLowerCase();
     if (!places.has(from)) places.set(from, entry.from);
     if (!places.has(to)) places.set(to, entry.to);
     if (needed !== undefined && !(needed.has(from) && needed.has(to))) continue;

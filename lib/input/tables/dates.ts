@@ -64,7 +64,8 @@ function timeOf(text: string, order: Order): number | undefined {
   const [hour, minute, second] = time.slice(1, 4).map((part) => Number((part ?? "0").replace(",", ".")));
   const half = time[4]?.toUpperCase().replaceAll(".", "");
   const hours = half === undefined ? hour : (hour % 12) + (half === "PM" ? 12 : 0);
-  const [east, more] = [Number(time[5] ?? 0), Number(time[6] ?? 0)];
+  const east = Number(time[5] ?? 0);
+  const more = Number(time[6] ?? 0);
   const offset = east * 60 + (time[5]?.startsWith("-") ? -more : more);
   return day + ((hours * 60 + minute - offset) * 60 + second) * 1000;
 }
@@ -91,7 +92,8 @@ function parseIsoTimestamp(text: string): number | undefined {
   if (parts === null) return undefined;
   const [year, month, date, hour, minute] = [1, 3, 4, 5, 7].map((i) => Number(parts[i]));
   const day = dayOf(year, month, date);
-  const [east, more] = [parts[9] ?? "", parts[10] ?? "0"];
+  const east = parts[9] ?? "";
+  const more = parts[10] ?? "0";
   const offset = Number(east) * 60 + Number(more) * (east.startsWith("-") ? -1 : 1);
   const minutes = hour * 60 + minute - offset;
   return day === undefined ? undefined : day + (minutes * 60 + Number(parts[8].replace(",", "."))) * 1000;

@@ -19,8 +19,12 @@ const [OPENING, CLOSING] = ["[{", "]}"].map((signs) => [...signs].map((sign) => 
  */
 export function* jsonRecords(path: string, pieces: Iterable<string>, isList: boolean): Generator<JsonRecord> {
   const [separator, base] = isList ? [COMMA, 1] : [NEWLINE, 0];
-  let [rest, line, first] = ["", 1, 1];
-  let [depth, inString, isEscaped] = [0, false, false];
+  let rest = "";
+  let line = 1;
+  let first = 1;
+  let depth = 0;
+  let inString = false;
+  let isEscaped = false;
   for (const piece of pieces) {
     let from = 0;
     for (let i = 0; i < piece.length; i++) {
@@ -34,12 +38,18 @@ export function* jsonRecords(path: string, pieces: Iterable<string>, isList: boo
       } else if (code === QUOTE) inString = true;
       else if (OPENING.includes(code)) {
         // Skip the opening bracket of the outer array.
-        if (depth++ === 0 && isList) [rest, from, first] = ["", i + 1, line];
+        if (depth++ === 0 && isList) {
+          rest = "";
+          from = i + 1;
+          first = line;
+        }
       } else if (CLOSING.includes(code)) ends = --depth === 0 && isList;
       else ends = code === separator && depth === base;
       if (ends) {
         yield* recordOf(path, rest + piece.slice(from, i), first);
-        [rest, from, first] = ["", i + 1, line];
+        rest = "";
+        from = i + 1;
+        first = line;
       }
     }
     rest += piece.slice(from);

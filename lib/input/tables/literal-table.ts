@@ -112,7 +112,9 @@ class Reader {
 
   column(index: number): LiteralColumn {
     const { header, units, isQuoted } = this.table;
-    const [heading, texts, numeric] = [header.cells[index], textsOf(this.rows, index), this.numeric[index]];
+    const heading = header.cells[index];
+    const texts = textsOf(this.rows, index);
+    const numeric = this.numeric[index];
     const asText = (): LiteralColumn => ({
       heading,
       values: texts.map((text) => (/^(?:true|false)$/i.test(text) ? /^t/i.test(text) : text)),

@@ -55,7 +55,8 @@ const isTimeName = (text: string): boolean => /^\S+$/.test(text) && timeColumns(
  */
 function belowTimeName(rows: readonly SheetRow[], first: number, column: number): number | undefined {
   for (let i = first - 1; i >= 0; i--) {
-    const [text, width] = [rows[i].cells[column] ?? "", rows[i].cells.length];
+    const text = rows[i].cells[column] ?? "";
+    const width = rows[i].cells.length;
     if (isTimeName(text)) return width < rows[i + 1].cells.length ? undefined : i + 1;
     // Stop at the second row of a two-row header, such as `max` below `latency_us`.
     if (statisticOf(text) !== undefined || timeColumns([text]).length > 0) return undefined;
@@ -213,7 +214,8 @@ export class MeasuredCells {
   private readonly column: number;
 
   constructor(table: NumberTable, column: number) {
-    [this.table, this.column] = [table, column];
+    this.table = table;
+    this.column = column;
   }
 
   /** @throws DataError if a row has more cells than the header */
@@ -308,7 +310,8 @@ export class NumberColumn {
  */
 export function numbersIn(table: NumberTable, column: number, least = 0): Column {
   const numbers = new NumberColumn(table, column, least);
-  const [values, rows]: [number[], SheetRow[]] = [[], []];
+  const values: number[] = [];
+  const rows: SheetRow[] = [];
   numbers.forEach((value, row) => {
     values.push(value);
     rows.push(row);

@@ -112,7 +112,8 @@ export class Numerals {
   /** The table's decimal mark. Throws a `DataError` if the cells are inconsistent or ambiguous. */
   private get mark(): Mark {
     const { path, separator } = this.sheet;
-    const [point, comma] = [this.seen.get("."), this.seen.get(",")];
+    const point = this.seen.get(".");
+    const comma = this.seen.get(",");
     if (point !== undefined && comma !== undefined) {
       const [first, second] = point.line <= comma.line ? [point, comma] : [comma, point];
       throw new DataError(

@@ -5,25 +5,21 @@ import { unitIn } from "./column-names.ts";
 /** Other spellings of units, in lowercase. */
 const SPELLINGS = new Map(
   Object.entries({
-    ...{
-      byte: "B",
-      bytes: "B",
-      kib: "KiB",
-      mib: "MiB",
-      gib: "GiB",
-      kbps: "kbit/s",
-      mbps: "Mbit/s",
-      gbps: "Gbit/s",
-    },
-    ...{
-      minutes: "min",
-      hours: "h",
-      days: "d",
-      percent: "%",
-      pct: "%",
-      "kops/s": "kop/s",
-      "mops/s": "Mop/s",
-    },
+    byte: "B",
+    bytes: "B",
+    kib: "KiB",
+    mib: "MiB",
+    gib: "GiB",
+    kbps: "kbit/s",
+    mbps: "Mbit/s",
+    gbps: "Gbit/s",
+    minutes: "min",
+    hours: "h",
+    days: "d",
+    percent: "%",
+    pct: "%",
+    "kops/s": "kop/s",
+    "mops/s": "Mop/s",
   }),
 );
 

@@ -58,7 +58,8 @@ function roundsOf(visit: Span): (Round & { readonly site: string })[] {
 }
 
 function isBackground(rounds: readonly Round[]): boolean {
-  const [late, early]: number[][] = [[], []];
+  const late: number[] = [];
+  const early: number[] = [];
   for (const { calls, visit } of rounds)
     if (!visit.failed && !calls.some(({ span }) => span.failed))
       (calls.every((call) => isLate(call, visit)) ? late : early).push(endOf(visit) - calls[0].start);

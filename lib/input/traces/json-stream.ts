@@ -71,7 +71,9 @@ export class RecordScanner {
         this.key = "";
       } else if (byte === OPEN_OBJECT) {
         if (this.recordDepth < 0 && this.depth === (this.lists.at(-1) ?? 0)) {
-          [this.recordDepth, this.recordLine, from] = [this.depth, this.line, i];
+          this.recordDepth = this.depth;
+          this.recordLine = this.line;
+          from = i;
         }
         this.descend();
       } else if (byte === OPEN_LIST) this.openList();
@@ -110,7 +112,9 @@ export class RecordScanner {
     this.descend();
     if (!isOutermost && !isWrapped) return;
     this.lists.push(this.depth);
-    [this.recordDepth, this.pieces, this.key] = [-1, [], ""];
+    this.recordDepth = -1;
+    this.pieces = [];
+    this.key = "";
   }
 
   private descend(): void {
@@ -120,7 +124,8 @@ export class RecordScanner {
 
   private emit(last: Buffer): void {
     const text = (this.pieces.length === 0 ? last : Buffer.concat([...this.pieces, last])).toString("utf8");
-    [this.recordDepth, this.pieces] = [-1, []];
+    this.recordDepth = -1;
+    this.pieces = [];
     let record: Record<string, unknown>;
     try {
       record = JSON.parse(text);

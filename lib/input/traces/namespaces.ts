@@ -11,7 +11,8 @@ export function qualifyNames(spans: readonly Span[]): void {
   );
   const spansOf = groupBy(spans, ({ service }) => service);
   for (const name of new Set([...spansOf.keys(), ...callsTo.keys()])) {
-    const [own, calls] = [spansOf.get(name) ?? [], callsTo.get(name) ?? []];
+    const own = spansOf.get(name) ?? [];
+    const calls = callsTo.get(name) ?? [];
     const stated = new Set(own.map(({ namespace }) => namespace));
     // Collectors add the pod's namespace, and miss some spans. Its absence therefore means nothing.
     const isByPod = stated.size < 2 && new Set(own.flatMap((span) => span.podNamespace || [])).size > 1;

@@ -83,7 +83,8 @@ async function readForest(
   { paths, skipped, signal }: TraceSource,
   reducer: SpanReducer,
 ): Promise<[Forest, string[]]> {
-  const [traces, formats] = [new Map<string, Span[]>(), new Set<string>()];
+  const traces = new Map<string, Span[]>();
+  const formats = new Set<string>();
   const isSkipped = (file: string): boolean =>
     !paths.includes(file) && skipped.some((one) => resolve(one) === resolve(file));
   for (const file of paths.flatMap(traceFiles).filter((one) => !isSkipped(one))) {
@@ -93,7 +94,8 @@ async function readForest(
         const format = readSpans(where, record, (raw) => {
           if (raw.trace === "" || raw.id === "")
             throw new DataError(`${where}: every span must have a trace ID and a span ID`);
-          const [span, known] = [reducer.reduce(raw), traces.get(raw.trace)];
+          const span = reducer.reduce(raw);
+          const known = traces.get(raw.trace);
           if (known === undefined) traces.set(raw.trace, [span]);
           else known.push(span);
         });
@@ -169,7 +171,8 @@ function planAll(
     groups.map(([, { length }]) => length),
     budget,
   );
-  let [planned, tooDeep] = [0, 0];
+  let planned = 0;
+  let tooDeep = 0;
   const kept = groups.map(([, own]) =>
     own.flatMap((root, i): Plan[][] => {
       const fraction = Math.min(1, quota / own.length);
@@ -199,10 +202,12 @@ export async function readTraces(
   const { roots, spans, untimed, orphans, skewed, inferred, polls, visits } = forest;
   const merged = nameDatabases(forest.calls, facts, (host) => reducer.named(host));
   const planner = new Planner(where, forest, facts);
-  const [all, requests] = [byEndpoint(roots), requestsBehind(roots)];
+  const all = byEndpoint(roots);
+  const requests = requestsBehind(roots);
   const groups = all.map(([name, own]) => [name, evenlySampled(own)] as const);
   const { kept, planned, tooDeep } = planAll(groups, planner, (MAX_KEPT_SPANS * roots.length) / spans);
-  const [entries, edges] = [new Map<string, Record<string, EndpointInput>>(), new Map<string, TracedCall>()];
+  const entries = new Map<string, Record<string, EndpointInput>>();
+  const edges = new Map<string, TracedCall>();
   const endpoints = groups.flatMap(([name, own], i): TracedEndpoint[] => {
     if (kept[i].length === 0) return [];
     const [{ service }] = own;
@@ -279,15 +284,14 @@ function servicesOf(
     if (isClose && !facts.get(name)?.untraced) throw unknownName(where, "service", name, names);
   }
   const visitsOf = groupBy(visits, ({ service }) => service);
-  const [services, template]: [Record<string, ServiceInput>, Record<string, ServiceFacts>] = [{}, {}];
+  const services: Record<string, ServiceInput> = {};
+  const template: Record<string, ServiceFacts> = {};
   const unidentified: string[] = [];
   for (const name of names) {
     const { untraced = paths.get(name), roundTrip, pool, ...stated } = facts.get(name) ?? {};
-    const [isTraced, pools, endpoints] = [
-      planner.traced.has(name),
-      planner.pooling.has(name),
-      entries.get(name),
-    ];
+    const isTraced = planner.traced.has(name);
+    const pools = planner.pooling.has(name);
+    const endpoints = entries.get(name);
     const seen = new Set(visitsOf.get(name)?.map(({ instance }) => instance)).size;
     const guess = isTraced && stated.replicas === undefined ? { replicas: seen, guessed: ["replicas"] } : {};
     const isLimited = typeof stated.workers === "number" || stated.cores !== undefined;

@@ -64,7 +64,8 @@ export function roundTripsOf(
   facts: Facts,
 ): RoundTrips {
   const gaps = shortestGaps(calls);
-  const [limits, unknown] = [new Map<string, number>(), new Set<string>()];
+  const limits = new Map<string, number>();
+  const unknown = new Set<string>();
   const untraced = calls.filter(
     (call) => call.database !== "connect" && isLeaf(call) && !traced.has(call.peer),
   );

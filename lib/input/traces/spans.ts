@@ -77,7 +77,8 @@ const peerOf = ({ remote, tags }: RawSpan): string => remote ?? tag(tags, ...PEE
 
 /** Returns an RPC's `service/method`. Newer conventions put both into `rpc.method`. */
 function rpcOf({ tags }: RawSpan): string {
-  const [service, method] = [tag(tags, "rpc.service"), tag(tags, "rpc.method").replace(/^\/|^_OTHER$/, "")];
+  const service = tag(tags, "rpc.service");
+  const method = tag(tags, "rpc.method").replace(/^\/|^_OTHER$/, "");
   return service === "" || method === "" || method.includes("/") ? method : `${service}/${method}`;
 }
 

@@ -16,7 +16,8 @@ export interface TracedRate {
 export function tracedRate(starts: readonly number[]): TracedRate {
   const gaps = Float64Array.from(starts.slice(1), (start, i) => start - starts[i]).sort((a, b) => a - b);
   const certain = Math.max(TRAFFIC.least, TRAFFIC.fraction * gaps.length);
-  let [count, total] = [0, 0];
+  let count = 0;
+  let total = 0;
   for (const gap of gaps) {
     if (count >= certain && total > 0 && gap > Math.max(PAUSE.least, (PAUSE.factor * total) / count)) break;
     count++;

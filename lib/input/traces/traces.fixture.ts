@@ -32,7 +32,8 @@ function spansOf(traces: readonly Sketch[]) {
   const flat = (one: Sketch, trace: string, parent: string | undefined): Flat[] => {
     const id = (++next).toString(16).padStart(16, "a");
     const { name = "GET", ...tags } = one.tags;
-    const [start, duration] = [EPOCH_MICROS + Math.round(1000 * one.at), Math.round(1000 * one.ms)];
+    const start = EPOCH_MICROS + Math.round(1000 * one.at);
+    const duration = Math.round(1000 * one.ms);
     return [
       ...one.children.flatMap((child) => flat(child, trace, id)),
       { ...one, trace, id, parent, name, tags, start, duration },

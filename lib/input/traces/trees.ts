@@ -55,7 +55,8 @@ function adopt(parent: Span, child: Span): void {
 
 /** Links a trace's spans to their parents. Returns the spans that have none. */
 function link(spans: readonly Span[]): Span[] {
-  const [byId, shared] = [new Map<string, Span>(), new Map<string, Span>()];
+  const byId = new Map<string, Span>();
+  const shared = new Map<string, Span>();
   // In Zipkin, a server span may have the ID of its client span. Otherwise, equal IDs are parts or copies of a span.
   const rank = ({ kind, duration }: Span): number =>
     (kind === "server" ? 2 : 0) + (Number.isNaN(duration) ? 1 : 0);
@@ -69,7 +70,8 @@ function link(spans: readonly Span[]): Span[] {
   const tops: Span[] = [];
   for (const [id, server] of shared) adopt(byId.get(id) as Span, server);
   for (const span of byId.values()) {
-    const [client, server] = [byId.get(span.parent), shared.get(span.parent)];
+    const client = byId.get(span.parent);
+    const server = shared.get(span.parent);
     const isClients = client?.service === span.service && server?.service !== span.service;
     const parent = isClients ? client : (server ?? client);
     if (parent === undefined || parent === span) tops.push(span);

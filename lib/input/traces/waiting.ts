@@ -57,7 +57,10 @@ export function findCpuTimes<Item extends Timed>(
     const ends = Float64Array.from(served, endOf).sort((a, b) => a - b);
     // The CPU time that an item would have received by each start and end if it had always been running.
     const progress = new Map<number, number>();
-    let [started, ended, now, received] = [0, 0, starts[0], 0];
+    let started = 0;
+    let ended = 0;
+    let now = starts[0];
+    let received = 0;
     while (ended < ends.length) {
       const isStart = started < starts.length && starts[started] <= ends[ended];
       const next = isStart ? starts[started] : ends[ended];
@@ -102,7 +105,8 @@ function poolsOf({ visits, calls }: Forest, facts: Facts): Pool[] {
     const { pool, sockets, replicas = 1 } = facts.get(service) ?? {};
     if (pool === undefined && sockets === undefined) continue;
     for (const [to, own] of groupBy(visit.kind === "client" ? [visit] : callsOf(visit), targetOf)) {
-      const [route, [{ database }]] = [`${service}\n${to}`, own];
+      const route = `${service}\n${to}`;
+      const [{ database }] = own;
       const isPooled = database !== null && (database !== "cache" || !querying.has(service));
       const pooled = typeof pool === "object" ? pool[to] : isPooled ? pool : undefined;
       const size = pooled ?? (sockets?.[to] ?? 0) * (facts.get(to)?.replicas ?? 1);
@@ -119,7 +123,8 @@ function poolsOf({ visits, calls }: Forest, facts: Facts): Pool[] {
 function isCapped(calls: readonly Span[], size: number): boolean {
   // With one connection, parallel calls look like sequential ones.
   if (size < 2 || calls.length <= size) return false;
-  let [ends, filled]: [number[], number] = [[], 0];
+  let ends: number[] = [];
+  let filled: number = 0;
   for (const call of [...calls].sort((a, b) => a.start - b.start)) {
     ends = [...ends.filter((end) => end > call.start + blurOf(call.start)), endOf(call)];
     if (ends.length > size) return false;
@@ -199,7 +204,8 @@ export function networkTimes(
     visits.flatMap(({ service, start, waited }) => (waited > blurOf(start) ? service : [])),
   );
   const mayWait = (client: Span, server: Span): boolean => {
-    const [from, to] = [facts.get(client.service), facts.get(server.service)];
+    const from = facts.get(client.service);
+    const to = facts.get(server.service);
     if (typeof to?.workers === "number" && !waitsInside.has(server.service)) return true;
     return (from?.cores ?? from?.sockets?.[server.service] ?? to?.cores) !== undefined;
   };

@@ -80,7 +80,8 @@ function showLastExpression(compiler: typeof ts, text: string, source: ts.Source
   const last = source.statements.at(-1);
   if (last === undefined || !compiler.isExpressionStatement(last)) return text;
   const { expression } = last;
-  const [from, to] = [expression.getStart(source), expression.getEnd()];
+  const from = expression.getStart(source);
+  const to = expression.getEnd();
   return `${text.slice(0, from)}__tslab__.show(${text.slice(from, to)}\n)${text.slice(to)}`;
 }
 

@@ -155,10 +155,8 @@ export const protocolKnobs = (protocol: AnyProtocol): Knob[] =>
     const p = isCountSetting(protocol.name, key)
       ? { ...given, integer: true, min: Math.min(1, Number(given.default)) }
       : given;
-    const [knob, shape] = [
-      parameterKnob(preferredName(protocol.parameters, key), p),
-      profileOf(protocol).ownDefaults[key],
-    ];
+    const knob = parameterKnob(preferredName(protocol.parameters, key), p);
+    const shape = profileOf(protocol).ownDefaults[key];
     return described(knob && { ...knob, ...(shape && { shape }) }, p);
   });
 

@@ -60,7 +60,8 @@ export function exploreFigure(
     .filter(({ simulated, model }) => simulated.length + model.length > 0);
   if (series.length === 0) return "";
   const predicted = curves.flatMap((curve) => curve.points.flatMap(({ latency }) => latency ?? []));
-  const [lowest, highest] = [Math.min(...predicted), Math.max(...predicted)];
+  const lowest = Math.min(...predicted);
+  const highest = Math.max(...predicted);
   const isWide = variants.length > 1 && lowest > 0 && highest > LOG_RATIO * lowest;
   const limits = new Set(curves.map(({ limit }) => Number(limit.toPrecision(3))));
   const { axis } = state.system;

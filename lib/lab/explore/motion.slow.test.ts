@@ -51,7 +51,8 @@ test("a long log is cut to its last entries", () => {
 test("a crash does not affect earlier events, and another node becomes leader after it", () => {
   const state = readState("system=raft&nodes=5&place=europe");
   const at = 0.2;
-  const [whole, broken] = [motion(state, []), motion(state, [{ what: 0, at, until: null }])];
+  const whole = motion(state, []);
+  const broken = motion(state, [{ what: 0, at, until: null }]);
   const before = (trace: typeof whole): unknown[] =>
     trace.messages.filter(({ handled }) => handled !== null && handled < at);
   assert.ok(before(whole).length > 50);
@@ -62,7 +63,8 @@ test("a crash does not affect earlier events, and another node becomes leader af
 });
 
 test("a cut link drops all messages until a second click restores it", () => {
-  const [at, until] = [0.2, 0.3];
+  const at = 0.2;
+  const until = 0.3;
   const cut = toggleFault([], linkOf(2, 0), at);
   assert.deepEqual(cut, [{ what: [0, 2], at, until: null }]);
   assert.deepEqual(

@@ -32,7 +32,8 @@ const MAX_DETAILED_NODES = 16;
  * A system without an arrival rate is recorded for longer and longer, until the recording has this many
  * messages or lasts `MAX_SECONDS`.
  */
-const [ENOUGH_MESSAGES, MAX_SECONDS] = [200, 86_400];
+const ENOUGH_MESSAGES = 200;
+const MAX_SECONDS = 86_400;
 /** The largest mean number of operations in a recording without faults. */
 const MAX_OPERATIONS = 1000;
 

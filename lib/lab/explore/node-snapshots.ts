@@ -66,7 +66,8 @@ export function withSnapshots(
       snapshot(engine.self, engine.reached);
     }) as H;
   const watchTimers = (): void => {
-    const [set, clear] = [engine.setTimer.bind(engine), engine.clearTimer.bind(engine)];
+    const set = engine.setTimer.bind(engine);
+    const clear = engine.clearTimer.bind(engine);
     engine.setTimer = (name, delay, kind) => {
       set(name, delay, kind);
       timers[engine.self].set(name, { name, from: engine.reached, to: engine.reached + delay });

@@ -15,9 +15,11 @@ export function smoothCurve(xs: readonly number[], ys: readonly number[]): (x: n
   const secants = widths.map((width, i) => (ys[i + 1] - ys[i]) / width);
   const slopes = xs.map((_, i) => {
     if (i === 0 || i === last) return secants[i === 0 ? 0 : last - 1];
-    const [before, after] = [secants[i - 1], secants[i]];
+    const before = secants[i - 1];
+    const after = secants[i];
     if (before * after <= 0) return 0;
-    const [near, far] = [2 * widths[i] + widths[i - 1], widths[i] + 2 * widths[i - 1]];
+    const near = 2 * widths[i] + widths[i - 1];
+    const far = widths[i] + 2 * widths[i - 1];
     return (near + far) / (near / before + far / after);
   });
   return (x) => {

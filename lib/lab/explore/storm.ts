@@ -18,7 +18,10 @@ import type { ExploreState } from "./table.ts";
  * These times are in multiples of the mean service time, so that a run takes equally long to simulate for any
  * service time.
  */
-const [TIMEOUT, PAUSE_AT, PAUSE_LENGTH, RUN_LENGTH] = [10, 1000, 50, 4000];
+const TIMEOUT = 10;
+const PAUSE_AT = 1000;
+const PAUSE_LENGTH = 50;
+const RUN_LENGTH = 4000;
 /** The number of time buckets in the chart. */
 const BUCKETS = 80;
 const RECOVERY_CONDITION = "recoveredAfterPause";

@@ -160,7 +160,8 @@ export class Explored {
     const guess = this.guess();
     if (Number.isFinite(guess) && isSteady(0.995 * guess) && !isSteady(1.005 * guess)) return guess;
     if (isSteady(UNBOUNDED_RATE)) return Number.POSITIVE_INFINITY;
-    let [low, high] = [1e-3, UNBOUNDED_RATE];
+    let low = 1e-3;
+    let high = UNBOUNDED_RATE;
     while (high / low > 1.0002) {
       const middle = Math.sqrt(low * high);
       if (isSteady(middle)) low = middle;

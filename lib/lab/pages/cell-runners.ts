@@ -72,7 +72,8 @@ export function workerRunner(changed: () => Record<string, string>, listener: Ru
       if (worker === undefined || isStopped) return;
       isStopped = true;
       send({ stop: true });
-      const [old, finish] = [worker, end];
+      const old = worker;
+      const finish = end;
       setTimeout(() => {
         if (end !== finish || worker !== old || !isStopped) return;
         old.terminate();

@@ -48,7 +48,8 @@ export class Connection {
    * @param inputs returns the files behind the page's outputs, which a restarted server must watch again
    */
   follow(since: number, page?: string, inputs = this.#inputs): void {
-    [this.#page, this.#inputs] = [page, inputs];
+    this.#page = page;
+    this.#inputs = inputs;
     this.#since = since;
     if (this.#socket === undefined) this.#open();
     else if (this.#socket.readyState === WebSocket.OPEN) this.#catchUp();

@@ -5,7 +5,8 @@ import { element, keyboardScrollable } from "./dom.ts";
 
 const MAX_RESULTS = 20;
 /** Characters of context before and after the first match in a result's excerpt. */
-const [BEFORE, AFTER] = [60, 160];
+const BEFORE = 60;
+const AFTER = 160;
 /** Weight of the generated reference and the changelog, so that a guide on the same subject comes first. */
 const LOOKUP_WEIGHT = 0.4;
 

@@ -30,7 +30,8 @@ const statisticList = (): HTMLSelectElement =>
  * @param onSubmit called with the target when the user submits the form
  */
 export function sizingForm(onSubmit: (need: SizingTarget) => void): SizingForm {
-  const [rate, limit] = [field("need-rate", "900 1/s"), field("need-limit", "100 ms")];
+  const rate = field("need-rate", "900 1/s");
+  const limit = field("need-limit", "100 ms");
   const statistic = statisticList();
   const survives = element("input", { type: "checkbox", id: "need-survives" });
   const survivesLabel = element("label", { for: "need-survives" });
@@ -83,7 +84,8 @@ export function sizingForm(onSubmit: (need: SizingTarget) => void): SizingForm {
       survivesLabel.textContent = what === undefined ? "" : ` even with one ${what} down`;
       survives.hidden = what === undefined;
       if (need === null) return;
-      [rate.value, limit.value] = [`${need.rate} 1/s`, need.limit];
+      rate.value = `${need.rate} 1/s`;
+      limit.value = need.limit;
       statistic.value = need.isTail ? "p99" : "mean";
       survives.checked = need.survives;
     },

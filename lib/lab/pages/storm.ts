@@ -75,7 +75,8 @@ export class StormView {
     if (this.#next === undefined || this.#isBusy) return;
     this.#send ??= startWorker((answer) => this.#handleReply(answer));
     this.#send({ ask: "storm", id: 0, state: stateText(this.#next), width: widthOf(this.box) });
-    [this.#isBusy, this.#next] = [true, undefined];
+    this.#isBusy = true;
+    this.#next = undefined;
   }
 
   #handleReply(answer: Answer): void {

@@ -71,7 +71,8 @@ export class Guard {
   }
 
   #isToken(given: string): boolean {
-    const [a, b] = [Buffer.from(given), Buffer.from(this.#token)];
+    const a = Buffer.from(given);
+    const b = Buffer.from(this.#token);
     return a.length === b.length && timingSafeEqual(a, b);
   }
 }

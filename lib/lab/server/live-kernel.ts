@@ -237,7 +237,8 @@ export class LiveKernel {
   /** Sends the outputs that have changed. A cell can update a display of another cell, so all cells are checked. */
   #showChanges(except?: string): void {
     for (const [cell, execution] of this.#executions) {
-      const [now, before] = [execution.outputs.outputs, execution.shown?.outputs ?? []];
+      const now = execution.outputs.outputs;
+      const before = execution.shown?.outputs ?? [];
       const isSame = now.length === before.length && now.every((output, i) => output === before[i]);
       if (!isSame && cell !== except) this.#emit(this.#shownEvent(cell, execution));
     }
@@ -246,7 +247,8 @@ export class LiveKernel {
   /** Returns the event for a cell's present outputs, and remembers it for pages that catch up. */
   #shownEvent(cell: string, execution: Execution): ShownEvent {
     const outputs = [...execution.outputs.outputs];
-    const [isPartial, lasting] = [cell === this.#current, withoutProgress(outputs)];
+    const isPartial = cell === this.#current;
+    const lasting = withoutProgress(outputs);
     const { by } = this.#executions.get(this.#current ?? cell) ?? execution;
     const html = outputsHtml(isPartial ? outputs : lasting, lasting);
     const result = resultOf(execution.run, lasting);

@@ -68,7 +68,8 @@ test("a save keeps another tool's metadata, attachments, and spelling of numbers
     {"cell_type": "code", "id": "b", "metadata": {}, "source": "", "execution_count": 1,
     "outputs": [{"output_type": "display_data", "metadata": {}, "data": {"application/json": [7e-05]}}]}]`;
   writeFileSync(file, readFileSync(file, "utf8").replace("[]", cells));
-  const [expected, page] = [notebookText(readNotebook(file)), open(file)];
+  const expected = notebookText(readNotebook(file));
+  const page = open(file);
   page.save([]);
   page.save(page.cells);
   assert.equal(readFileSync(file, "utf8"), expected);
@@ -79,7 +80,8 @@ test("the mark follows the page, and outputs of other code are marked by default
   const file = create("old.ipynb", printing("a", "6 * 7", "42"), printing("b", "6 * 9", "42", "6 * 7"));
   const marks = (): unknown[] => open(file).cells.map(({ outOfDate }) => outOfDate);
   assert.deepEqual(marks(), [false, true]);
-  const [before, { cells, save }] = [readFileSync(file, "utf8"), open(file)];
+  const before = readFileSync(file, "utf8");
+  const { cells, save } = open(file);
   save(cells.map((cell) => ({ ...cell, outOfDate: true })));
   assert.deepEqual(marks(), [true, true]);
   save(cells);
@@ -94,7 +96,8 @@ test("an output of 20 MB is saved and read back", () => {
 
 test("a run goes into its page's recovery copy, marked if other code made it, and an app skips a cell that wrote", async (t) => {
   const file = create("ran.ipynb", { id: "a", type: "code", source: "1" });
-  const [before, copies] = [readFileSync(file, "utf8"), new RecoveryCopies(file)];
+  const before = readFileSync(file, "utf8");
+  const copies = new RecoveryCopies(file);
   const live = new LiveKernel(
     folder,
     () => {},

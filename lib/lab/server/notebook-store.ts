@@ -53,7 +53,8 @@ export function saveNotebook(file: string, notebook: Notebook, seen: string | nu
       `the file ${exists ? "has changed since this page read it" : "no longer exists"}`,
     );
   if (seen !== null && exists && isReadOnly(file)) throw new HttpError(409, "the file is read-only");
-  const [folder, name] = [dirname(file), basename(file)];
+  const folder = dirname(file);
+  const name = basename(file);
   try {
     const backup = seen === null && exists ? new OutputFolder(folder).keepCopy(name) : undefined;
     writeNotebook(file, notebook);

@@ -91,7 +91,8 @@ export class RecoveryCopies {
     const { notebook, seen } = this.read(page) ?? readBased(this.#file);
     // The copy may have been discarded, together with the cell.
     if (!notebook.cells.some((cell) => results.has(cell.id))) return;
-    let [isBelowMark, isBelowRun] = [false, false];
+    let isBelowMark = false;
+    let isBelowRun = false;
     const cells = notebook.cells.map((cell): Cell => {
       if (cell.cell_type !== "code") return cell;
       const result = results.get(cell.id);

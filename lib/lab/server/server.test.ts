@@ -294,7 +294,8 @@ test("a port in use or a missing folder gives a one-line error", async () => {
 test("each new notebook gets its own file, and opens", async () => {
   const create = async (): Promise<string> =>
     JSON.parse((await ask("/api/new", { method: "POST", body: {} })).text).path;
-  const [first, second] = [await create(), await create()];
+  const first = await create();
+  const second = await create();
   assert.notEqual(first, second);
   assert.match((await ask(`/api/notebook?path=${second}`)).text, /import { scenario, study }/);
 });

@@ -316,7 +316,8 @@ class Routes {
     const cells = viewOf(notebook, dirname(file));
     const inputs = new Set(cells.flatMap(({ result }) => Object.keys(result?.files ?? {})));
     const files = this.#notebooks.of(file).watchFiles([...inputs]);
-    const [head, isCopy] = [headOf(notebook), copy !== undefined];
+    const head = headOf(notebook);
+    const isCopy = copy !== undefined;
     return { seen, head, cells, files, isShipped: isShipped(file), isCopy, at: serverTime() };
   }
 

@@ -9,7 +9,8 @@ import { readState, variantsOf } from "../explore/table.ts";
 import type { StoryCard } from "../messages.ts";
 import { svgUrl } from "../server/notebook-list.ts";
 
-const [WIDTH, HEIGHT] = [440, 320];
+const WIDTH = 440;
+const HEIGHT = 320;
 
 /** Draws a story's main chart as SVG. */
 export function storyPicture(story: Story): string {

@@ -72,9 +72,12 @@ const MIN_USERS = 64;
 /** From this number on, the users double in each step. Below it, they quadruple. */
 const MANY_USERS = 1024;
 /** Ratios to the best throughput so far that count as a gain, as no loss, and as a collapse. */
-const [GAIN, TIE, COLLAPSE] = [1.015, 0.97, 0.6];
+const GAIN = 1.015;
+const TIE = 0.97;
+const COLLAPSE = 0.6;
 /** Utilizations at which a resource is the limit, and at which it leaves no doubt about the capacity. */
-const [BUSY, FULL] = [0.9, 0.97];
+const BUSY = 0.9;
+const FULL = 0.97;
 /** A run has collapsed if it needs this many times the events per request of the run before. */
 export const EVENT_GROWTH = 6;
 /** Number of events after which the runs with other seeds end. */
@@ -85,11 +88,13 @@ export const MIN_OPERATIONS = 3000;
 const SETTLED_ROUNDS = 100;
 /** Standard error of the capacity, relative to its mean, at which the runs end. */
 const STANDARD_ERROR = 0.004;
-const [MIN_RUNS, MAX_RUNS] = [5, 24];
+const MIN_RUNS = 5;
+const MAX_RUNS = 24;
 /** Relative excess of the mean rate of short runs over the true rate, above which they are lengthened. */
 const MAX_BIAS = 0.002;
 /** Number of stalls of each node that a run must span, and the most operations that it may take for that. */
-const [STALLS_PER_RUN, MAX_STALLED_OPERATIONS] = [20, 50_000];
+const STALLS_PER_RUN = 20;
+const MAX_STALLED_OPERATIONS = 50_000;
 /** Simulated seconds within which the first, short run must finish. */
 const FIRST_SECONDS = 1e5;
 /** Fraction of a protocol's cycle after which it is probed again. */
@@ -313,7 +318,8 @@ function withoutLockstep(subject: Subject, closed: Trial): Saturation {
     const result = attempt(subject, run, closed.result);
     return result && busiestIn(result) < 0.999 && keepsUp(result, closed.result) ? { run, result } : null;
   };
-  let [low, high] = [1.04, Number.POSITIVE_INFINITY];
+  let low = 1.04;
+  let high = Number.POSITIVE_INFINITY;
   let best = busiestIn(closed.result) < FULL ? sustained(low) : null;
   if (best === null) return saturationIn(closed);
   while (high / low > 1.025) {
@@ -324,7 +330,10 @@ function withoutLockstep(subject: Subject, closed: Trial): Saturation {
     // A system that rejects the extra requests keeps up with any rate.
     if (trial === null || trial.result.throughput < (COLLAPSE * factor * best.result.throughput) / low)
       high = factor;
-    else [low, best] = [factor, trial];
+    else {
+      low = factor;
+      best = trial;
+    }
   }
   return saturationIn(best);
 }

@@ -61,7 +61,8 @@ export function numericSetting(protocol: string, name: string): NumberParameter 
 /** Returns the distribution of a setting, or undefined if it may vary in a way that the setting does not state. */
 export function lawAt({ system, workload }: Case, name: string): Distribution | undefined {
   const { parameters = {}, isUserDefined } = findProtocol(system.protocol) ?? {};
-  const [key, dimension] = [storedKey(parameters, name), numericSetting(system.protocol, name)?.dimension];
+  const key = storedKey(parameters, name);
+  const dimension = numericSetting(system.protocol, name)?.dimension;
   if (dimension === undefined) return undefined;
   if (key in parameters)
     return (
@@ -174,7 +175,8 @@ export function contradictions(model: Bindable, at: Case, given: object): string
     const input = model.inputs?.[name];
     if (input === undefined || !("dimension" in input)) return [];
     if (settingTexts(at.system) === undefined && !(name in at.point)) return [];
-    const [value, simulated] = [numberIn(stated, input.dimension), boundValue(model, name, input, at)];
+    const value = numberIn(stated, input.dimension);
+    const simulated = boundValue(model, name, input, at);
     if (value === undefined || simulated === undefined || value === at.point[name]) return [];
     if (Math.abs(value - simulated) <= ROUNDING * simulated) return [];
     const text = (one: number): string => formatQuantity(one, input.dimension).replace(" 1/s", "/s");

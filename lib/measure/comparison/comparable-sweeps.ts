@@ -50,7 +50,8 @@ export function sweepCommand(protocol: string, { settings, faults, nodes, model 
   const words = [
     ...Object.entries(settings).map(([name, value]) => `${name}=${value}`),
     ...faults.flatMap((fault) => ["--fault", fault]),
-    ...["--over", `nodes=${nodes.join()}`],
+    "--over",
+    `nodes=${nodes.join()}`,
     ...(model === undefined ? [] : ["--model", model]),
   ];
   return `npx protolab sweep ${protocol} ${words.map((word) => (word.includes(" ") ? `"${word}"` : word)).join(" ")}`;

@@ -460,7 +460,8 @@ function answerOf(spec: CompareSpec, one: Case): Answer {
     ...(load !== undefined && !mayFillOthers(one, rate, load) && { [UTILIZATION]: load }),
   };
   const quantiles = map.flatMap(({ reference: { measure, statistic }, output }) => {
-    const [probability, general] = [quantileOfLabel(statistic), quantileOutput(measure)];
+    const probability = quantileOfLabel(statistic);
+    const general = quantileOutput(measure);
     if (probability === undefined || output in answer.outputs || !(general in answer.outputs)) return [];
     if (protocols !== undefined && answer.outputs.roughTail === 1) return [];
     return [[output, quantileAt(spec, one, measure, probability)]];

@@ -40,7 +40,8 @@ export function calledModel(text: string, { settings, metric }: Vocabulary): Com
     if (name === undefined) throw new UsageError(`${id}: each input must be NAME=VALUE, got ${show(item)}`);
     return [name, value];
   });
-  const [given, outputs] = [Object.fromEntries(pairs), Object.keys(model.outputs)];
+  const given = Object.fromEntries(pairs);
+  const outputs = Object.keys(model.outputs);
   checkNames(id, "input", Object.keys(given), Object.keys(model.inputs));
   checkNames(id, "output", stated === undefined ? [] : [stated], outputs);
   // An input whose value names a setting follows that setting through a sweep.
@@ -49,8 +50,9 @@ export function calledModel(text: string, { settings, metric }: Vocabulary): Com
   const open = Object.entries(model.inputs).filter(([name]) => !Object.hasOwn(given, name));
   const followed = pairs.flatMap(([name, value]) => (isSetting(value) ? [[value, model.inputs[name]]] : []));
   const { title, covers, ignores, predicts, fromSystem, latex } = model;
+  const described = { id, title, outputs: model.outputs, latex, isCall: true };
   return {
-    ...{ id, title, outputs: model.outputs, latex, isCall: true },
+    ...described,
     ...(covers ? { covers } : ignores && { ignores }),
     ...(fromSystem && { fromSystem }),
     ...((target ?? stated) === undefined

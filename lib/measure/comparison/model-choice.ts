@@ -89,7 +89,8 @@ export function specOf(
   protocols: readonly string[],
   metrics: readonly string[],
 ): CompareSpec {
-  const [outputs, tolerance] = [withImpliedMetrics(model), DEFAULT_TOLERANCE];
+  const outputs = withImpliedMetrics(model);
+  const tolerance = DEFAULT_TOLERANCE;
   const map = metrics
     .filter((metric) => metric in outputs)
     .map((metric) => ({ reference: readMetric("study", metric), output: outputs[metric], tolerance }));

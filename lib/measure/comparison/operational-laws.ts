@@ -23,7 +23,8 @@ const PRECISION = 1e-4;
 
 /** Returns the model's own capacity, or else the rate at which it becomes unstable, which may be Infinity. */
 export function stabilityLimit(open: OpenModel, precision = PRECISION): number {
-  let [low, high] = [0, Number.POSITIVE_INFINITY];
+  let low = 0;
+  let high = Number.POSITIVE_INFINITY;
   for (let rate = 100; high / low > 1 + precision; ) {
     const metrics = open(rate);
     if (metrics?.capacity !== undefined) return metrics.capacity;
@@ -104,18 +105,23 @@ export function closedLoopOf(
     return { ...Object.fromEntries(used), clientLatency: latency, commitLatency, throughput };
   };
   const shortest = Math.min(...sites.map(({ cycle }) => cycle - meanOf(think))) || sites[0].cycle;
-  let [low, high] = [0, 0];
+  let low = 0;
+  let high = 0;
   let found = stateAt(0);
   while (found === null) {
     if (high > UNLIMITED) throw new DomainError("the closed loop has no solution");
-    [low, high] = [high, 4 * high || shortest / 16];
+    low = high;
+    high = 4 * high || shortest / 16;
     found = stateAt(high);
   }
   while (high - low > 10 * PRECISION * (shortest + high)) {
     const middle = (low + high) / 2;
     const state = stateAt(middle);
     if (state === null) low = middle;
-    else [high, found] = [middle, state];
+    else {
+      high = middle;
+      found = state;
+    }
   }
   return found;
 }

@@ -32,7 +32,8 @@ function randomDelays({ system, workload }: Case): Distribution[] {
       1,
     );
     const host = clientGroupAt("study", system, "any", at, 1).replica;
-    const [site, node] = [sites.includes(at) ? sites.indexOf(at) : placement[host], placement[replica]];
+    const site = sites.includes(at) ? sites.indexOf(at) : placement[host];
+    const node = placement[replica];
     return roundTrip === null ? [] : { roundTrip, links: [oneWay[site][node], oneWay[node][site]] };
   });
   const [farthest] = trips.sort((a, b) => b.roundTrip - a.roundTrip);

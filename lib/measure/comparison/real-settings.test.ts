@@ -251,7 +251,7 @@ slow("a disk whose time goes into bytes serves batches like a gated M/D/1 queue"
   for (let step = 0; step < 100; step++) {
     const next = shares.map(() => 0);
     for (const [n, share] of shares.entries())
-      for (let [k, p] = [0, Math.exp(-0.7 * n)]; k < next.length; p *= (0.7 * n) / ++k)
+      for (let k = 0, p = Math.exp(-0.7 * n); k < next.length; p *= (0.7 * n) / ++k)
         next[Math.max(1, k)] += share * p;
     shares = next;
   }

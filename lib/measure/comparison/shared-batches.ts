@@ -40,11 +40,13 @@ export function withSharedBatches(
   modelOf: (system: SystemSpec) => OpenModel,
 ): Metrics {
   const { batchMax, batchDelay } = system.settings as Readonly<Record<string, number>>;
-  const [open, away] = [modelOf(system), distributionFrom(think).mean];
+  const open = modelOf(system);
+  const away = distributionFrom(think).mean;
   const idle = open(IDLE_RATE) as Metrics;
   const perRequest =
     1 / stabilityLimit(modelOf({ ...system, settings: { ...system.settings, pipeline: 0 } }));
-  const [batch, groups] = [Math.min(users, batchMax), Math.max(1, Math.floor(users / batchMax))];
+  const batch = Math.min(users, batchMax);
+  const groups = Math.max(1, Math.floor(users / batchMax));
   const alone = away + latencyOf(idle) - (users >= batchMax ? batchDelay : 0) + (batch - 1) * perRequest;
   const asGroups: WorkloadSpec = { ...workload, arrivals: { process: "closed", clients: groups, think } };
   const writing = latencyOf(idle) - latencyOf(modelOf({ ...system, disk: null })(IDLE_RATE));
@@ -52,10 +54,8 @@ export function withSharedBatches(
     ? cycleWithSharedWrites(system, asGroups, alone, writing)
     : alone;
   const leftOver = 1 - (groups * batch) / users;
-  const [unloaded, capacity] = [
-    users / Math.min(round / (1 - leftOver), round + leftOver * batchDelay),
-    stabilityLimit(open),
-  ];
+  const unloaded = users / Math.min(round / (1 - leftOver), round + leftOver * batchDelay);
+  const capacity = stabilityLimit(open);
   if (groups > 1 && Math.abs(Math.log(unloaded / capacity)) < Math.log(NEAR_SATURATION))
     throw new DomainError("no model covers users who fill several batches at a leader that just saturates");
   const throughput = Math.min(unloaded, capacity);

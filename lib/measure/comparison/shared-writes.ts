@@ -35,7 +35,8 @@ export function cycleWithSharedWrites(
 ): number {
   if (disk === null || arrivals.process !== "closed") return cycle;
   const [fsync, think] = [disk.fsync, arrivals.think].map(distributionFrom);
-  const [disks, turns] = [Math.round(writing / fsync.mean), Math.ceil(cycle / fsync.mean)];
+  const disks = Math.round(writing / fsync.mean);
+  const turns = Math.ceil(cycle / fsync.mean);
   // Over a longer absence, random times break up the groups.
   const staysTogether = turns <= disks + 1 || fsync.variance + think.variance === 0;
   if (!(disks > 0) || !staysTogether || arrivals.clients < turns) return cycle;

@@ -115,7 +115,8 @@ function regionRates(
     if (!known.includes(regionOf[site])) throw unknownName(WHERE, "region", regionOf[site], known);
   }
   return (fromSite, toSite) => {
-    const [from, to] = [regionOf[fromSite], regionOf[toSite]];
+    const from = regionOf[fromSite];
+    const to = regionOf[toSite];
     const row = table.find(
       (one) =>
         `${one.cloud}/${one.from}` === from &&

@@ -44,7 +44,8 @@ export const pricedMachines = (system: SystemSpec): number =>
 
 /** Counts the billable machines of each role. */
 export function billedRoles(system: SystemSpec): Map<string, number> {
-  const [{ role }, unbilled] = [protocolNamed(system.protocol), new Set(unbilledNodes(system))];
+  const { role } = protocolNamed(system.protocol);
+  const unbilled = new Set(unbilledNodes(system));
   const counts = new Map<string, number>();
   for (const node of system.network.placement.keys()) {
     const name = role?.(node, system.settings) ?? "node";

@@ -38,7 +38,8 @@ export const tersely = (warning: Warning): Warning => ({
 
 /** Returns one clause for the warnings of one code, or undefined if each needs its own. */
 export function clauseOf(warnings: readonly Warning[]): string | undefined {
-  const [{ message }, { span: ofRange, separate }] = [warnings[0], declared(warnings[0])];
+  const { message } = warnings[0];
+  const { span: ofRange, separate } = declared(warnings[0]);
   const fractions = warnings.flatMap(({ fraction }) => fraction ?? []);
   const ends = [Math.min(...fractions), Math.max(...fractions)];
   const span = (): string =>
@@ -53,7 +54,8 @@ export function clauseOf(warnings: readonly Warning[]): string | undefined {
 /** Returns a warning as a caption states it, without advice if its cause has such a form. */
 export function briefly(warning: Warning): Warning {
   const { caption, text } = declared(warning);
-  const [finding, { message }] = [warning.finding ?? (caption && text), warning.at ?? warning];
+  const finding = warning.finding ?? (caption && text);
+  const { message } = warning.at ?? warning;
   return finding === undefined ? warning : { ...warning, message: warning.message.replace(message, finding) };
 }
 

@@ -51,7 +51,8 @@ const secondsOf = ({ seconds, summaries, wholes = summaries }: Evidence): number
 
 export function unrepresentedCycles(e: Evidence): Warning[] {
   const { system, workload, measures, operations, summaries } = e;
-  const [loads, seconds] = [summaries.flatMap(({ load }) => load ?? []), secondsOf(e)];
+  const loads = summaries.flatMap(({ load }) => load ?? []);
+  const seconds = secondsOf(e);
   if (loads.length === 0 || momentsAmong(measures).length > 0) return [];
   // A changing load has no steady state, so its result describes the given schedule or trace alone.
   const cycles = cyclesOf(system, workload).filter(

@@ -20,7 +20,8 @@ const split = {
     { at: "node 2", share: 0.75 },
   ],
 } as const;
-const [random, even] = [workload.poisson(100), workload.deterministic(100)];
+const random = workload.poisson(100);
+const even = workload.deterministic(100);
 
 test("the offered load is split among the clients' nodes, and exists only at a constant rate", () => {
   assert.deepEqual(offeredLoad(PLAIN, workload.poisson(100, { ...split, keys: 4, reads: 0.5, payload: 8 })), {

@@ -62,7 +62,11 @@ export const UNDIAGNOSED: Diagnosis = {
   isAtCapacity: false,
   unfinished: {},
   warnings: [],
-  ...{ trials: [], isolated: [], unbounded: [], missesEvents: false, hidesStarvation: false },
+  trials: [],
+  isolated: [],
+  unbounded: [],
+  missesEvents: false,
+  hidesStarvation: false,
 };
 
 /**
@@ -88,7 +92,8 @@ export function diagnosisOf(e: Evidence): Diagnosis {
   const { system, workload, measures, resources, summaries } = e;
   const steadiness = stateOf(e);
   const { state, reason } = steadiness;
-  const [code, isUnstable] = [STATE_CODES[state], state === "unstable"];
+  const code = STATE_CODES[state];
+  const isUnstable = state === "unstable";
   const missed = STREAMS.includes(e.regime) ? [...findingsOf(missedFault, e), ...unrepresentedCycles(e)] : [];
   const unfinished = e.observed.filter(({ pending }) => pending > 0);
   return {

@@ -93,7 +93,12 @@ function flowOf({ summaries, wholes = summaries, workload, duration }: Runs, lat
     ? offered > 0
     : inFlight > 2 * lasting || (!areWaiting && backlogs.some((jobs) => jobs > lasting));
   return {
-    ...{ latency, seconds, served, rate, isOpen, users: isOpen ? Number.POSITIVE_INFINITY : lasting },
+    latency,
+    seconds,
+    served,
+    rate,
+    isOpen,
+    users: isOpen ? Number.POSITIVE_INFINITY : lasting,
     from: average(loads.map(({ from }) => from)),
     end: Math.max(0, ...loads.map(({ to }) => to)),
     excess: average(latency.samples.map(({ mean, min }) => mean - Number(min))),
@@ -109,7 +114,8 @@ export function evidenceOf(runs: Runs, limit: string | null = null): Evidence {
   const [latency] = hasClients(workload)
     ? [ofClients]
     : [...main.filter(({ isElapsed }) => isElapsed), ...waits, ofClients];
-  const [flow, times] = [flowOf(runs, latency), [latency, ...main]];
+  const flow = flowOf(runs, latency);
+  const times = [latency, ...main];
   const slow = observedCycle(
     wholes.map((run) => run.slowWait),
     flow.seconds / MANY_PERIODS,
@@ -118,7 +124,8 @@ export function evidenceOf(runs: Runs, limit: string | null = null): Evidence {
   const regime = regimeOf({ ...runs, limit, end: flow.end, hasSlowWait: Number(slow?.period) < flow.end });
   const resources = measuredResources(runs, flow);
   const overloaded = resources.find(({ isOverloaded }) => isOverloaded);
-  const [counts, demands] = [countRequests(summaries), demandsOf(system, workload)];
+  const counts = countRequests(summaries);
+  const demands = demandsOf(system, workload);
   const meanOf = (name: string): number => average(summaries.map(({ own }) => own[name] || 0));
   const lostWork = lostWorkOf(system, meanOf);
   const rejections = reported
@@ -129,20 +136,18 @@ export function evidenceOf(runs: Runs, limit: string | null = null): Evidence {
   );
   const bounded = [...demands, ...resources.map((one) => ({ ...one, utilization: one.utilization.mean }))];
   return {
-    ...{
-      ...runs,
-      ...flow,
-      regime,
-      limit,
-      times,
-      reported,
-      counts,
-      slow,
-      resources,
-      overloaded,
-      demands,
-      lostWork,
-    },
+    ...runs,
+    ...flow,
+    regime,
+    limit,
+    times,
+    reported,
+    counts,
+    slow,
+    resources,
+    overloaded,
+    demands,
+    lostWork,
     // For exponential times, the decisive ones are twice as long as the mean.
     visits: Math.min(1, ...times.map(({ mean, decisive }) => (2 * mean) / decisive).filter((one) => one > 0)),
     losses: trendOf(

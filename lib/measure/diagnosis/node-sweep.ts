@@ -28,7 +28,8 @@ const RECEIVING = 0.01;
 /** The settings with which protocols divide their data. The warning only quotes them. */
 const SPREADING_SETTINGS = ["brokers", "servers", "partitions", "shards", "groups", "chains"];
 /** Change in the clients' mean round trip to the first node that matters: in seconds, and as a fraction. */
-export const [NOTABLE_DISTANCE, NOTABLE_SHIFT] = [1e-3, 0.05];
+export const NOTABLE_DISTANCE = 1e-3;
+export const NOTABLE_SHIFT = 0.05;
 
 const nodesOf = ({ system }: Size): number => system.network.placement.length;
 const pointOf = ({ parameter, value }: Size): string => `${parameter}=${value}`;
@@ -120,7 +121,8 @@ function countedMasters({ name, parameter, value, system }: Size): Warning | und
 export function sweptSizeWarnings(sizes: readonly Size[], isExplained: boolean, isAlone: boolean): Warning[] {
   const sorted = sizes.filter(({ workload }) => hasClients(workload)).sort((a, b) => nodesOf(a) - nodesOf(b));
   if (new Set(sorted.map(nodesOf)).size < 2) return [];
-  const [small, large] = [sorted[0], sorted[sorted.length - 1]];
+  const small = sorted[0];
+  const large = sorted[sorted.length - 1];
   const found =
     movedClients(small, large) ??
     (isExplained && !isAlone ? undefined : unusedNodes(small, large, isExplained)) ??

@@ -9,7 +9,9 @@ const pool = simulation("pool", { rate: "80000/s", keptIn: ["resources", "array"
   const freeAt: number[] = Array(100).fill(0);
   const servers = sim.settings.keptIn === "array" ? [] : freeAt.map((_, i) => sim.resource(`server${i}`));
   sim.arrivals(function* () {
-    const [start, at, work] = [sim.now, sim.random.integer(100), sim.random.exponential(0.001)];
+    const start = sim.now;
+    const at = sim.random.integer(100);
+    const work = sim.random.exponential(0.001);
     freeAt[at] = Math.max(freeAt[at], start) + work;
     yield* servers[at]?.use(work) ?? sim.sleep(freeAt[at] - start);
     sim.record("response", sim.now - start);

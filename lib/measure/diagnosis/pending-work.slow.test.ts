@@ -117,7 +117,8 @@ test("idle workers, withdrawn timeouts, and deadlines that nobody awaits change 
 
 test("runs cover the work that follows a long timeout", async () => {
   const flushes = simulation("flushes", { rate: "100/s" }, (sim) => {
-    const [disk, force] = [sim.resource("disk"), sim.channel("force")];
+    const disk = sim.resource("disk");
+    const force = sim.channel("force");
     sim.spawn(function* () {
       for (;;) {
         yield* sim.within(590, force.take());

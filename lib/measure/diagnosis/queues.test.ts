@@ -24,7 +24,8 @@ import type { Runs } from "./state.ts";
 
 /** Gives the runs the times that their numbers of requests take at 80 per second. */
 function timed(given: Runs): Runs {
-  const [from, to] = [given.warmUp / 80, (given.warmUp + given.operations) / 80];
+  const from = given.warmUp / 80;
+  const to = (given.warmUp + given.operations) / 80;
   return {
     ...given,
     summaries: given.summaries.map((one) => ({ ...one, load: one.load ? { ...one.load, from, to } : null })),

@@ -82,7 +82,8 @@ const sourcesOf = (shown: ShownStatistic): ShownStatistic[] =>
 
 /** Whether a warning concerns one of the metrics. A warning about a latency applies to every duration. */
 export function concerns(warning: Warning, shown: readonly ShownStatistic[]): boolean {
-  const [{ metrics }, { scope }] = [warning, declared(warning)];
+  const { metrics } = warning;
+  const { scope } = declared(warning);
   const isOfLatency = LATENCY_NAMES.some((name) => metrics?.includes(name));
   const isNamed = (one: ShownStatistic): boolean =>
     (metrics?.includes(one.measure) ?? true) || (isOfLatency && isTime(one));

@@ -97,13 +97,21 @@ export function measuredResources(
       );
       const unit = jobsPerUnit(name, runs.system, rate || 1);
       const jobs = uses.map((use) => use.backlog.map((waiting) => unit * waiting));
-      const [backlog, isFull] = [trendOf(jobs, level), utilization.mean >= FULL];
+      const backlog = trendOf(jobs, level);
+      const isFull = utilization.mean >= FULL;
       const isGrowing = grows(backlog, least * backlog.first);
       const pools = uses.flatMap(({ pool }) => pool ?? []);
       const mean = (of: keyof Pool): number => Moments.of(pools.map((pool) => pool[of])).mean;
       return {
         resource: nameOf(uses, summaries),
-        ...{ name, role, utilization, batches, layers, isBounded, backlog, isFull },
+        name,
+        role,
+        utilization,
+        batches,
+        layers,
+        isBounded,
+        backlog,
+        isFull,
         isSoftware: !MACHINE_RESOURCES.includes(name),
         arrived: average(uses.map(({ arrived = Infinity }) => arrived)),
         spread: Moments.of(jobs.flat()).standardDeviation,

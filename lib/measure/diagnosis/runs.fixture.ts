@@ -190,7 +190,11 @@ export const pool = (utilization: number, more: Partial<MeasuredResource> = {}):
   batches: false,
   layers: 0,
   isSoftware: true,
-  ...{ isBounded: false, isOverloaded: false, isFull: utilization >= FULL, spread: 0, arrived: Infinity },
+  isBounded: false,
+  isOverloaded: false,
+  isFull: utilization >= FULL,
+  spread: 0,
+  arrived: Infinity,
   backlog: trendOf([GROWING, GROWING], 0.95),
   ...more,
 });

@@ -17,7 +17,8 @@ export function spanText(low: number, high: number, dimension: Dimension): strin
     const steps = round(Number((value / step).toPrecision(12)));
     return formatQuantity(steps * step, dimension, Math.max(3, String(Math.abs(steps)).length));
   };
-  const [from, to] = [rounded(low, Math.floor), rounded(high, Math.ceil)];
+  const from = rounded(low, Math.floor);
+  const to = rounded(high, Math.ceil);
   if (from === to) return from;
   const [number, unit] = from.split(" ");
   return unit !== undefined && to.endsWith(` ${unit}`) ? `${number} to ${to}` : `${from} to ${to}`;

@@ -72,9 +72,13 @@ test("a lock is also busy while its holder's client has timed out", () => {
 });
 
 slow("a lock's utilization matches a queue that drops the requests that time out while they wait", () => {
-  const [rate, service, timeout] = [35, 0.02153, 0.04];
+  const rate = 35;
+  const service = 0.02153;
+  const timeout = 0.04;
   const random = randomStreams(1).stream("arrivals");
-  let [now, free, busy] = [0, 0, 0];
+  let now = 0;
+  let free = 0;
+  let busy = 0;
   for (let i = 0; i < 100_000; i++) {
     now -= Math.log(1 - random.uniform()) / rate;
     if (free - now > timeout) continue;

@@ -19,7 +19,8 @@ const QUIET: Omit<RunOptions, "seed"> = { histories: false, workers: 1, progress
 
 async function assertCovers(system: SystemSpec, rate: number, truth: number): Promise<void> {
   const one = study({ system, workload: workload.poisson(rate) });
-  let [covered, short] = [0, 0];
+  let covered = 0;
+  let short = 0;
   for (let seed = 1; seed <= SEEDS; seed++) {
     const [{ measures, operations }] = (await one.run({ ...QUIET, seed, minOperations: 500 })).rows;
     const { low, high } = measures.clientLatency ?? assert.fail(`seed ${seed}`);

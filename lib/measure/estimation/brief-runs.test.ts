@@ -27,7 +27,8 @@ thorough(
   "short runs suffice at light load, and their confidence intervals cover the Pollaczek–Khinchine mean",
   async () => {
     const loads = [0.1, 0.3];
-    const [SEEDS, covered] = [60, loads.map(() => 0)];
+    const SEEDS = 60;
+    const covered = loads.map(() => 0);
     for (let seed = 1; seed <= SEEDS; seed++) {
       const { rows } = await queue.sweep({ load: loads }).run({ ...BRIEF, seed });
       for (const [i, { point, measures, operations, precisionReached }] of rows.entries()) {
@@ -44,10 +45,8 @@ thorough(
 
 slow("heavy load, overload, and quantiles fall back to full-length runs with unchanged results", async () => {
   const sweep = queue.sweep({ load: [0.8, 0.95, 1.3] });
-  const [plain, brief] = [
-    await sweep.run({ ...BRIEF, minOperations: 5000, seed: 3 }),
-    await sweep.run({ ...BRIEF, seed: 3 }),
-  ];
+  const plain = await sweep.run({ ...BRIEF, minOperations: 5000, seed: 3 });
+  const brief = await sweep.run({ ...BRIEF, seed: 3 });
   assert.deepEqual(
     brief.rows.map(({ state }) => state),
     ["steady", "steady", "unstable"],

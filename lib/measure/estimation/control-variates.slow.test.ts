@@ -76,7 +76,8 @@ test("control variates change nothing if network delay dominates or arrivals are
     workload: workload.deterministic(1000),
   });
   for (const each of [idle, paced]) {
-    const [plain, controlled] = [await each.run(RUN), await each.run({ ...RUN, controlVariate: true })];
+    const plain = await each.run(RUN);
+    const controlled = await each.run({ ...RUN, controlVariate: true });
     assert.equal(JSON.stringify(controlled.rows), JSON.stringify(plain.rows));
     assert.doesNotMatch(String(controlled.table()), /control variate/);
   }

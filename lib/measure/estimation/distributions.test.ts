@@ -24,11 +24,13 @@ for (const [name, [quantile, allowed]] of Object.entries(SHAPES))
         return { own: { size: 0 }, latencies: recorder.latencies, ...recorder.observations };
       });
       const { size, ...others } = distributionsOf(summaries as never);
-      const [sorted, steps] = [runs.flat().sort((a, b) => a - b), stepsOf(size)];
+      const sorted = runs.flat().sort((a, b) => a - b);
+      const steps = stepsOf(size);
       assert.deepEqual([size.count, size.min, size.max, others], [3 * length, sorted[0], sorted.at(-1), {}]);
       assert.ok(size.steps.length < 700);
       for (const [i, { x, p }] of steps.entries()) {
-        const [exact, before] = [sorted[Math.round(p * size.count) - 1], steps[i - 1]?.p ?? 0];
+        const exact = sorted[Math.round(p * size.count) - 1];
+        const before = steps[i - 1]?.p ?? 0;
         assert.ok(Math.abs(x - exact) <= allowed(exact), `${x} is not ${exact}`);
         assert.ok(p - before <= Math.min(0.005, 0.3 * (1 - p)) + 1.01 / size.count, `a gap before ${p}`);
       }

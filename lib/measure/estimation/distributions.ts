@@ -10,7 +10,8 @@ function ofSamples(samples: readonly LatencySample[]): CompactDistribution {
   const counts = SignedCounts.merged(samples.map(countsOf));
   const isNarrow = samples.every(({ clusters }) => clusters);
   const clusters = isNarrow ? samples.flatMap((one) => one.clusters ?? []).sort(([a], [b]) => a - b) : [];
-  let [next, below] = [0, 0];
+  let next = 0;
+  let below = 0;
   return compactDistribution(counts.count, (rank) => {
     // Half a rank less keeps rounding from selecting the next value.
     const { low, high } = counts.quantileBounds((rank - 0.5) / counts.count);

@@ -229,7 +229,8 @@ function ownInterval(summaries: readonly RunSummary[], name: string, level: numb
       most,
     ).interval;
   // One value has no spread, so report a relative half-width of 100%.
-  const [mean, halfWidth] = [values[0], Math.abs(values[0])];
+  const mean = values[0];
+  const halfWidth = Math.abs(values[0]);
   return { mean, low: mean - halfWidth, high: mean + halfWidth, halfWidth, level, n: 1 };
 }
 

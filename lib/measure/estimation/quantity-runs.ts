@@ -18,7 +18,8 @@ export function withQuantities(run: RunSummary, all: QuantityInfos): RunSummary 
     ([name, { kind }]) => run.quantities?.[name]?.kind !== kind || Number.isNaN(run.own[name]),
   );
   if (missing.length === 0) return run;
-  const [own, tallies] = [{ ...run.own }, { ...run.tallies }];
+  const own = { ...run.own };
+  const tallies = { ...run.tallies };
   for (const [name, info] of missing) {
     const { kind, isShare = false } = info;
     const among = kind === "count" ? 1 : kind === "rate" ? (run.measuredSeconds ?? 0) : 0;

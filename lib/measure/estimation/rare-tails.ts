@@ -149,7 +149,8 @@ export function operationsToSee(delay: Delay, statistic: LatencyStatistic): numb
   if (!(mean > 0)) return 0;
   const whole = quantile === undefined ? Math.max(mean, value) : 1 - quantile;
   const slack = quantile === undefined ? precision : QUANTILE_SLACK;
-  let [missing, squares] = [0, 0];
+  let missing = 0;
+  let squares = 0;
   let rarest: number | undefined;
   for (const [i, { share, probability }] of tails.entries()) {
     missing += chance * share * costs[i];
@@ -285,7 +286,8 @@ export function operationsForTails(
 }
 
 /** The runs that a recovery time should get, and the events that they may take together. */
-const [RECOVERY_RUNS, RECOVERY_EVENTS] = [100, 1e7];
+const RECOVERY_RUNS = 100;
+const RECOVERY_EVENTS = 1e7;
 
 /**
  * Returns the number of runs needed to see the slow recoveries, such as those with a split vote. Their distribution is

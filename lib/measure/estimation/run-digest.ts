@@ -10,7 +10,11 @@ export const DIGEST_LENGTH = 5;
 export function runDigest({ isUserDefined }: AnyProtocol, run: RunResult, recorder: Recorder): string {
   const { cpu, egress, disk } = run.utilisation;
   const numbers = [
-    ...[run.seconds, run.messages.sent, sum(cpu), sum(egress), sum(disk)],
+    run.seconds,
+    run.messages.sent,
+    sum(cpu),
+    sum(egress),
+    sum(disk),
     ...recorder.counts,
     ...recorder.means,
     ...(isUserDefined ? Object.values(run.own) : []),

@@ -73,7 +73,8 @@ testCoverage(
 
 test("a late collapse under retries is found as often as without short runs", async (t) => {
   // A rare slow request starts a retry storm.
-  const [system, load] = [queue(RARELY_SLOW), workload.poisson(500, { retry: 0.015, timeout: 0.06 })];
+  const system = queue(RARELY_SLOW);
+  const load = workload.poisson(500, { retry: 0.015, timeout: 0.06 });
   let collapsed = 0;
   for (let seed = 1; seed <= 10; seed++) {
     const { state } = await rowOf(system, load, { seed, precision: 0.05, maxRuns: 6 });

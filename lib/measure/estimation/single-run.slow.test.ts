@@ -41,7 +41,9 @@ test("commit and client latencies are recorded separately once they first differ
   const differing: number[] = [];
   for (const load of [beside, mixed, workload.poisson(200, { clients: ["node 1"] })]) {
     const told = { commitLatency: [] as number[], clientLatency: [] as number[] };
-    const [seed, warmUp, operations] = [3, 20, 1000];
+    const seed = 3;
+    const warmUp = 20;
+    const operations = 1000;
     simulateRun(protocolNamed("multi-paxos"), system, load, {
       seed,
       warmUp,

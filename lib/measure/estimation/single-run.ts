@@ -241,7 +241,8 @@ function runMeasured(task: StudyTask, seed: number, index: number | undefined): 
   const hung =
     run.isCut && profileOf(protocol).hasUserHandlers && hungRequest(protocolOf(task), task, seed, run);
   const batches = run.batches?.map((batch, i): RunSummary => {
-    const [from, to] = [atBorders[i], atBorders[i + 1]];
+    const from = atBorders[i];
+    const to = atBorders[i + 1];
     const own = stretchOf(run, batch, parts[i]);
     const summary = summaryOf(
       task,

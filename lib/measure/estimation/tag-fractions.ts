@@ -10,7 +10,8 @@ export function withTagFractions({ system, workload }: StudyTask, run: RunSummar
     (label) => run.observed?.[groupMetric("clientLatency", label)]?.moments.count ?? 0,
   );
   const among = counts.reduce((sum, count) => sum + count, 0);
-  const [own, tallies] = [{ ...run.own }, { ...run.tallies }];
+  const own = { ...run.own };
+  const tallies = { ...run.tallies };
   for (const [i, events] of counts.entries()) {
     const name = groupMetric("fraction", labels[i]);
     own[name] = events / among;

@@ -37,7 +37,8 @@ export function tracedRun(
   const { system, workload, code } = task;
   const protocol = protocolOf(task);
   const files = code === undefined ? [ownProtocol(system.protocol)?.place?.file ?? "?"] : filesOfCode(code);
-  const [sites, found] = [new Memo<Site>(1000), {} as ReturnType<typeof tracedRun>];
+  const sites = new Memo<Site>(1000);
+  const found = {} as ReturnType<typeof tracedRun>;
   const locate = (error: Error): Site =>
     withStacks(task, () => sites.get(String(error.stack), () => siteIn(protocol, error, files)));
   const prepare: Parameters<typeof simulateWith>[0] = (engine) => {

@@ -52,7 +52,8 @@ function causeOf(task: TrialsTask): string | null {
   }
   if (Math.abs(change) <= NOTABLE) return null;
   const [[ideal, tcp]] = pairs;
-  const [framed, windowed] = [latency(headers), latency({ ...headers, linkSharing, transport: "tcp" })];
+  const framed = latency(headers);
+  const windowed = latency({ ...headers, linkSharing, transport: "tcp" });
   const effects = [
     [tcp - windowed, "connections share a link instead of taking turns (linkSharing)"],
     [framed - ideal, "packets have headers (framing)"],
@@ -67,7 +68,8 @@ function trialLatency(
   system: SystemSpec,
   seed: number,
 ): Record<"latency" | "perRequest", number> | null {
-  let [sum, count] = [0, 0];
+  let sum = 0;
+  let count = 0;
   try {
     const { throughput } = simulateRun(protocolOf(task), system, task.workload, {
       maxEvents: TRIAL_EVENTS,

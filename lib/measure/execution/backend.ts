@@ -22,8 +22,10 @@ export async function openRunner(
   options: Pick<JobOptions, "workers" | "on" | "journal" | "warn">,
   job: Job,
 ): Promise<Runner> {
-  const [{ warn }, { work, isShort }] = [options, job];
-  const [workers, on] = [readWorkers(where, options.workers), readOn(where, options)];
+  const { warn } = options;
+  const { work, isShort } = job;
+  const workers = readWorkers(where, options.workers);
+  const on = readOn(where, options);
   const { codes, portable, journal } = protocolCodes(work.where, job.protocols, {
     journal: readJournal(where, options),
     warn,

@@ -14,9 +14,19 @@ const rowOf = async (system: string, settings: Settings) =>
 function runOf(name: string, settings: Settings, more: Partial<StudyTask>): RunSummary {
   const described = study(scenario(name, settings));
   const task: StudyTask = {
-    ...{ kind: "measure", point: "", first: 0, seeds: [1], warmUp: 200, operations: 2000 },
-    ...{ attribution: false, histories: true, maxEvents: 1e7, maxSeconds: null },
-    ...{ system: described.systemAt({}), workload: described.workloadAt({}), ...more },
+    kind: "measure",
+    point: "",
+    first: 0,
+    seeds: [1],
+    warmUp: 200,
+    operations: 2000,
+    attribution: false,
+    histories: true,
+    maxEvents: 1e7,
+    maxSeconds: null,
+    system: described.systemAt({}),
+    workload: described.workloadAt({}),
+    ...more,
   };
   const outcome = runSeed(task, 1);
   assert.ok(outcome.is === "done");
@@ -69,7 +79,8 @@ test("two runs have five batches each, and the same bytes on two workers", async
   ).sweep({
     users: [6, 30],
   });
-  const [one, two] = [await sweep.run(QUIET), await sweep.run({ ...QUIET, workers: 2 })];
+  const one = await sweep.run(QUIET);
+  const two = await sweep.run({ ...QUIET, workers: 2 });
   assert.deepEqual(one.rows, two.rows);
   assert.deepEqual([one.rows[0].replications, one.rows[0].batches], [2, 10]);
   assert.equal(one.rows[0].measures["clientLatency(zone a)"]?.n, 10);
@@ -85,8 +96,12 @@ test("the charts and tables of a study work with one run", async () => {
   const timeline = (await study(crash).run(QUIET)).timelinePlot({ runs: 1 });
   assert.match(timeline.caption, /Lines show one simulated run/);
   const charts = [
-    ...[result.plot(), result.comparisonPlot(), result.cdfPlot(), result.breakdownPlot()],
-    ...[timeline, result.tailPlot()],
+    result.plot(),
+    result.comparisonPlot(),
+    result.cdfPlot(),
+    result.breakdownPlot(),
+    timeline,
+    result.tailPlot(),
   ];
   for (const chart of charts) assert.doesNotMatch(JSON.stringify(chart), /NaN|\b1 runs/);
   assert.match(charts[0].caption, /over 10 batches of 1 run\b/);

@@ -37,7 +37,13 @@ export async function runInBatches(
   if (isSteady) await refuseIdle(plan, context, wholes);
   const relative = isSteady ? widestOf(summaries, context.measures, level) : Number.POSITIVE_INFINITY;
   return {
-    ...{ plan, warmUp, summaries, wholes, diagnosis, relative, control: null },
+    plan,
+    warmUp,
+    summaries,
+    wholes,
+    diagnosis,
+    relative,
+    control: null,
     precisionReached: relative <= precision,
     isCorrelated: areCorrelated(runs),
   };

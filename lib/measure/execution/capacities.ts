@@ -98,7 +98,12 @@ export function saturationOf(given: SystemSpec, stated: WorkloadSpec, isForLoad 
   const mayUseLaw = isForLoad && hasFixedDemand(given, stated);
   const code = currentCode(protocol.name);
   const task: CapacityTask = {
-    ...{ kind: "capacity", point: protocol.name, first: 0, seeds: [0], system, workload },
+    kind: "capacity",
+    point: protocol.name,
+    first: 0,
+    seeds: [0],
+    system,
+    workload,
     ...(mayUseLaw && { mayUseLaw }),
     ...(code !== undefined && { code }),
   };

@@ -122,7 +122,10 @@ function* probe(
     DIAGNOSIS.level,
   );
   return {
-    ...{ run, rate, capacity: mean * (1 - (stalled?.fraction ?? 0)), margin: halfWidth / mean },
+    run,
+    rate,
+    capacity: mean * (1 - (stalled?.fraction ?? 0)),
+    margin: halfWidth / mean,
     lead: leadOf(summaries),
     limit: limitIn({ load: summaries[0].load ?? null }),
     served,
@@ -183,7 +186,8 @@ function sustained(task: CapacityTask, found: Saturation, like: SaturatedRun): S
   const subject = { ...task, protocol: protocolOf(task) };
   const run = {
     ...longer(found.run, Math.ceil(MIN_OPERATIONS / found.run.operations)),
-    ...{ warmUp: like.warmUp + like.operations, maxSeconds: 100 * found.run.maxSeconds },
+    warmUp: like.warmUp + like.operations,
+    maxSeconds: 100 * found.run.maxSeconds,
   };
   const result = orElse([LimitError], null, () => runSaturated(subject.protocol, task.system, run, 0));
   // Users that are rejected at once spend a run on that.

@@ -32,7 +32,8 @@ import type { RunContext } from "./point-run.ts";
  */
 const TASK_OPERATIONS = 25_000;
 /** The same target in events. Before a run has shown its cost, a request counts as `EVENTS_PER_NODE` for each node. */
-const [TASK_EVENTS, EVENTS_PER_NODE] = [500_000, 4];
+const TASK_EVENTS = 500_000;
+const EVENTS_PER_NODE = 4;
 /** Number of pilot runs used to estimate the warm-up. */
 const WARM_UP_PILOTS = 5;
 interface Round {

@@ -31,7 +31,8 @@ export function stoppingInterval(
   reference: MeasureReference,
   allowed: number,
 ): Interval | undefined {
-  const [{ measure, statistic }, interval] = [reference, intervalOf(summaries, reference, level)];
+  const { measure, statistic } = reference;
+  const interval = intervalOf(summaries, reference, level);
   const isEarly = summaries.length < Math.min(TRUSTED_RUNS, allowed);
   const applies =
     regime === "constant" && statistic === "mean" && protocolNamed(system.protocol).isUserDefined;

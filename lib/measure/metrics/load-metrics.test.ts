@@ -29,7 +29,8 @@ slow("after a change of leader, the busiest node is one node", async () => {
     const raft = scenario("raft", { rate: 200, timeout: "1 s" }, [`crash node=leader at=${at}`]);
     const metrics = ["sentDataRate", ...nodes];
     const result = await study(raft).run({
-      ...{ ...RUN, operations: 2000 },
+      ...RUN,
+      operations: 2000,
       measure: metrics,
     });
     const [busiest, ...each] = metrics.map((name) =>
@@ -46,7 +47,8 @@ slow("a node that crashes keeps its work in the utilization, and its name", asyn
   const settings = { ...slowLeader, payload: "10 kB", rate: 200, timeout: "5 s", retry: "200 ms" };
   for (const when of ["at=1s", "at=3s", "at=2s lasts=1s", "at=3.2s lasts=0.5s"]) {
     const result = await study(scenario("raft", settings, [`crash node=0 ${when}`])).run({
-      ...{ ...RUN, operations: 800 },
+      ...RUN,
+      operations: 800,
       measure: ["utilization", "egressUtilisationMax"],
     });
     const { utilization, egressUtilisationMax } = result.rows[0].measures;
@@ -63,7 +65,10 @@ slow("a server's own count of its work survives its crash", async () => {
     const services = { web: { workers: 1, steps: [{ work: "1 ms" }] } };
     const settings = { services, hardware: "ideal", rtt: 0, rate: 500, timeout: "100 ms" };
     const { rows } = await study(scenario("services", () => settings, [`crash node=1 ${when}`])).run({
-      ...{ ...RUN, runs: 20, operations: 2000, warmUp: 0 },
+      ...RUN,
+      runs: 20,
+      operations: 2000,
+      warmUp: 0,
       measure: "utilization",
     });
     assertNear(rows[0].measures.utilization?.mean, 0.5 * up, 0.05);

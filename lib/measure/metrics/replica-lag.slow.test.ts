@@ -83,7 +83,8 @@ for (const { name } of sampled(logs, 4))
   test(`measuring the lag of ${name} changes no run, and a restart costs about the downtime`, async () => {
     const settings = { rate: 100, warmUp: 0, duration: "12 s", timeout: "2 s" };
     const subject = study(scenario(name, settings, ["crash node=2 at=5s lasts=1s"]));
-    const [plain, lagging] = [await subject.run(RUN), await subject.run({ ...RUN, measure })];
+    const plain = await subject.run(RUN);
+    const lagging = await subject.run({ ...RUN, measure });
     assert.equal(plain.rows[0].measures.replicaLag, undefined);
     assert.deepEqual(lagging.rows[0].kept?.digests, plain.rows[0].kept?.digests);
     assert.ok(lagIn(lagging)[1] < 3, String(lagIn(lagging)));

@@ -27,10 +27,8 @@ const quiet = { seed: 3, precision: 0.2, progress: false } as const;
 slow(
   "a study without a workload measures the protocol's conditions, regardless of the number of workers",
   async () => {
-    const [one, two] = [
-      await spreading.run({ ...quiet, workers: 1 }),
-      await spreading.run({ ...quiet, workers: 2 }),
-    ];
+    const one = await spreading.run({ ...quiet, workers: 1 });
+    const two = await spreading.run({ ...quiet, workers: 2 });
     assert.deepEqual(one.rows, two.rows);
     const [pair, many] = one.rows;
     // The first node contacts the second in the first round, which takes half a round trip.

@@ -40,7 +40,8 @@ export function readAnalysisOptions(
       ([key, value]) => value !== undefined && (SHARED_RUN_KEYS as string[]).includes(key),
     ),
   );
-  const [least, most] = [stated.minRuns ?? stated.minReplications, stated.maxRuns ?? stated.maxReplications];
+  const least = stated.minRuns ?? stated.minReplications;
+  const most = stated.maxRuns ?? stated.maxReplications;
   const settings = readRunOptions({
     ...usual,
     ...(least === undefined && { minRuns: Math.max(MIN_RUNS, Math.min(minRuns, Number(most) || minRuns)) }),

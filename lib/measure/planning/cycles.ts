@@ -20,7 +20,8 @@ export interface RunLengths {
 /** Number of requests that a run may always take to cover its cycles. */
 export const CHEAP_REQUESTS = 200_000;
 /** Upper limits for a small system: on the requests of a run, and on their product with the number of nodes. */
-const [MAX_REQUESTS, MAX_COST] = [2.5e6, 5e6];
+const MAX_REQUESTS = 2.5e6;
+const MAX_COST = 5e6;
 /** If a run spans this many periods, it does not matter that the last one is incomplete. */
 export const MANY_PERIODS = 20;
 /** Expected memoryless faults in a run. Five runs must see ten, also if they end a little early by chance. */

@@ -35,10 +35,8 @@ export function observedCycle(
     .filter((one): one is SlowWait => one !== undefined);
   const periods = waits.map(({ period }) => period);
   const error = Math.sqrt(average(periods.map((one) => (one / average(periods) - 1) ** 2)));
-  const [seconds, isRegular] = [
-    average(waits.map((one) => one.seconds)),
-    waits.length === runs.length && error < REGULAR,
-  ];
+  const seconds = average(waits.map((one) => one.seconds));
+  const isRegular = waits.length === runs.length && error < REGULAR;
   const period = isRegular ? average(periods) : seconds;
   const goesOn = isRegular || waits.some(({ isPending }) => isPending);
   return goesOn && period > shortest ? { ...waits[0], period, isRegular, error } : undefined;

@@ -195,7 +195,8 @@ export function withQuantities(
 export function replaceAxes(factors: readonly GridFactor[], axes: readonly GridFactor[]): GridFactor[] {
   const result = [...factors];
   for (const axis of axes) {
-    const [[name], [wanted]] = [axis.names, axis.values];
+    const [name] = axis.names;
+    const [wanted] = axis.values;
     const at = result.findIndex(({ names }) => names.includes(name));
     if (at < 0) result.push(axis);
     else if (result[at].names.length === 1) result[at] = axis;

@@ -49,14 +49,16 @@ async function noticesOf(t: TestContext, job: Job): Promise<{ notices: string[];
   const run = (given: Task) =>
     runSeeds(given, () => {
       for (let step = 1; step <= steps; step++) {
-        [now, firstStep] = [now + 1000 * (seconds / steps + firstStep), 0];
+        now = now + 1000 * (seconds / steps + firstStep);
+        firstStep = 0;
         const issued = (step / steps) * ((task.operations ?? 0) + (task.warmUp ?? 0));
         watchRun(300 * issued, (step / steps) * (task.span ?? 1), issued, inFlight);
       }
       return { is: "done", value: 0 };
     });
   const work: Work<Task, number> = { module: "m", name: "run", where: "test", run };
-  const [notices, begun] = [[] as string[], now];
+  const notices = [] as string[];
+  const begun = now;
   let after = Number.NaN;
   const announce = (notice: string): void => {
     notices.push(notice);
@@ -235,7 +237,8 @@ slow("a day, a search over days, and a derivation announce themselves", async (t
 test("a derivation is announced only if its steps add up to a minute", (t) => {
   t.mock.method(performance, "now", () => now);
   const noticedAfter = (behavior: "same" | "timed", idleSteps: number, seconds: number): number[] => {
-    const [begun, times] = [now, [] as number[]];
+    const begun = now;
+    const times = [] as number[];
     const ahead = deriveForecast("derive", () => times.push(Math.floor((now - begun) / 1000)));
     ahead.idle(behavior);
     for (let step = 0; step < idleSteps + 100; step++) {
@@ -254,7 +257,9 @@ test("a derivation is announced only if its steps add up to a minute", (t) => {
 slow("a sweep of many points is announced once, while its points are still being planned", async (t) => {
   t.mock.method(performance, "now", () => now);
   const sweep = async (points: number, stopsAtNotice: boolean): Promise<[string, number][]> => {
-    const [begun, notices, stop] = [now, [] as [string, number][], new AbortController()];
+    const begun = now;
+    const notices = [] as [string, number][];
+    const stop = new AbortController();
     const onProgress = ({ notice }: JobProgress): void => {
       if (notice !== undefined) notices.push([notice, Math.round((now - begun) / 1000)]);
       if (stopsAtNotice) stop.abort();
@@ -284,7 +289,11 @@ test("the notice names waiting users and timeout if a run with a fault goes far 
     slowCause({
       shape: { system, workload: { ...load, timeout }, operations: 300, warmUp: 50 },
       pulse: { id: 1, run: 0, seconds: 4, now: 40, events: 16 * issued, issued, idle: 0 },
-      ...{ seconds: 350, points: 1, runs: 5, runsDecidedBy: "runs", purpose: null },
+      seconds: 350,
+      points: 1,
+      runs: 5,
+      runsDecidedBy: "runs",
+      purpose: null,
     });
   assert.match(causeAt(80_000), /users who still wait for a reply.* 80,000 requests .* 350.*set timeout/);
   assert.match(causeAt(300), /lower operations/);

@@ -209,7 +209,8 @@ class Forecaster implements Forecast {
     const unseen = workers * (pulse === null || one.length === 1 ? one.length : 1);
     if (this.since !== null)
       this.speeds = [...this.speeds.slice(1 - INTERVALS), (this.work + unseen) / (now - this.since)];
-    [this.since, this.work] = [now, 0];
+    this.since = now;
+    this.work = 0;
     if (this.isTold || this.speeds.length < INTERVALS) return;
     // A run of unknown length takes at least as long as it has been running.
     const limit = one.length === 1 && pulse !== null ? workers / pulse.seconds : Number.POSITIVE_INFINITY;
@@ -299,7 +300,8 @@ export function planningForecast(
 ): <Result>(pass: Generator<void, Result>) => Generator<void, Result> {
   const { name, announce, points, passes } = planning;
   const begun = performance.now();
-  let [done, isTold] = [0, false];
+  let done = 0;
+  let isTold = false;
   let simulating: number | undefined;
   return function* (pass) {
     for (let step = pass.next(); ; step = pass.next()) {

@@ -82,7 +82,8 @@ const isMostlyIdle = (pulse: ProgressReport | null): boolean => pulse !== null &
  * @param idle the measured run's fraction of events between requests, whose cost falls as the rate rises
  */
 export function relativeCost(shape: RunShape, measured: RunShape, idle: number): number {
-  const [rate, measuredRate] = [rateOf(shape), rateOf(measured)];
+  const rate = rateOf(shape);
+  const measuredRate = rateOf(measured);
   const gaps = rate && measuredRate ? Math.min(1, measuredRate / rate) : 1;
   return (1 - idle + idle * gaps) * Math.min(1, nodesOf(shape) / nodesOf(measured)) ** 2;
 }

@@ -58,7 +58,8 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
   const slots = workers * Number(system.settings.slots);
   const traffic = new Traffic(clusterOf(where, system, workload));
   const overhead = firstNodes(workers).reduce((sum, i) => sum + traffic.call(0, i + 1, 1) / workers, launch);
-  const [tasks, taskTimes] = [stages.map((one) => one.tasks), stages.map((one) => meanOf(one.duration))];
+  const tasks = stages.map((one) => one.tasks);
+  const taskTimes = stages.map((one) => meanOf(one.duration));
   // A scheduler that checks for stragglers less often than a stage's tail lasts rarely shortens that tail.
   requireThat(
     where,

@@ -19,9 +19,13 @@ test("latency is the round trips without linger, adds half the linger at high ra
 });
 
 test("a batch holds the first request plus those that arrive within the linger time, up to the limit", () => {
-  const [rate, linger, limit] = [700, 0.01, 12];
+  const rate = 700;
+  const linger = 0.01;
+  const limit = 12;
   // Sum over the Poisson probabilities of k arrivals.
-  let [batch, chance, sum] = [0, Math.exp(-rate * linger), 0];
+  let batch = 0;
+  let chance = Math.exp(-rate * linger);
+  let sum = 0;
   for (let k = 0; k < limit - 1; k++) {
     batch += (1 + k) * chance;
     sum += chance;

@@ -56,7 +56,8 @@ function meanLatest(groups: readonly { readonly ends: readonly End[]; readonly s
     ends.map(([time, probability]) => ({ time, probability, group })),
   );
   const ended = groups.map(() => 0);
-  let [mean, before] = [0, 0];
+  let mean = 0;
+  let before = 0;
   for (const { time, probability, group } of steps.sort((a, b) => a.time - b.time)) {
     ended[group] += probability;
     const all = groups.reduce(

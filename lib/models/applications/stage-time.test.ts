@@ -10,8 +10,11 @@ const near = (ours: number, truth: number): void =>
   assert.ok(Math.abs(ours - truth) <= 1e-9 * Math.abs(truth), `${ours}, not ${truth}`);
 
 test("a single wave matches an enumeration of straggler outcomes", () => {
-  const [slowTasks, slowFactor, slowerThan] = [0.2, 4, 1.5];
-  let [both, alone] = [0, 0];
+  const slowTasks = 0.2;
+  const slowFactor = 4;
+  const slowerThan = 1.5;
+  let both = 0;
+  let alone = 0;
   // Each of the three tasks has a fast first attempt, a slow first attempt only, or two slow attempts.
   const kinds = [
     { chance: 0.8, both: 1, alone: 1 },
@@ -51,8 +54,10 @@ slow("stragglers in early waves delay the stage, which never beats its work boun
   near(models.stageTime({ ...given, slots: 1 }).stageTime, 3600);
   const random = randomStreams(1).stream("stages");
   for (let i = 0; i < cases(1000); i++) {
-    const [tasks, slots] = [Math.ceil(1e5 ** random.uniform()), Math.ceil(1e3 ** random.uniform())];
-    const [slowTasks, slowFactor] = [random.uniform() ** 3, 100 ** random.uniform()];
+    const tasks = Math.ceil(1e5 ** random.uniform());
+    const slots = Math.ceil(1e3 ** random.uniform());
+    const slowTasks = random.uniform() ** 3;
+    const slowFactor = 100 ** random.uniform();
     const stage = { tasks, slots, taskTime: 1, slowTasks, slowFactor };
     const { stageTime, stageTimeAlone } = models.stageTime(stage);
     const work = (tasks * (1 + slowTasks * (slowFactor - 1))) / slots;

@@ -81,7 +81,8 @@ function twoChoicesFactor(
     serviceTime: 1,
     servers: n,
   });
-  const [gain, stale] = [rho / (1 - rho) - waitingTime, rho * rho * lag];
+  const gain = rho / (1 - rho) - waitingTime;
+  const stale = rho * rho * lag;
   return (waitingTime + (gain * stale) / (gain + stale)) / (limitResponseTime - 1);
 }
 

@@ -61,7 +61,8 @@ export function classesOf(
   const classes = new Map<string, ServerClass>();
   let total = 0;
   for (let i = 0; i < servers; i++) {
-    const [speed, share] = [i < fastServers ? fastSpeed : 1, weights[i] ?? 1];
+    const speed = i < fastServers ? fastSpeed : 1;
+    const share = weights[i] ?? 1;
     const key = `${speed} ${share}`;
     classes.set(key, { speed, share, count: (classes.get(key)?.count ?? 0) + 1 });
     total += share;
@@ -76,7 +77,8 @@ const totalSpeed = (classes: readonly ServerClass[]): number =>
   sum(classes.map(({ count, speed }) => count * speed));
 
 /** With fewer servers, the mean field of d choices is too optimistic if this fraction of the requests waits. */
-const [FEW_SERVERS, OFTEN] = [8, 0.2];
+const FEW_SERVERS = 8;
+const OFTEN = 0.2;
 
 /** Returns the classes with the fractions of the requests that a policy gives them at a load per server. */
 export function followingLoad(
@@ -87,7 +89,8 @@ export function followingLoad(
   load: number,
 ): readonly ServerClass[] {
   if (isBlind(policy) || classes.length === 1) return classes;
-  const [servers, speed] = [serversIn(classes), totalSpeed(classes)];
+  const servers = serversIn(classes);
+  const speed = totalSpeed(classes);
   requireThat(
     "balancedLatency",
     classes.every(({ share }) => share === classes[0].share),
@@ -111,7 +114,9 @@ const overlapOf = (fanOut: number, servers: number): number => (fanOut - 1) / Ma
 /** Returns the mean queue length of an M/M/w/L queue whose arrival rate keeps `load` workers busy. */
 function boundedQueue(workers: number, limit: number, load: number): number {
   const meansAt = (offered: number): { busy: number; waiting: number } => {
-    let [busy, waiting, last] = [0, 0, 1];
+    let busy = 0;
+    let waiting = 0;
+    let last = 1;
     for (let k = 1; k <= limit && last > 1e-18; k++) {
       const odds = (last * offered) / Math.min(k, workers);
       last = odds / (1 + odds);
@@ -120,7 +125,8 @@ function boundedQueue(workers: number, limit: number, load: number): number {
     }
     return { busy, waiting };
   };
-  let [low, high] = [load, 1e6 * workers];
+  let low = load;
+  let high = 1e6 * workers;
   while (high > low * (1 + 1e-12)) {
     const middle = Math.sqrt(low * high);
     if (meansAt(middle).busy > load) high = middle;
@@ -152,7 +158,8 @@ function waitsAt(dispatch: Dispatch, servers: number, share: number, load: numbe
   if (serverLimit > 0) return limitedWaits(own, under("shortest", servers), dispatch);
   if (isBlind(policy) || fanOut === 1) return own;
   // The more servers a request needs, the fewer can be avoided. With all of them, no choice is left.
-  const [forced, random] = [overlapOf(fanOut, servers) ** 2, under("random", servers)];
+  const forced = overlapOf(fanOut, servers) ** 2;
+  const random = under("random", servers);
   const mixed = (of: (waits: Waits) => number): number => (1 - forced) * of(own) + forced * of(random);
   return {
     probability: mixed(({ probability }) => probability),
@@ -240,7 +247,8 @@ function survivalOf(pool: Pool): (time: number) => number {
   const parts = copies.map((first) => (time: number) => first(time) * hedge(time));
   if (fanOut === 1) return (time) => overParts(pool, (queue) => parts[queues.indexOf(queue)](time));
   // A fan-out has no weights, so there are at most two classes. Its number of fast servers is hypergeometric.
-  const [fast, others] = [queues[0].count, queues[1]?.count ?? 0];
+  const fast = queues[0].count;
+  const others = queues[1]?.count ?? 0;
   const draws = Array.from({ length: fanOut + 1 }, (_, j) =>
     j > fast || fanOut - j > others
       ? 0
@@ -260,7 +268,7 @@ function survivalOf(pool: Pool): (time: number) => number {
  * @param late the time at a server from which a part is hedged
  */
 export function copiesPerPart(poolAt: (copies: number) => Pool | null, late: number): number {
-  for (let [copies, step] = [1, 0]; step < 1000; step++) {
+  for (let copies = 1, step = 0; step < 1000; step++) {
     const pool = poolAt(copies);
     if (pool === null) break;
     const next = 1 + (late > 0 ? survivalOf({ ...pool, fanOut: 1, hedgeDelay: 0 })(late) : 1);
@@ -293,9 +301,11 @@ export function hasRoughTail(pool: Pool): boolean {
 
 /** Integrates the survival function in steps that grow by 3%. */
 function meanResponse(pool: Pool): number {
-  const [survival, speeds] = [survivalOf(pool), pool.queues.map(({ speed }) => speed)];
+  const survival = survivalOf(pool);
+  const speeds = pool.queues.map(({ speed }) => speed);
   const start = pool.service.minimum / Math.max(...speeds);
-  let [offset, mean] = [0, start];
+  let offset = 0;
+  let mean = start;
   for (let left = 1; left > 1e-7; ) {
     const step = 0.03 * Math.max(offset, 0.1 * pool.service.mean);
     left = survival(start + offset + step / 2);

@@ -104,7 +104,8 @@ function dChoicesWaits(workers: number, load: number, d: number): Waits {
     mean: sum((ahead) => ahead),
     // A request still waits if fewer completions have occurred than it found ahead. Their number is Poisson.
     survival(time) {
-      let [exactly, fewer] = [Math.exp(-time), 0];
+      let exactly = Math.exp(-time);
+      let fewer = 0;
       return sum((ahead) => {
         fewer += exactly;
         exactly *= time / ahead;
@@ -116,7 +117,8 @@ function dChoicesWaits(workers: number, load: number, d: number): Waits {
 
 /** Returns s_{w−1}. It bisects on the logarithm until the balance equations of the shorter queues give s_0 = 1. */
 function nearlyFull(workers: number, load: number, d: number): number {
-  let [low, high] = [Math.log(Number.MIN_VALUE), 0];
+  let low = Math.log(Number.MIN_VALUE);
+  let high = 0;
   while (workers > 1 && high - low > 1e-12) {
     const middle = (low + high) / 2;
     let share = Math.exp(middle);

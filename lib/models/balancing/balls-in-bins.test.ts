@@ -21,7 +21,8 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
 
 /** Returns the mean maximum load over all n^m placements. */
 function enumerated(m: number, n: number): number {
-  let [sum, ways] = [0, 0];
+  let sum = 0;
+  let ways = 0;
   const loads = new Array<number>(n).fill(0);
   const place = (ball: number): void => {
     if (ball === m) {
@@ -89,7 +90,9 @@ test("ballsInBins: matches simulation, is bounded and monotonic on random inputs
   const stream = randomStreams(5).stream("balls");
   const loads = new Float64Array(200);
   const trials = 400;
-  let [squares, empty, fullest] = [0, 0, 0];
+  let squares = 0;
+  let empty = 0;
+  let fullest = 0;
   for (let trial = 0; trial < trials; trial++) {
     loads.fill(0);
     for (let ball = 0; ball < 500; ball++) loads[stream.integer(200)]++;
@@ -138,7 +141,8 @@ test("dChoicesFluid: matches the published fractions, tanh for two choices, and 
   }
   for (const t of [0.1, 1, 2.7, 9])
     near(dChoicesFluid({ choices: 2, ballsPerBin: t, bins: 9 }).atLeast, Math.tanh(t), 1e-11);
-  let [term, sum] = [Math.exp(-3), 0];
+  let term = Math.exp(-3);
+  let sum = 0;
   for (let k = 0; k < 12; k++, term *= 3 / k) {
     if (k > 0) near(dChoicesFluid({ choices: 1, ballsPerBin: 3, bins: 9, level: k }).atLeast, 1 - sum, 1e-9);
     sum += term;
@@ -147,7 +151,8 @@ test("dChoicesFluid: matches the published fractions, tanh for two choices, and 
 
 /** Returns s_0 … s_K at time t, using a Taylor-series integrator. */
 function bySeries(d: number, t: number, levels: number): number[] {
-  const [terms, steps] = [30, Math.ceil(t * 8)];
+  const terms = 30;
+  const steps = Math.ceil(t * 8);
   const h = t / steps;
   let s = [1, ...new Array<number>(levels).fill(0)];
   for (let step = 0; step < steps; step++) {

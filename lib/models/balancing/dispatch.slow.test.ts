@@ -25,7 +25,8 @@ test("supermarket: matches the published predictions, and the published simulati
   const { rows } = publishedTable("supermarket_mitzenmacher");
   assert.equal(rows.length, 12);
   for (const row of rows) {
-    const [choices, lambda] = [Number(row.d), Number(row.lambda)];
+    const choices = Number(row.d);
+    const lambda = Number(row.lambda);
     const given = { arrivalRate: 100 * lambda, serviceTime: 1, servers: 100, choices };
     const model = supermarket(given);
     assert.ok(Math.abs(model.limitResponseTime - Number(row.prediction)) <= 1e-3);
@@ -123,10 +124,8 @@ test("supermarket: two choices are exponentially better, more and distinct choic
       const given = { arrivalRate: 100 * rho, serviceTime: 1, servers: 100, choices };
       const here = supermarket(given);
       assert.ok(here.limitResponseTime >= 1 && here.limitResponseTime <= 1 / (1 - rho) + 1e-9);
-      const [more, twice] = [
-        supermarket({ ...given, choices: choices + 1 }),
-        supermarket({ ...given, sampling: "independent" }),
-      ];
+      const more = supermarket({ ...given, choices: choices + 1 });
+      const twice = supermarket({ ...given, sampling: "independent" });
       assert.ok(more.limitResponseTime <= here.limitResponseTime && twice.responseTime >= here.responseTime);
       if (rho > 0.3 && choices < 4) assert.ok(more.limitResponseTime < here.limitResponseTime);
       if (rho > 0.3 && choices > 1) assert.ok(twice.responseTime > here.responseTime);
@@ -221,7 +220,10 @@ function simulatedWait(servers: number, dispatchers: number, rho: number, jobs: 
   for (let server = 0; server < servers; server++) report(server);
   const busy: number[] = [];
   const place = new Int32Array(servers).fill(-1);
-  let [area, time, present, done] = [0, 0, 0, 0];
+  let area = 0;
+  let time = 0;
+  let present = 0;
+  let done = 0;
   const warm = jobs / 5;
   while (done < jobs) {
     const rate = rho * servers + busy.length;

@@ -16,7 +16,9 @@ import { RETRY_INPUTS } from "./retry-symbols.ts";
 /** Returns the mean retries per request, p + … + p^r, and its derivative with respect to ρ. */
 function retriesAt(rho: number, timeout: number, retries: number): readonly [number, number] {
   const timeoutProbability = Math.exp(-(1 - rho) * timeout);
-  let [sum, slope, power] = [0, 0, 1];
+  let sum = 0;
+  let slope = 0;
+  let power = 1;
   for (let i = 1; i <= retries; i++) {
     power *= timeoutProbability;
     sum += power;

@@ -53,7 +53,8 @@ test("retries never speed up recovery, overload persists only if the storm load 
   fc.assert(
     fc.property(rates, retries, budgets, fc.integer({ min: 10, max: 400 }), (rate, r, budget, stop) => {
       const given = { arrivalRate: rate, serviceTime: 1, timeout: 10, stop, retries: r, budget };
-      const [answer, plain] = [retryRecovery.evaluate(given), retryRecovery({ ...given, retries: 0 })];
+      const answer = retryRecovery.evaluate(given);
+      const plain = retryRecovery({ ...given, retries: 0 });
       const storm = rate * (1 + Math.min(r, budget));
       if (!answer.stable) {
         assert.ok(storm >= 1 - 1e-12);
@@ -81,7 +82,9 @@ test("retries never speed up recovery, overload persists only if the storm load 
 /** Integrates the fluid in small time steps. An attempt times out if it finds too much work queued. */
 function followed(rho: number, timeout: number, retries: number, stop: number): number {
   const steps = 16; // Steps per service time. A power of two avoids rounding.
-  const [patience, delay, until] = [(timeout - 1) * steps, timeout * steps, stop * steps];
+  const patience = (timeout - 1) * steps;
+  const delay = timeout * steps;
+  const until = stop * steps;
   const wasLate: boolean[] = [];
   let work = 0;
   for (let i = 0; i < 1000 * steps; i++) {

@@ -65,7 +65,8 @@ export function exactTime(n: number, lambda: number, d: number, distinct: boolea
   const leaving = moves.map((list) => list.reduce((sum, [, rate]) => sum + rate, 0));
   const p = new Float64Array(states.length).fill(1 / states.length);
   for (let sweep = 0; sweep < 5000; sweep++) {
-    let [change, total] = [0, 0];
+    let change = 0;
+    let total = 0;
     for (let i = 0; i < p.length; i++) {
       let flow = 0;
       for (const [source, rate] of from[i]) flow += p[source] * rate;

@@ -31,7 +31,9 @@ import { SERVICE_COSTS } from "../readers/coverage.ts";
  */
 export function optimalSplit(rates: Numbers, arrivalRate: number): number[] {
   const fastest = rates.map((_, i) => i).sort((a, b) => rates[b] - rates[a] || a - b);
-  let [spare, roots, used] = [-arrivalRate, 0, 0];
+  let spare = -arrivalRate;
+  let roots = 0;
+  let used = 0;
   for (const i of fastest) {
     // Add servers from fastest to slowest. Stop at the first server whose optimal arrival rate would not be
     // positive.
@@ -48,7 +50,8 @@ export function optimalSplit(rates: Numbers, arrivalRate: number): number[] {
 
 /** Returns the mean response time under a split, by Little's law. */
 function meanTime(rates: Numbers, split: Numbers): number {
-  let [sum, total] = [0, 0];
+  let sum = 0;
+  let total = 0;
   for (let i = 0; i < rates.length; i++) {
     if (split[i] === 0) continue;
     sum += split[i] / (rates[i] - split[i]);

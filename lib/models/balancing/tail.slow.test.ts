@@ -115,7 +115,8 @@ function byScan(own: number, g: (rho: number) => number): number | null {
   for (let i = 1; i <= steps; i++) {
     const rho = own + ((1 - own) * i) / steps;
     if (gap(rho) > 0) continue;
-    let [low, high] = [own + ((1 - own) * (i - 1)) / steps, rho];
+    let low = own + ((1 - own) * (i - 1)) / steps;
+    let high = rho;
     for (let j = 0; j < 60; j++) {
       const middle = (low + high) / 2;
       if (gap(middle) > 0) low = middle;
@@ -166,7 +167,11 @@ function simulatedHedges(
   // Each server is a FIFO queue, so its state is just the time at which it becomes idle.
   const idleAt = new Float64Array(servers);
   const warm = requests / 5;
-  let [time, busy, sum, counted, start] = [0, 0, 0, 0, 0];
+  let time = 0;
+  let busy = 0;
+  let sum = 0;
+  let counted = 0;
+  let start = 0;
   const hedges: { at: number; asked: number; first: number; server: number }[] = [];
   const send = (at: number, server: number): number => {
     const work = stream.exponential();

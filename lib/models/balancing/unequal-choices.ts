@@ -42,7 +42,7 @@ function occupancy(arrivals: readonly number[], speed: number, workers: number):
 /** Returns the relative arrival rate at a server in each state, if a fraction `mixed[k]` of the others holds k requests. */
 function arrivalRates(mixed: readonly number[], d: number): number[] {
   const rates = new Array<number>(mixed.length);
-  for (let [k, longer] = [mixed.length - 1, 0]; k >= 0; longer += mixed[k--]) {
+  for (let k = mixed.length - 1, longer = 0; k >= 0; longer += mixed[k--]) {
     const isRare = mixed[k] <= 1e-6 * longer || mixed[k] === 0;
     rates[k] = isRare ? d * longer ** (d - 1) : ((longer + mixed[k]) ** d - longer ** d) / mixed[k];
   }
@@ -55,7 +55,8 @@ function solve(
   load: number,
   choices: number,
 ): readonly Solved[] {
-  const [servers, d] = [sum(classes.map(({ count }) => count)), Math.min(choices, MAX_CHOICES)];
+  const servers = sum(classes.map(({ count }) => count));
+  const d = Math.min(choices, MAX_CHOICES);
   const meanSpeed = sum(classes.map(({ count, speed }) => count * speed)) / servers;
   const even = occupancy(new Array<number>(workers + MAX_QUEUE).fill(load), meanSpeed, workers);
   let chains = classes.map(() => even);
@@ -64,7 +65,7 @@ function solve(
       (_, k) =>
         sum(classes.map(({ count }, c) => (count - Number(c === own)) * chains[c][k])) / (servers - 1),
     );
-  for (let [i, change] = [0, 1]; i < MAX_ITERATIONS && change > PRECISION * Math.min(1, load); i++) {
+  for (let i = 0, change = 1; i < MAX_ITERATIONS && change > PRECISION * Math.min(1, load); i++) {
     const arrivals = classes.map((_, own) => arrivalRates(rivalsOf(own), d));
     const accepted = sum(
       chains.map((chain, c) => classes[c].count * sum(chain.map((p, k) => p * arrivals[c][k]))),
@@ -94,7 +95,8 @@ function solve(
   return chains.map((chain, c) => {
     // Arrivals find k requests as often as departures leave k behind.
     const found = chain.slice(workers + 1).map((p) => (p * workers * classes[c].speed) / served[c]);
-    const [probability, mean] = [sum(found), sum(found.map((p, ahead) => p * (ahead + 1)))];
+    const probability = sum(found);
+    const mean = sum(found.map((p, ahead) => p * (ahead + 1)));
     return {
       share: served[c] / total,
       waits: exponentialWait(probability, mean > 0 ? probability / mean : 1),

@@ -71,7 +71,8 @@ function fromSystem({ protocol, settings, network, faults = [] }: SystemSpec) {
   // Cache the result, because many clients have the same delay distributions.
   const cache = new Map<string, number>();
   const roundTrips = clients.map((client) => {
-    const [there, back] = [delayBetween(client, client % servers), delayBetween(client % servers, client)];
+    const there = delayBetween(client, client % servers);
+    const back = delayBetween(client % servers, client);
     const pair = JSON.stringify([there.spec, back.spec]);
     const roundTrip = cache.get(pair) ?? roundTripOf(settings, there, back);
     cache.set(pair, roundTrip);

@@ -32,7 +32,8 @@ test("without drift, the clock error is half the delay asymmetry", () => {
 test("the mean absolute error of a drifting clock matches a numerical average", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let i = 0; i < 100; i++) {
-    const [start, change] = [random.uniform() - 0.5, 2 * (random.uniform() - 0.5)];
+    const start = random.uniform() - 0.5;
+    const change = 2 * (random.uniform() - 0.5);
     let sum = 0;
     for (let at = 0; at < 2000; at++) sum += Math.abs(start + (change * (at + 0.5)) / 2000);
     near(meanDistance(start, change), sum / 2000, 1e-6);

@@ -8,7 +8,8 @@ import { duration } from "../readers/traffic.ts";
 /** Returns the mean of the maximum of `nodes` Erlang variables, by the midpoint rule over their range. */
 function meanMaximum(nodes: number, stages: number): number {
   const width = 30 * Math.sqrt(stages);
-  const [from, step] = [Math.max(0, stages - width / 3), width / 1000];
+  const from = Math.max(0, stages - width / 3);
+  const step = width / 1000;
   let mean = from;
   for (let i = 0.5; i < 1000; i++) mean += step * (1 - incompleteGammaP(stages, from + i * step) ** nodes);
   return mean;

@@ -20,7 +20,9 @@ const HOUR = 3600;
 
 test("clusterAvailability with unlimited repairs matches the binomial formula and the published table", () => {
   for (const row of publishedTable("quorum_availability").rows) {
-    const [nodes, quorum, a] = [Number(row.N), Number(row.q), Number(row.node_availability)];
+    const nodes = Number(row.N);
+    const quorum = Number(row.q);
+    const a = Number(row.node_availability);
     const answer = clusterAvailability({ nodes, quorum, mttf: a, mttr: 1 - a, failover: 0 });
     assert.ok(Math.abs(answer.availability - Number(row.quorum_availability)) <= 5.1e-10);
   }
@@ -76,7 +78,11 @@ test("clusterAvailability of a mirrored pair matches the published RAID time to 
 });
 
 test("clusterAvailability matches power iteration, and the birth-death product for one repair crew", () => {
-  const [n, q, mttf, mttr, wait] = [5, 3, 7, 2, 0.3];
+  const n = 5;
+  const q = 3;
+  const mttf = 7;
+  const mttr = 2;
+  const wait = 0.3;
   const answer = clusterAvailability({ nodes: n, quorum: q, mttf, mttr, failover: wait });
   // Independent check: power iteration on the uniformized chain of (nodes down, has a leader).
   const names = Array.from({ length: n + 1 }, (_, d) => [`${d}`, ...(d <= n - q ? [`${d} led`] : [])]).flat();
@@ -106,7 +112,9 @@ test("clusterAvailability matches power iteration, and the birth-death product f
   near(answer.failoverUnavailability, share[at("0")] + share[at("1")] + share[at("2")], 1e-9);
   // One crew: π_k ∝ Π (n − i)·MTTR/MTTF.
   const single = clusterAvailability({ nodes: n, quorum: q, mttf, mttr, crews: 1, failover: 0 });
-  let [weight, total, lost] = [1, 1, 0];
+  let weight = 1;
+  let total = 1;
+  let lost = 0;
   for (let k = 1; k <= n; k++) {
     weight *= ((n - k + 1) * mttr) / mttf;
     total += weight;
@@ -121,7 +129,10 @@ test("clusterAvailability matches a simulation of crashes, repairs, and election
   const stream = new RandomStream(1, 2, 3, 4);
   const batches: number[] = [];
   for (let batch = 0; batch < 40; batch++) {
-    let [now, down, led, dark] = [0, 0, true, 0];
+    let now = 0;
+    let down = 0;
+    let led = true;
+    let dark = 0;
     while (now < 30_000) {
       const rates = [(3 - down) / given.mttf, down / given.mttr, !led && down <= 1 ? 1 / given.failover : 0];
       const total = rates[0] + rates[1] + rates[2];
@@ -228,7 +239,8 @@ slow("flexiblePaxos matches its limiting cases and trades replication latency fo
         const replication = 1 + (k % nodes);
         const answer = flexiblePaxos({ nodes, replication, roundTrip: 1, nodeAvailability: a });
         // Enumerate every set of live nodes.
-        let [commit, recover] = [0, 0];
+        let commit = 0;
+        let recover = 0;
         for (let set = 0; set < 1 << nodes; set++) {
           const up = set.toString(2).replaceAll("0", "").length;
           const chance = a ** up * (1 - a) ** (nodes - up);

@@ -89,7 +89,8 @@ test("one slot with constant rounds matches the exact bulk-service result", () =
   // More slots never increase the wait.
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 5000 }), fc.integer({ min: 1, max: 20 }), (rate, slots) => {
-      const [few, more] = [pipeline(rate, 0.01, slots), pipeline(rate, 0.01, slots + 1)];
+      const few = pipeline(rate, 0.01, slots);
+      const more = pipeline(rate, 0.01, slots + 1);
       assert.ok(more.wait <= few.wait + 1e-12);
       assert.ok(more.full <= few.full + 1e-12 && few.growth >= 1);
     }),
@@ -217,7 +218,8 @@ slow("without batching, the slots of a pipeline are the servers of an M/D/c queu
   ]) {
     // With constant rounds, requests take the slots in turn.
     const free = new Array<number>(slots).fill(0);
-    let [now, sum] = [0, 0];
+    let now = 0;
+    let sum = 0;
     for (let i = 0; i < 1e6; i++) {
       now -= Math.log(1 - random.uniform()) / arrivalRate;
       free[i % slots] = Math.max(now, free[i % slots]) + 0.01;

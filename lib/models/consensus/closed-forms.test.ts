@@ -130,7 +130,8 @@ test("leaderScaling fitted to the smallest and largest clusters predicts the siz
     .rows.filter((r) => r.client_threads === 100 && Number(r.servers) >= 2)
     .map((r) => [Number(r.servers), 1000 * Number(r.kops_per_s)]);
   for (const rows of [zookeeper, logcabin]) {
-    const [[firstNodes, firstThroughput], [secondNodes, secondThroughput]] = [rows[0], rows[rows.length - 1]];
+    const [firstNodes, firstThroughput] = rows[0];
+    const [secondNodes, secondThroughput] = rows[rows.length - 1];
     const fit = { firstNodes, firstThroughput, secondNodes, secondThroughput };
     near(leaderScaling({ nodes: firstNodes, ...fit }).throughput, firstThroughput);
     near(leaderScaling({ nodes: secondNodes, ...fit }).throughput, secondThroughput);

@@ -48,7 +48,8 @@ function chainOf(n: number, q: number, mttf: number, mttr: number, crews: number
     ? rates.map((row, i) => (i > spare && i <= leaderlessState(spare) ? row.fill(0) : row))
     : rates;
   const share = steadyState(kept);
-  let [leaderless, quorumLost] = [0, 0];
+  let leaderless = 0;
+  let quorumLost = 0;
   for (let down = n; down >= 0; down--) {
     leaderless += share[leaderlessState(down)];
     if (down > spare) quorumLost += share[leaderlessState(down)];

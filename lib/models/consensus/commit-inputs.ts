@@ -181,7 +181,8 @@ export function readMachines(system: SystemSpec, workload: WorkloadSpec) {
     framing === undefined ? 0 : framing.overhead * Math.max(1, Math.ceil(bytes / framing.payload));
   const wire = framed(carried.mean + headerBytes) + carried.mean + headerBytes;
   const share = wire === 0 ? 1 : (carried.mean + headerBytes) / wire;
-  const [unsplit, window] = [Math.max(1, unsplitBytes(system.network)), windowOf(system.network)];
+  const unsplit = Math.max(1, unsplitBytes(system.network));
+  const window = windowOf(system.network);
   const { disk } = system;
   return {
     ...(Number.isFinite(unsplit) ? { splitBytes: unsplit + framed(unsplit) } : {}),

@@ -19,7 +19,8 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
 
 /** Returns the mean of `runs` samples and its standard error. */
 function played(runs: number, draw: () => number): { readonly mean: number; readonly error: number } {
-  let [sum, squares] = [0, 0];
+  let sum = 0;
+  let squares = 0;
   for (let i = 0; i < runs; i++) {
     const x = draw();
     sum += x;
@@ -40,7 +41,8 @@ test("duellingProposers matches simulated duels with restart and with preemption
     const stream = new RandomStream(1, 2, 3, Math.round(1000 * phase));
     const restart = played(60_000, () => {
       for (let at = 0; ; ) {
-        const [a, b] = [backOff * stream.uniform(), backOff * stream.uniform()];
+        const a = backOff * stream.uniform();
+        const b = backOff * stream.uniform();
         if (Math.abs(a - b) >= phase) return at + Math.min(a, b) + phase;
         at += Math.max(a, b) + phase;
       }
@@ -52,7 +54,8 @@ test("duellingProposers matches simulated duels with restart and with preemption
     let preemptions = 0;
     const duel = played(60_000, () => {
       const draws = [backOff * stream.uniform(), backOff * stream.uniform()];
-      let [now, next] = [Math.min(...draws), Math.max(...draws)];
+      let now = Math.min(...draws);
+      let next = Math.max(...draws);
       while (next - now < phase) {
         preemptions++;
         [now, next] = [next, next + notice + backOff * stream.uniform()];
@@ -137,7 +140,9 @@ slow("fastPath matches the published quorums, its limiting cases, and simulated 
   near(fastPath({ nodes: 5, roundTrip: 0.1, rate: 1e9, interference: 1 }).latency, 0.2);
   // Simulate arrivals and check whether an interfering one falls within the window.
   const stream = new RandomStream(5, 6, 7, 8);
-  const [rate, interference, window] = [40, 0.2, 0.05];
+  const rate = 40;
+  const interference = 0.2;
+  const window = 0.05;
   const { conflict } = fastPath({ nodes: 5, roundTrip, rate, interference, window });
   const counted = played(50_000, () => {
     for (let at = stream.exponential() / rate; at < window; at += stream.exponential() / rate)

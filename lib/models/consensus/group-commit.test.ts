@@ -66,7 +66,8 @@ test("discretized delays and their sums preserve total probability and mean", ()
   );
   fc.assert(
     fc.property(laws, laws, (first, second) => {
-      const [a, b] = [cutDelay(first, "propagation"), cutDelay(second, "disk")];
+      const a = cutDelay(first, "propagation");
+      const b = cutDelay(second, "disk");
       near(total(a), 1, 1e-12);
       near(meanDelay(a), first.mean, 1e-9);
       const sum = addDelays(a, b);

@@ -70,13 +70,17 @@ function batchesOf(
   rate: number,
   each: number,
 ): { mean: number; variance: number; idle: number } {
-  const [load, ofFsync] = [rate * each, laplaceTransform(cutDelay(fsync, "disk"), rate)];
-  let [mean, variance, idle] = [1, 0, ofFsync * Math.exp(-load)];
+  const load = rate * each;
+  const ofFsync = laplaceTransform(cutDelay(fsync, "disk"), rate);
+  let mean = 1;
+  let variance = 0;
+  let idle = ofFsync * Math.exp(-load);
   for (let i = 0; i < 200 && each > 0; i++) {
     mean = Math.max(1, (rate * fsync.mean + idle) / (1 - load));
     const arrivals = rate * rate * (fsync.variance + fsync.mean * (fsync.mean + 2 * each * mean));
     variance = Math.max(0, (mean + arrivals) / (1 - load * load) - mean * mean);
-    const [spread, gap] = [Math.max(1e-9, variance / (mean - 1) - 1) || 1e-9, -Math.expm1(-load)];
+    const spread = Math.max(1e-9, variance / (mean - 1) - 1) || 1e-9;
+    const gap = -Math.expm1(-load);
     const next = ofFsync * Math.exp(-load - ((mean - 1) * Math.log1p(gap * spread)) / spread);
     if (!(Math.abs(next - idle) > 1e-12)) break;
     idle = (idle + next) / 2;

@@ -320,7 +320,8 @@ slow("the model agrees with an independent simulation", () => {
 
 test("head-of-line blocking on in-order links is exact for Poisson arrivals", () => {
   // For uniform(0, 2a) at rate λ, P(D ≤ x) = F(x)·exp(−λ∫(1 − F)). The mean comes from Simpson's rule.
-  const [a, rate] = [0.005, 300];
+  const a = 0.005;
+  const rate = 300;
   const law = (x: number): number => (x / (2 * a)) * Math.exp((-rate * (2 * a - x) ** 2) / (4 * a));
   const steps = 2000;
   let below = 0;

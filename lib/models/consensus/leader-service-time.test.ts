@@ -24,7 +24,9 @@ test("link and CPU limits match the published tables", () => {
     assert.equal(Math.round(found.maxThroughput), Number(row.max_ops_s_computed));
   }
   for (const row of publishedTable("seed_formula_wellposed").rows) {
-    const [n, bytes, bandwidth] = [Number(row.n), Number(row.msg_bytes), Number(row.bandwidth_bit_s)];
+    const n = Number(row.n);
+    const bytes = Number(row.msg_bytes);
+    const bandwidth = Number(row.bandwidth_bit_s);
     const found = leaderServiceTime({
       followers: n - 1,
       payload: bytes,

@@ -34,10 +34,8 @@ function ledBy(
   costs: CommitCosts,
 ): Flow {
   const bytes = replicas * dependencyBytes;
-  const [answer, copy] = [
-    { operations: 0, bytes },
-    { operations: 1, bytes },
-  ];
+  const answer = { operations: 0, bytes };
+  const copy = { operations: 1, bytes };
   const others = allBut(leader, replicas);
   const accept: readonly Action[] = [
     { persist: copy },

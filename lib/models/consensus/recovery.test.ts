@@ -34,7 +34,8 @@ test("catchUp matches catching up in rounds (Ongaro 2014, §4.2.1)", () => {
         const answer = catchUp({ missed, writes, bandwidth, snapshot });
         // Each round sends the bytes that were missing when it began, so rounds shrink by a factor of `load`.
         const rounds = (bytes: number): number => {
-          let [left, time] = [bytes, 0];
+          let left = bytes;
+          let time = 0;
           for (let round = 0; round < 600 && left > 0; round++) {
             const took = (8 * left) / bandwidth;
             time += took;
@@ -137,7 +138,10 @@ slow("retransmission matches simulation, even when replies arrive after the time
     [deterministic(0.05), 0.2, 0.02, 1.5],
   ];
   for (const [i, [roundTrip, loss, timeout, backOff]] of cases.entries()) {
-    const [peers, answers, probability, runs] = [4, 2, 0.95, 40_000];
+    const peers = 4;
+    const answers = 2;
+    const probability = 0.95;
+    const runs = 40_000;
     const model = retransmission({ roundTrip, loss, timeout, backOff, peers, answers, probability });
     const stream = new RandomStream(9, 9, 9, i + 1);
     const one = (): number => {
@@ -148,7 +152,8 @@ slow("retransmission matches simulation, even when replies arrive after the time
       }
       return best;
     };
-    const [single, kth] = [new Float64Array(runs), new Float64Array(runs)];
+    const single = new Float64Array(runs);
+    const kth = new Float64Array(runs);
     for (let run = 0; run < runs; run++) {
       const times = Array.from({ length: peers }, one);
       single[run] = times[0];

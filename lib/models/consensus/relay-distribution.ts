@@ -95,8 +95,12 @@ export function relayedMean(trip: Distribution, followers: number, groups: numbe
    * many groups, this probability drops steeply, so the integration needs breakpoints at such times.
    */
   const fallsTo = (level: number): number => {
-    let [low, high] = [0, 2 * trip.mean];
-    while (late(high) > level) [low, high] = [high, 2 * high];
+    let low = 0;
+    let high = 2 * trip.mean;
+    while (late(high) > level) {
+      low = high;
+      high = 2 * high;
+    }
     return bisect(low, high, (time) => late(time) > level, { steps: 40 }).high;
   };
   const cuts = [trip.minimum + trip.maximum, ...[0.999, 0.5, 0.001].map(fallsTo)];

@@ -66,7 +66,9 @@ slow("relay matches the published loads, Multi-Paxos for singleton groups, and s
       const followers = sizes.reduce((a, b) => a + b);
       const { latency, latencyAll } = relay({ nodes: followers + 1, groups: sizes.length, roundTrip });
       const runs = 20_000;
-      let [sum, squares, all] = [0, 0, 0];
+      let sum = 0;
+      let squares = 0;
+      let all = 0;
       for (let run = 0; run < runs; run++) {
         const answers = sizes
           .map((size) => {
@@ -74,7 +76,8 @@ slow("relay matches the published loads, Multi-Paxos for singleton groups, and s
             return { time: roundTrip.sample(stream) + Math.max(0, ...others), size };
           })
           .sort((a, b) => a.time - b.time);
-        let [missing, last] = [Math.floor((followers + 1) / 2), -1];
+        let missing = Math.floor((followers + 1) / 2);
+        let last = -1;
         while (missing > 0) missing -= answers[++last].size;
         const { time } = answers[last];
         sum += time;

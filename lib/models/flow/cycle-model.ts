@@ -162,7 +162,8 @@ const SHARED_FUNCTIONS: Readonly<Record<string, ModelFunction>> = {
 
 /** Returns the time x in seconds at which `next(x)` stops exceeding x, by bisection on a logarithmic scale. */
 export function fixedPoint(next: (time: number) => number): number {
-  let [low, high] = [1e-15, 1e9];
+  let low = 1e-15;
+  let high = 1e9;
   while (high > low * (1 + 1e-10)) {
     const middle = Math.sqrt(low * high);
     if (next(middle) > middle) low = middle;

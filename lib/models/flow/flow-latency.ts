@@ -75,7 +75,8 @@ export function flowLatency(
   };
   for (const { share, roundTrip } of places) total.clientPropagation += share * (roundTrip ?? 0);
   const clients: ClientGroup[] = [];
-  let [law, counted]: [Atoms | null, number] = [null, 0];
+  let law: Atoms | null = null;
+  let counted: number = 0;
   for (const [c, path] of waits.paths.entries()) {
     if (path === null || path.answer === null) continue;
     const share = classes[c].rate / rate;

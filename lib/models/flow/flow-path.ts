@@ -328,17 +328,24 @@ export class FlowPath {
     progress: Progress = { cpu: 0, port: 0 },
   ): Progress {
     const { costs, stations } = this;
-    let [turn, at, visits, held, early, commands] = [first, begun, seen, written, unplaced, 0];
+    let turn = first;
+    let at = begun;
+    let visits = seen;
+    let held = written;
+    let early = unplaced;
+    let commands = 0;
     let { cpu, port } = progress;
     const spend = (time: number, payloads: number, scv = costs.cpuSendScv): void => {
-      const [part, { job }] = [partOf(this.turns[turn], branch), this.turns[turn]];
+      const part = partOf(this.turns[turn], branch);
+      const { job } = this.turns[turn];
       job.mean += part * time;
       job.variance += part * scv * costs.cpuSend ** 2;
       job.payloads += part * payloads;
       cpu += time;
     };
     const transmit = (bytes: number, payloads: number, share: number): void => {
-      const [part, out] = [share * partOf(this.turns[turn], branch), this.turns[turn].port];
+      const part = share * partOf(this.turns[turn], branch);
+      const out = this.turns[turn].port;
       out.mean += part * bytes * costs.egressPerByte;
       out.payloads += part * payloads;
       port = Math.max(port, cpu) + bytes * costs.egressPerByte;
@@ -370,11 +377,13 @@ export class FlowPath {
         this.answer = { node, moment: afterWork(at, cpu, 0), egress: port - cpu };
       } else if ("compute" in action) spend(action.compute, 0, 0);
       else if ("execute" in action) {
-        [at, commands] = [this.afterCommands(at, turn, action.execute, held), action.execute];
+        at = this.afterCommands(at, turn, action.execute, held);
+        commands = action.execute;
         spend(action.execute, 0, 0);
       } else if ("wait" in action) at = afterWork(at, 0, action.wait);
       else if ("oneOf" in action) {
-        const [choice, chance] = [this.choices++, 1 / action.oneOf.length];
+        const choice = this.choices++;
+        const chance = 1 / action.oneOf.length;
         const before = { cpu, port, shared: sharing[i] };
         const ends = action.oneOf.map((one) =>
           this.act(one, node, turn, at, visits, { choice, chance }, held, early, before),
@@ -421,7 +430,8 @@ export class FlowPath {
   private leave(at: RandomTime, alone: number, turn: number, to: number, bytes: number): RandomTime {
     const { stations, costs } = this;
     const { node: from, trigger } = this.turns[turn];
-    const [queue, window] = [stations.egress(from, trigger.sender), stations.window(from, to, bytes)];
+    const queue = stations.egress(from, trigger.sender);
+    const window = stations.window(from, to, bytes);
     const last = lastFlight(bytes, costs.tcpWindow ?? 0) * bytes * costs.egressPerByte;
     // The waits for the link and for the window overlap.
     const held = window > 0 ? Math.max(0, window + last - alone - queue) : 0;

@@ -316,7 +316,8 @@ export class FlowWaits {
   private ingressWait(node: number, from: number): number {
     const { ingressPerByte, egressPerByte } = this.costs;
     if (ingressPerByte === 0) return 0;
-    let [busy, square] = [0, 0];
+    let busy = 0;
+    let square = 0;
     const count = (rate: number, time: number, mine: boolean): void => {
       busy += rate * time;
       if (!mine) square += rate * time * time;
@@ -450,7 +451,8 @@ export class FlowWaits {
   ): { readonly wait: number; readonly typical: number } {
     const { payload, payloadScv, egressPerByte } = this.costs;
     if (egressPerByte === 0) return { wait: 0, typical: 0 };
-    let [busy, square] = [0, 0];
+    let busy = 0;
+    let square = 0;
     for (const [c, path] of paths.entries()) {
       for (const turn of path?.turns ?? []) {
         if (turn.node !== node || turn.port.mean === 0) continue;

@@ -174,7 +174,8 @@ test("overtaken matches the closed form for exponential delays", () => {
   for (const rate of [0.1, 1, 10]) {
     // P(D > x) = e^−x · exp(−λ(x − 1 + e^−x)), integrated by Simpson's rule.
     const late = (x: number): number => Math.exp(-x - rate * (x - 1 + Math.exp(-x)));
-    const [steps, end] = [4000, 40];
+    const steps = 4000;
+    const end = 40;
     let sum = late(0) + late(end);
     for (let i = 1; i < steps; i++) sum += (i % 2 === 1 ? 4 : 2) * late((i * end) / steps);
     near(meanDelay(overtaken(delay, rate)), (sum * end) / steps / 3, 0.01);

@@ -9,11 +9,13 @@ import { isSplit, sharedEnds, type Transfer } from "./tcp-delays.ts";
  */
 export function sharingDelays(actions: readonly Action[], costs: FlowCosts): number[] {
   const groups: (Transfer & { readonly index: number; readonly fifo: number })[][] = [[]];
-  let [start, fifo] = [0, 0];
+  let start = 0;
+  let fifo = 0;
   for (const [index, action] of actions.entries()) {
     if ("persist" in action && costs.durable) {
       groups.push([]);
-      [start, fifo] = [0, 0];
+      start = 0;
+      fifo = 0;
     }
     // The branches of a `oneOf` are taken to send messages of the same sizes.
     for (const one of "oneOf" in action ? action.oneOf[0] : [action]) {

@@ -3,7 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { models } from "../index.ts";
 
-const [PAYLOAD, RATE, ONE_WAY] = [1e5, 1000, 1e-3];
+const PAYLOAD = 1e5;
+const RATE = 1000;
+const ONE_WAY = 1e-3;
 
 /** Returns the commit latency, given the seconds that a write takes on each outgoing and incoming link. */
 const latency = (egress: number, ingress: number, payloadScv = 0): number =>
@@ -28,7 +30,8 @@ test("a write queues once, at the slowest link of three hops", () => {
     [0, 8e-4],
   ]) {
     const slowest = Math.max(egress, ingress);
-    const [actual, expected] = [latency(egress, ingress), 3 * (slowest + ONE_WAY) + md1Wait(slowest)];
+    const actual = latency(egress, ingress);
+    const expected = 3 * (slowest + ONE_WAY) + md1Wait(slowest);
     assert.ok(Math.abs(actual / expected - 1) < 1e-6, `${egress}, ${ingress}: ${actual} for ${expected}`);
   }
 });
@@ -51,7 +54,8 @@ const cpuLatency = (more: object = {}): number =>
 
 test("a write queues only at the first of equal CPUs in series", () => {
   // Three servers receive and send the write, and the tail only receives it.
-  const [actual, expected] = [cpuLatency(), 3 * (8e-4 + ONE_WAY) + 4e-4 + md1Wait(8e-4)];
+  const actual = cpuLatency();
+  const expected = 3 * (8e-4 + ONE_WAY) + 4e-4 + md1Wait(8e-4);
   assert.ok(Math.abs(actual / expected - 1) < 1e-3, `${actual} for ${expected}`);
   assert.ok(cpuLatency({ payloadScv: 1 }) > expected + 2 * md1Wait(8e-4));
 });

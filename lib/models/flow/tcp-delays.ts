@@ -58,11 +58,13 @@ export function windowWait(rate: number, bytes: number, rtt: number, window: num
   const fitting = window / bytes;
   if (fitting < 1) {
     // A message of several windows has the connection to itself, as in an M/D/1 queue.
-    const [service, load] = [rtt / fitting, (rate * rtt) / fitting];
+    const service = rtt / fitting;
+    const load = (rate * rtt) / fitting;
     return (Math.ceil(1 / fitting) - 1) * rtt + (service * load) / (2 * (1 - load));
   }
   if (rate === 0) return 0;
-  let [mean, logIdle] = [0, 0];
+  let mean = 0;
+  let logIdle = 0;
   for (let k = 1; k <= MAX_TERMS; k++) {
     const arriving = k * rate * rtt;
     if (k * fitting > arriving + NEGLIGIBLE * (1 + Math.sqrt(arriving))) break;

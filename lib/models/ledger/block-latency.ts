@@ -23,7 +23,8 @@ import { readSignedInputs, SIGNATURES, SIGNED_BYTES } from "./signed-messages.ts
 export function broadcastTime({ costs, delays }: Cluster, from: number, to: number, bytes: number): number {
   if (from === to) return 0;
   const position = to < from ? to + 1 : to;
-  const [send, transmit] = [sendTime(bytes, costs), bytes * costs.egressPerByte];
+  const send = sendTime(bytes, costs);
+  const transmit = bytes * costs.egressPerByte;
   const copies = isSplit(bytes, costs.splitBytes ?? 0) ? delays.length - 1 : position;
   const flights = costs.tcpWindow ? Math.ceil(bytes / costs.tcpWindow) - 1 : 0;
   const left = Math.max(
@@ -48,8 +49,11 @@ export function quorumTime(arrivals: readonly number[], node: number, verifyTime
 /** Returns the utilizations that requests cause at a node, and the mean wait behind their broadcasts. */
 function loadAt(cluster: Cluster, node: number): Record<"cpu" | "gossip" | "link" | "wait", number> {
   const { costs, delays, rate } = cluster;
-  const [peers, bytes, own] = [delays.length - 1, requestBytes(costs), rate * shareAt(cluster, node)];
-  const [sends, transmits] = [peers * sendTime(bytes, costs), peers * bytes * costs.egressPerByte];
+  const peers = delays.length - 1;
+  const bytes = requestBytes(costs);
+  const own = rate * shareAt(cluster, node);
+  const sends = peers * sendTime(bytes, costs);
+  const transmits = peers * bytes * costs.egressPerByte;
   const cpu = rate * receiveTime(bytes, costs) + own * (sends + replyTime(costs));
   const gossip = own * transmits;
   const link = gossip + (rate * peers * costs.payload * costs.egressPerByte) / delays.length;

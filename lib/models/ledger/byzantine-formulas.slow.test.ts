@@ -162,7 +162,9 @@ test("the fraction of views and rounds lost to a crashed node matches simulation
 });
 
 test("simulated throughput reaches two thirds of the bandwidth bound and never exceeds it", () => {
-  const [nodes, bandwidth, size] = [4, 8e6, 1000];
+  const nodes = 4;
+  const bandwidth = 8e6;
+  const size = 1000;
   const network = networks.lan({ nodes, rtt: ms(1), bandwidth });
   const clients = [0, 1, 2, 3].map((node) => `node ${node}`);
   const bounds = blockBandwidth({ nodes, bandwidth, transactionSize: size });

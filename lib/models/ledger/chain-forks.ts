@@ -18,13 +18,16 @@ function floodingDelay(system: SystemSpec): number {
   const hop = meanOf(delayWithinSite(system.network));
   const transfer = (8 * blockBytes) / (egress ?? Infinity);
   const linked = 1 - (1 - Math.min(1, links / others)) ** 2;
-  let [mean, senders, left] = [hop + checkTime, linked * others, (1 - linked) * others];
+  let mean = hop + checkTime;
+  let senders = linked * others;
+  let left = (1 - linked) * others;
   while (left > 1e-3 && senders > 1e-3) {
     const missed = (1 - linked) ** senders;
     // A node requests the block from its first announcer. Half of that sender's other requests come first.
     const rivals = (left * linked * (1 + missed)) / (2 - linked);
     mean += (left / others) * (3 * hop + checkTime + transfer * (1 + rivals / 2));
-    [senders, left] = [left * (1 - missed), left * missed];
+    senders = left * (1 - missed);
+    left = left * missed;
   }
   return mean;
 }

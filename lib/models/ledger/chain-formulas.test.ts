@@ -76,7 +76,8 @@ test("the double-spend probability matches a block-by-block calculation and anot
 function markovRevenue(alpha: number, gamma: number): number {
   const beta = 1 - alpha;
   // Relative to lead 0, a tie has weight alpha·beta, and the leads k ≥ 1 form a geometric series.
-  const [race, leads] = [alpha * beta, Array.from({ length: 2000 }, (_, k) => alpha * (alpha / beta) ** k)];
+  const race = alpha * beta;
+  const leads = Array.from({ length: 2000 }, (_, k) => alpha * (alpha / beta) ** k);
   const ours =
     race * (2 * alpha + beta * gamma) +
     leads[1] * beta * 2 +
@@ -114,9 +115,13 @@ test("selfish-mining revenue matches its Markov chain, and is zero without hash 
 test("chain growth matches a simulation in which blocks mined during propagation are stale", () => {
   const random = randomStreams(2).stream("growth");
   const exponential = (mean: number): number => -Math.log(1 - random.uniform()) * mean;
-  const [interval, delay] = [10, 4];
+  const interval = 10;
+  const delay = 4;
   // With many small miners, a block extends the chain only if the previous block has finished propagating.
-  let [time, blocks, height, arrives] = [0, 0, 0, 0];
+  let time = 0;
+  let blocks = 0;
+  let height = 0;
+  let arrives = 0;
   while (blocks < 100_000) {
     time += exponential(interval);
     blocks++;

@@ -37,7 +37,8 @@ test("Nagle's algorithm holds a batch only if the previous one is less than a ro
 });
 
 test("a small batch waits for the batches that fill its packet, which is half empty on average", () => {
-  const [interval, bytes] = [1e-5, 20];
+  const interval = 1e-5;
+  const bytes = 20;
   const expected = (interval * 1448) / 2 / bytes;
   assert.ok(Math.abs(modeled(interval, bytes) / expected - 1) < 0.01, `${modeled(interval, bytes)} s`);
 });

@@ -36,8 +36,12 @@ export function poissonRisk(q: number, blocks: number): number {
  * Returns the fewest confirmations for which `risk` is below `limit`. The risk must decrease with each block.
  */
 export function blocksFor(risk: (q: number, blocks: number) => number, q: number, limit: number): number {
-  let [low, high] = [0, 1];
-  while (risk(q, high) >= limit) [low, high] = [high, 2 * high];
+  let low = 0;
+  let high = 1;
+  while (risk(q, high) >= limit) {
+    low = high;
+    high = 2 * high;
+  }
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
     if (risk(q, middle) >= limit) low = middle;

@@ -25,7 +25,8 @@ function distanceByPairs(nodes: number, branches: number): number {
   let sum = 0;
   for (let a = 0; a < nodes; a++)
     for (let b = 0; b < nodes; b++) {
-      const [up, other] = [ancestors(a), ancestors(b)];
+      const up = ancestors(a);
+      const other = ancestors(b);
       const meeting = up.findIndex((node) => other.includes(node));
       sum += meeting + other.indexOf(up[meeting]);
     }
@@ -74,10 +75,12 @@ test("a lock that is requested at its maximum throughput has no steady state", (
 
 test("a lease is safe under worst-case drift, and the outage is its mean remaining time at a crash", () => {
   // With the holder's clock slow and the server's fast, both see the lease end at the same true time.
-  const [lease, drift] = [12, 0.05];
+  const lease = 12;
+  const drift = 0.05;
   const { trusted } = models.leaseTimes({ lease, drift });
   near(trusted / (1 - drift), lease / (1 + drift));
-  const [renewEvery, crashes] = [4, 1000];
+  const renewEvery = 4;
+  const crashes = 1000;
   let left = 0;
   for (let i = 0; i < crashes; i++) left += (lease - ((i + 0.5) / crashes) * renewEvery) / crashes;
   const { outage, longestOutage } = models.leaseTimes({ lease, renewEvery, lockDelay: 60 });
@@ -98,7 +101,8 @@ slow("outages beyond a grace period match constant, exponential, and numerically
   near(memoryless.feltUnavailability, memoryless.feltRate * 20);
   near(memoryless.feltShare, Math.exp(-45 / 20));
   const outage = lognormal({ p50: 10, p99: 100 });
-  const [steps, grace] = [200_000, 30];
+  const steps = 200_000;
+  const grace = 30;
   let beyond = 0;
   for (let i = 0; i < steps; i++) beyond += Math.max(0, outage.quantile((i + 0.5) / steps) - grace) / steps;
   const felt = models.outageGrace({ outage, outageRate, grace }).feltUnavailability / outageRate;

@@ -166,7 +166,8 @@ function findLongestInterval(
   if (isEnough(longest)) return longest;
   let above = longest;
   for (let beats = Math.ceil(span / longest); beats <= MAX_HEARTBEATS; beats++) {
-    const [low, high] = [span / (beats + 1), Math.min(longest, span / beats)];
+    const low = span / (beats + 1);
+    const high = Math.min(longest, span / beats);
     for (let step = 0; step <= STEPS; step++) {
       const interval = high - ((high - low) * step) / STEPS;
       if (isEnough(interval)) return longestBetween(interval, above, isEnough);

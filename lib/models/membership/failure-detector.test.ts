@@ -46,7 +46,9 @@ slow("the configured interval meets the requirements, and a longer one does not"
 });
 
 test("with a constant delay, a false suspicion needs consecutive losses, and all detectors agree", () => {
-  const [interval, loss, delay] = [2, 0.2, 0.3];
+  const interval = 2;
+  const loss = 0.2;
+  const delay = 0.3;
   for (const losses of [1, 2, 5]) {
     // Suspicion starts half an interval after the last lost heartbeat would have arrived.
     const margin = (losses - 1) * interval + delay + interval / 2;
@@ -66,7 +68,8 @@ test("with a constant delay, a false suspicion needs consecutive losses, and all
 });
 
 test("with exponential delays and no loss, a timeout fires when two successive delays differ enough", () => {
-  const [interval, mean] = [1, 0.02];
+  const interval = 1;
+  const mean = 0.02;
   for (const late of [0.05, 0.2]) {
     const { mistakeRate, mistakeDuration } = failureDetectorQuality({
       interval,
@@ -82,7 +85,9 @@ test("with exponential delays and no loss, a timeout fires when two successive d
  * Counts the gaps that exceed the mean of the preceding window by more than `deviations` standard deviations.
  */
 function mistakesWithWindow(gaps: readonly number[], window: number, deviations: number): number {
-  let [sum, squares, mistakes] = [0, 0, 0];
+  let sum = 0;
+  let squares = 0;
+  let mistakes = 0;
   gaps.forEach((gap, i) => {
     const mean = sum / window;
     if (i >= window && gap > mean + deviations * Math.sqrt(squares / window - mean ** 2)) mistakes++;
@@ -95,7 +100,9 @@ function mistakesWithWindow(gaps: readonly number[], window: number, deviations:
 
 slow("with reordering, arrival statistics and false suspicions match sampled heartbeats", () => {
   const stream = randomStreams(7).stream("heartbeats");
-  const [beats, loss, mean] = [300_000, 0.05, 0.3];
+  const beats = 300_000;
+  const loss = 0.05;
+  const mean = 0.3;
   const arrivals: { at: number; beat: number }[] = [];
   for (let beat = 0; beat < beats; beat++)
     if (stream.uniform() >= loss) arrivals.push({ at: beat - mean * Math.log(1 - stream.uniform()), beat });

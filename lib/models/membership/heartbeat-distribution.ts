@@ -133,7 +133,8 @@ export interface ArrivalStatistics {
 const NEGLIGIBLE_REORDERING = 1e-12;
 
 /** Beyond both this loss and this deviation of the delay, in intervals, the sums have too many terms to finish. */
-const [HEAVY_LOSS, WIDE_DELAY] = [0.99, 1000];
+const HEAVY_LOSS = 0.99;
+const WIDE_DELAY = 1000;
 
 /** Returns the arrival statistics of the heartbeats that are neither lost nor overtaken. */
 export function arrivalStatistics(beats: Heartbeats): ArrivalStatistics {
@@ -150,7 +151,9 @@ export function arrivalStatistics(beats: Heartbeats): ArrivalStatistics {
   // Let X be the time between arrivals. At a random instant, the mean time since the last arrival is
   // E[X²]/(2·E[X]). Compute that mean, and derive the variance of X from it.
   const sinceLast = meanOverInterval(beats, [0], (since) => {
-    let [newer, from, filled] = [1, 0, 0];
+    let newer = 1;
+    let from = 0;
+    let filled = 0;
     return sumFromNewest(
       (j) => {
         const age = since + j * interval;

@@ -50,7 +50,8 @@ function pullDistribution(pullers: number, share: number): number[] {
  */
 function roundsFromMany(informed: number, nodes: number, mode: RumourMode): number {
   const first = nodes - informed;
-  let [left, rounds] = [first, 0];
+  let left = first;
+  let rounds = 0;
   for (;;) {
     const allInformed = left >= first ? (first === 0 ? 1 : 0) : Math.exp(first * Math.log1p(-left / first));
     if (1 - allInformed < 1e-12) return rounds;
@@ -72,7 +73,8 @@ export function meanRounds(nodes: number, mode: RumourMode): number {
   };
   for (let informed = exact; informed >= 1; informed--) {
     const left = nodes - informed;
-    let [stays, more] = [0, 0];
+    let stays = 0;
+    let more = 0;
     const byPush = mode === "pull" ? [1] : pushDistribution(informed, nodes);
     for (const [m, pushProbability] of byPush.entries()) {
       if (pushProbability < NEGLIGIBLE) continue;

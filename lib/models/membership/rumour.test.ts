@@ -8,9 +8,12 @@ import { harmonic, rumourSpread } from "./rumour-spread.ts";
 
 test("rumourSpread matches a term-by-term sum over its Markov chain", () => {
   for (const nodes of [2, 3, 10, 999, 1500]) {
-    const [fanout, round] = [3, 0.2];
+    const fanout = 3;
+    const round = 0.2;
     const law = rumourSpread({ nodes, fanout, round });
-    let [time, half, messages] = [0, 0, 0];
+    let time = 0;
+    let half = 0;
+    let messages = 0;
     for (let informed = 1; informed < nodes; informed++) {
       // Mean number of calls until one reaches an uninformed node. Each round has informed · fanout calls.
       const calls = (nodes - 1) / (nodes - informed);
@@ -35,7 +38,8 @@ slow("the mean informed fraction matches a closed form for two nodes and simulat
     const runs = 3000;
     let sum = 0;
     for (let run = 0; run < runs; run++) {
-      let [time, know] = [0, 1];
+      let time = 0;
+      let know = 1;
       while (know < nodes) {
         time += ((nodes - 1) / (know * (nodes - know))) * stream.exponential();
         if (time > after) break;
@@ -80,7 +84,8 @@ test("rumourRounds matches an enumeration of all calls for a few nodes", () => {
       const from = (know: number): number => {
         const found = known.get(know);
         if (found !== undefined) return found;
-        let [sum, stays] = [1, 0];
+        let sum = 1;
+        let stays = 0;
         for (const [set, chance] of afterRound(know, nodes, calls))
           if (set === know) stays = chance;
           else sum += chance * from(set);
@@ -95,7 +100,8 @@ test("rumourRounds matches an enumeration of all calls for a few nodes", () => {
 
 slow("rumourRounds matches simulation, and is within the published bounds for very large clusters", () => {
   const stream = randomStreams(5).stream("calls");
-  const [nodes, runs] = [300, 400];
+  const nodes = 300;
+  const runs = 400;
   let sum = 0;
   for (let run = 0; run < runs; run++) {
     let know = new Set([0]);

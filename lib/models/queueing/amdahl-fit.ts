@@ -50,7 +50,8 @@ const ROUNDING = 1e-20;
 export function fitAmdahl(points: readonly UslPoint[]): AmdahlFit {
   const data = readPoints("fitAmdahl", points);
   const guess = firstGuess(data);
-  const [line, curve] = [bestFit(data, [LINE], guess), bestFit(data, [LINE, FREE], guess)];
+  const line = bestFit(data, [LINE], guess);
+  const curve = bestFit(data, [LINE, FREE], guess);
   const whole = data.x.reduce((sum, x, i) => sum + data.w[i] * x * x, 0);
   const best = line.squares - curve.squares <= ROUNDING * whole ? line : curve;
   return {

@@ -68,11 +68,13 @@ test("mmck reduces to M/M/c for a large capacity, to Erlang B without a queue, a
   fc.assert(
     fc.property(counts, fc.double({ min: 0.01, max: 0.7, noNaN: true }), loads, (servers, rho, load) => {
       const given = { arrivalRate: rho * servers, serviceTime: 1, servers };
-      const [bounded, free] = [mmck({ ...given, capacity: servers + 150 }), mmc(given)];
+      const bounded = mmck({ ...given, capacity: servers + 150 });
+      const free = mmc(given);
       near(bounded.inQueue, free.inQueue);
       near(bounded.responseTime, free.responseTime);
       const lost = { arrivalRate: load, serviceTime: 1, servers };
-      const [full, erlang] = [mmck({ ...lost, capacity: servers }), erlangB(lost)];
+      const full = mmck({ ...lost, capacity: servers });
+      const erlang = erlangB(lost);
       near(full.blocking, erlang.blocking);
       near(full.inSystem, erlang.inSystem);
       assert.equal(full.waitingTime, 0);
@@ -94,7 +96,8 @@ test("M/M/1/K matches the textbook formula in exact arithmetic", () => {
     [5n, 2n],
   ]) {
     for (const capacity of [1, 2, 7, 20]) {
-      let [total, weighted] = [0n, 0n];
+      let total = 0n;
+      let weighted = 0n;
       const term = (n: number): bigint => numerator ** BigInt(n) * denominator ** BigInt(capacity - n);
       for (let n = 0; n <= capacity; n++) {
         total += term(n);
@@ -208,7 +211,9 @@ test("mmck and mmInf match their numerically solved Markov chains", () => {
 test("Erlang B is insensitive to the service distribution, as a chain with two job types confirms", () => {
   // Jobs have mean 1/2 with probability 0.8, and mean 3 otherwise. A state is the (short, long) jobs in
   // service.
-  const [arrivalRate, short, long] = [1.7, 0.8, 0.2];
+  const arrivalRate = 1.7;
+  const short = 0.8;
+  const long = 0.2;
   const states = [
     [0, 0],
     [0, 1],
@@ -234,7 +239,8 @@ test("Erlang B is insensitive to the service distribution, as a chain with two j
 
 test("mmInf from an empty start solves its differential equation", () => {
   // Integrate dL/dt = λ − L/S with the fourth-order Runge–Kutta method.
-  let [x, h] = [0, 1e-3];
+  let x = 0;
+  const h = 1e-3;
   const slope = (y: number): number => 4 - y / 2;
   for (let i = 0; i < 3000; i++) {
     const a = slope(x);

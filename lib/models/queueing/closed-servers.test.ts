@@ -15,7 +15,8 @@ function byChain(demands: readonly number[], servers: readonly number[], think: 
   const side = customers + 1;
   const rate = (n: number, k: number): number => Math.min(n, servers[k]) / demands[k];
   const chance = stationary(side * side, side, (state) => {
-    const [a, b] = [Math.floor(state / side), state % side];
+    const a = Math.floor(state / side);
+    const b = state % side;
     const thinking = customers - a - b;
     // States with too many customers are unreachable. Give them an exit so that the solver can eliminate
     // them.

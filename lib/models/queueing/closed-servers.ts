@@ -67,7 +67,8 @@ function logNormalizingConstants(
  */
 function meanAt({ demand, servers }: Station, others: Float64Array, logTotal: number): number {
   const customers = others.length - 1;
-  let [weight, mean] = [0, 0];
+  let weight = 0;
+  let mean = 0;
   for (let j = 1; j <= customers; j++) {
     weight += Math.log(demand) - Math.log(Math.min(j, servers));
     mean += j * Math.exp(weight + others[customers - j] - logTotal);

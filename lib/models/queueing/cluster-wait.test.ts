@@ -98,7 +98,10 @@ test("a job's residual fraction starts at 1 and decreases to 0 as the gap grows"
 test("the residual fraction matches a random-walk approximation of regulated Brownian motion", () => {
   // Compute P(no hit of 0 by time t) from level u + V₀ by backward recursion, with V₀ exponential with mean
   // V.
-  const [rho, wait, size, gap] = [0.8, 2, 1, 6];
+  const rho = 0.8;
+  const wait = 2;
+  const size = 1;
+  const gap = 6;
   const dt = 2e-3;
   const dx = Math.sqrt(2 * (1 - rho) * wait * dt);
   const up = 0.5 * (1 - ((1 - rho) * dt) / dx);
@@ -141,8 +144,12 @@ test("the wait of on-off arrivals is bounded by that of an endless burst, and ap
   // Simulate 1 s services with 0.6 arrivals per second during bursts. On and off periods average 200 s.
   const draw = new RandomStream(1, 2, 3, 4);
   const exponential = (mean: number): number => -mean * Math.log(1 - draw.uniform());
-  const [rate, on, customers] = [0.6, 200, 200_000];
-  let [left, wait, sum] = [exponential(on), 0, 0];
+  const rate = 0.6;
+  const on = 200;
+  const customers = 200_000;
+  let left = exponential(on);
+  let wait = 0;
+  let sum = 0;
   for (let i = 0; i < customers; i++) {
     let gap = exponential(1 / rate);
     // The gap counts only on-time, so add every off period that interrupts it.

@@ -83,12 +83,15 @@ export function residualFraction(gap: number, size: number, rho: number, wait: n
   };
   // If the backlog is small, the integrand is nearly a step function, with the step at `drift`. Split the
   // integral around the step, or the quadrature points would miss it.
-  const [low, high] = [drift - STEP_HALF_WIDTH * spread, drift + STEP_HALF_WIDTH * spread];
+  const low = drift - STEP_HALF_WIDTH * spread;
+  const high = drift + STEP_HALF_WIDTH * spread;
   let share = 0;
   if (low <= 0 && high >= size) share = integral(left, 0, size);
   else if (low >= size) return 0;
   else {
-    const [from, middle, to] = [Math.max(0, low), Math.min(size, drift), Math.min(size, high)];
+    const from = Math.max(0, low);
+    const middle = Math.min(size, drift);
+    const to = Math.min(size, high);
     share = integral(left, from, middle) + integral(left, middle, to) + size - to;
   }
   return Math.min(1, Math.max(0, share / size));

@@ -66,7 +66,8 @@ slow("is exact for two servers, where the number of unfinished jobs is the longe
   const SIDE = 70;
   for (const rho of [0.2, 0.5, 0.65]) {
     const chain = stationary(SIDE * SIDE, SIDE + 1, (state): readonly Jump[] => {
-      const [a, b] = [Math.floor(state / SIDE), state % SIDE];
+      const a = Math.floor(state / SIDE);
+      const b = state % SIDE;
       return [
         ...(a + 1 < SIDE && b + 1 < SIDE ? [[state + SIDE + 1, rho] as const] : []),
         ...(a > 0 ? [[state - SIDE, 1] as const] : []),

@@ -23,7 +23,8 @@ const scvs = fc.double({ min: 0, max: 20, noNaN: true }).map((scv) => (scv < 1e-
  * σ = A*(1 − σ), where A* is the Laplace transform of the interarrival time (Kleinrock 1975, §6.4).
  */
 function exponentialServiceWait(transform: (s: number) => number): number {
-  let [low, high] = [0, 1 - 1e-9];
+  let low = 0;
+  let high = 1 - 1e-9;
   for (let i = 0; i < 100; i++) {
     const middle = (low + high) / 2;
     if (transform(1 - middle) > middle) low = middle;
@@ -150,7 +151,8 @@ test("allenCunneen reduces to M/M/c, to M/G/1 and Kingman for one server, and to
   fc.assert(
     fc.property(rhos, scvs, scvs, fc.integer({ min: 1, max: 64 }), (rho, arrivalScv, serviceScv, servers) => {
       const many = { arrivalRate: rho * servers, serviceTime: 1, servers };
-      const [approximate, exact] = [allenCunneen({ ...many, arrivalScv: 1, serviceScv: 1 }), mmc(many)];
+      const approximate = allenCunneen({ ...many, arrivalScv: 1, serviceScv: 1 });
+      const exact = mmc(many);
       near(approximate.waitProbability, exact.waitProbability);
       near(approximate.waitingTime, exact.waitingTime);
       near(approximate.inSystem, exact.inSystem);

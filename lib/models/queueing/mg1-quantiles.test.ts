@@ -87,10 +87,8 @@ test("reduces to M/M/1 and M/D/1, and treats a one-part mixture like its part", 
       fc.double({ min: 0, max: 0.9999, noNaN: true }),
       (rho, probability) => {
         const given = { arrivalRate: rho * 100, probability };
-        const [one, poisson] = [
-          mg1Quantiles({ ...given, service: exponential(0.01) }),
-          mm1({ ...given, serviceTime: 0.01 }),
-        ];
+        const one = mg1Quantiles({ ...given, service: exponential(0.01) });
+        const poisson = mm1({ ...given, serviceTime: 0.01 });
         within(one.waitingTimeQuantile, poisson.waitingTimeQuantile, 1e-9 * poisson.responseTime);
         within(one.responseTimeQuantile, poisson.responseTimeQuantile, 1e-9 * poisson.responseTime);
         const constant = mg1Quantiles({ ...given, service: "10 ms" });
@@ -140,7 +138,8 @@ test("with Erlang service, wait and response match a calculation that counts exp
   // Each job has three exponential stages, so the stage count is an M^[3]/M/1 queue. Its level-crossing
   // equation is λ·(p(n − 2) + p(n − 1) + p(n)) = μ·p(n + 1).
   const rho = 0.7;
-  const [arrival, piece] = [rho, 3];
+  const arrival = rho;
+  const piece = 3;
   const chance = [1 - rho];
   for (let n = 0; n < 400; n++) {
     let flow = 0;
@@ -148,7 +147,8 @@ test("with Erlang service, wait and response match a calculation that counts exp
     chance.push((arrival * flow) / piece);
   }
   const later = (pieces: number, t: number): number => {
-    let [term, sum] = [Math.exp(-piece * t), 0];
+    let term = Math.exp(-piece * t);
+    let sum = 0;
     for (let k = 0; k < pieces; k++) {
       sum += term;
       term *= (piece * t) / (k + 1);
@@ -212,10 +212,8 @@ test("the gamma approximation is within 4% of the exact 99th percentile for scv 
   for (const rho of [0.3, 0.6, 0.8, 0.95])
     for (const service of [distributionFrom({ distribution: "erlang", shape: 8, mean: 1 }), TWO, SCV4]) {
       const given = { arrivalRate: rho, service };
-      const [exact, gamma] = [
-        mg1Quantiles(given).waitingTimeQuantile,
-        mg1GammaQuantile(given).waitingTimeQuantile,
-      ];
+      const exact = mg1Quantiles(given).waitingTimeQuantile;
+      const gamma = mg1GammaQuantile(given).waitingTimeQuantile;
       near(gamma, exact, 0.04);
     }
 });

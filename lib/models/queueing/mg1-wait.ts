@@ -77,7 +77,8 @@ export function erlangMixture(where: string, spec: DistributionSpec): Phases[] {
 
 /** Returns 1 − E[e^(−sX)] for an Erlang mixture X. */
 export function complement(phases: readonly Phases[], s: Complex): Complex {
-  let [re, im] = [0, 0];
+  let re = 0;
+  let im = 0;
   for (const { weight, shape, mean } of phases) {
     const [a, b] = complementOfPower([(s[0] * mean) / shape, (s[1] * mean) / shape], shape);
     re += weight * a;
@@ -101,7 +102,8 @@ function decay(phases: readonly Phases[], rate: number): number {
         0,
       ) -
     eta;
-  let [low, high] = [0, end];
+  let low = 0;
+  let high = end;
   for (;;) {
     const middle = low + (high - low) / 2;
     if (middle <= low || middle >= high) return low;
@@ -169,7 +171,8 @@ export function mg1WaitDistribution(where: string, rate: number, service: Distri
       const transform = includeService ? times(waiting, [1 - left[0], -left[1]]) : waiting;
       return over([1 - transform[0], -transform[1]], s);
     });
-  const [wait, response] = [survival(false), survival(true)];
+  const wait = survival(false);
+  const response = survival(true);
   return {
     wait: (t) => (t < 0 ? 1 : t === 0 ? rho : Math.exp(-eta * t) * wait(t)),
     response: (t) => (t <= 0 ? 1 : Math.exp(-eta * t) * response(t)),
@@ -183,7 +186,8 @@ export function mg1WaitDistribution(where: string, rate: number, service: Distri
 export function survivalQuantile(survival: (t: number) => number, p: number, unit: number): number {
   const above = 1 - p;
   if (survival(0) <= above) return 0;
-  let [low, high] = [0, unit];
+  let low = 0;
+  let high = unit;
   while (survival(high) > above) {
     low = high;
     high *= 2;

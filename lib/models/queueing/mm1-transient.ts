@@ -67,7 +67,8 @@ export function mm1MeanAt(rho: number, services: number, start: number): number 
   let next = new Float64Array(start + steps + 3);
   probabilities[start] = 1;
   // All states outside low … high have probability 0.
-  let [low, high] = [start, start];
+  let low = start;
+  let high = start;
   let mean = 0;
   for (let k = 0; k < steps; k++) {
     if (k >= first) mean += weights[k - first] * meanOf(probabilities, low, high);

@@ -23,10 +23,8 @@ test("matches published examples of open and closed networks", () => {
     [0.6, 0, 0, 0],
     [1, 0, 0, 0],
   ];
-  const [external, times] = [
-    [0, 0, 0, 4],
-    [0.04, 0.03, 0.06, 0.05],
-  ];
+  const external = [0, 0, 0, 4];
+  const times = [0.04, 0.03, 0.06, 0.05];
   const stations = jacksonStations(external, times, [1, 1, 1, 1], routing);
   stations.forEach((station, i) => {
     near(station.arrivalRate, [20, 10, 10, 4][i], 1e-12);
@@ -147,17 +145,17 @@ test("traffic is conserved in random networks", () => {
 
 test("a two-station open network with feedback matches its Markov chain", () => {
   const SIDE = 45;
-  const [external, times] = [
-    [0.25, 0.1],
-    [1, 1.5],
-  ];
+  const external = [0.25, 0.1];
+  const times = [1, 1.5];
   const routing = [
     [0.1, 0.5],
     [0.3, 0],
   ];
   const chain = stationary(SIDE * SIDE, SIDE, (state): readonly Jump[] => {
-    const [a, b] = [Math.floor(state / SIDE), state % SIDE];
-    const [out, over] = [Math.min(a, 1) / times[0], Math.min(b, 2) / times[1]];
+    const a = Math.floor(state / SIDE);
+    const b = state % SIDE;
+    const out = Math.min(a, 1) / times[0];
+    const over = Math.min(b, 2) / times[1];
     const right = b + 1 < SIDE ? routing[0][1] : 0;
     const left = a + 1 < SIDE ? routing[1][0] : 0;
     return [
@@ -299,7 +297,9 @@ test("throughput lies between the bounds and grows with customers, and Schweitze
       fc.integer({ min: 1, max: 60 }),
       (demands, thinkTime, customers) => {
         const given = { demands, thinkTime, customers };
-        const [exact, bounds, near1] = [closedMva(given), closedBounds(given), closedSchweitzer(given)];
+        const exact = closedMva(given);
+        const bounds = closedBounds(given);
+        const near1 = closedSchweitzer(given);
         holds(exact.throughput <= bounds.throughputMax * (1 + 1e-12), "above its bound");
         holds(exact.throughput >= bounds.throughputMin * (1 - 1e-12), "below its bound");
         holds(exact.responseTime >= bounds.responseMin * (1 - 1e-9), "response time below its bound");

@@ -108,11 +108,15 @@ test("priorities obey Kleinrock's conservation law, and lower priorities wait lo
 const SIDE = 36;
 
 test("two exponential classes match their Markov chains, with and without preemption", () => {
-  const [first, second, fast, slow] = [0.2, 0.15, 1, 0.8];
+  const first = 0.2;
+  const second = 0.15;
+  const fast = 1;
+  const slow = 0.8;
   const given = { arrivalRates: [first, second], serviceTimes: [1 / fast, 1 / slow], serviceScvs: [1, 1] };
   const index = (a: number, b: number): number => a * SIDE + b;
   const interrupting = stationary(SIDE * SIDE, SIDE, (state): readonly Jump[] => {
-    const [a, b] = [Math.floor(state / SIDE), state % SIDE];
+    const a = Math.floor(state / SIDE);
+    const b = state % SIDE;
     return [
       ...(a + 1 < SIDE ? [[index(a + 1, b), first] as const] : []),
       ...(b + 1 < SIDE ? [[index(a, b + 1), second] as const] : []),
@@ -130,7 +134,9 @@ test("two exponential classes match their Markov chains, with and without preemp
   // Without preemption, the state is (n1, n2, class in service). The class is 0 if the system is empty.
   const place = (a: number, b: number, who: number): number => 2 * index(a, b) + (a + b === 0 ? 0 : who);
   const waiting = stationary(2 * SIDE * SIDE, 2 * SIDE + 1, (state): readonly Jump[] => {
-    const [a, b, who] = [Math.floor(state / 2 / SIDE), Math.floor(state / 2) % SIDE, state % 2];
+    const a = Math.floor(state / 2 / SIDE);
+    const b = Math.floor(state / 2) % SIDE;
+    const who = state % 2;
     // Impossible states are never entered. Give them an exit so that the solver can eliminate them.
     if (a + b === 0)
       return who === 1

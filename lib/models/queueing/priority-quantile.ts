@@ -58,7 +58,8 @@ export function priorityQuantile(
     for (let i = from; i < to; i++) sum = plus(sum, complement(services[i], s), rates[i]);
     return sum;
   };
-  const [own, counted] = [rank - 1, preemptive ? rank : rates.length];
+  const own = rank - 1;
+  const counted = preemptive ? rank : rates.length;
   const idle = 1 - rates.slice(0, counted).reduce((load, rate, i) => load + rate * means[i], 0);
   const stretched = (s: Complex): Complex => {
     let sigma = s;

@@ -115,7 +115,8 @@ test("mmc reduces to M/M/1, and its wait falls with more servers at equal utiliz
   fc.assert(
     fc.property(rhos, levels, (rho, probability) => {
       const given = { arrivalRate: rho * 1000, serviceTime: 0.001, probability };
-      const [many, one] = [mmc({ ...given, servers: 1 }), mm1(given)];
+      const many = mmc({ ...given, servers: 1 });
+      const one = mm1(given);
       near(many.waitProbability, rho);
       near(many.waitingTime, one.waitingTime);
       near(many.inSystem, one.inSystem);
@@ -145,7 +146,8 @@ test("mmc stays finite and accurate with 100,000 servers at utilization 1 - 1e-6
   const load = servers * (1 - 1e-6);
   const many = mmc({ arrivalRate: load, serviceTime: 1, servers });
   // Sum 1/B = Σ c(c − 1)…(c − j + 1)/a^j directly.
-  let [term, inverse] = [1, 1];
+  let term = 1;
+  let inverse = 1;
   for (let j = 0; j < servers; j++) {
     term *= (servers - j) / load;
     inverse += term;
@@ -161,7 +163,8 @@ const ONE = 10n ** 80n;
 
 /** Returns e^x in fixed-point arithmetic. */
 function expFixed(x: bigint): bigint {
-  let [term, sum] = [ONE, ONE];
+  let term = ONE;
+  let sum = ONE;
   for (let n = 1n; term !== 0n; n++) {
     term = (term * x) / (ONE * n);
     sum += term;
@@ -204,7 +207,8 @@ test("md1: the distribution integrates to the mean wait, and the quantiles inver
     const survival = md1Survival(rho);
     // Integrate P(W > x) and 2x·P(W > x) by Simpson's rule, with the kinks at whole service times on interval
     // edges. Then add the exponential tail.
-    let [mean, second] = [0, 0];
+    let mean = 0;
+    let second = 0;
     const h = 1 / 64;
     for (let i = 0; i < 40 * 64; i++) {
       const ends = [i * h, (i + 0.5) * h, (i + 1) * h * (1 - 1e-15)];

@@ -50,7 +50,8 @@ test("E_k/M/1 reduces to M/M/1 and D/M/1, agrees with GI/M/1, and matches the cl
   fc.assert(
     fc.property(rhos, levels, fc.integer({ min: 1, max: 50 }), (rho, probability, stages) => {
       const given = { arrivalRate: rho * 500, serviceTime: 0.002, probability };
-      const [erlang, poisson] = [ekM1({ ...given, stages: 1 }), mm1(given)];
+      const erlang = ekM1({ ...given, stages: 1 });
+      const poisson = mm1(given);
       near(erlang.waitingTime, poisson.waitingTime);
       within(erlang.waitingTimeQuantile, poisson.waitingTimeQuantile, 1e-10 * poisson.responseTime);
       near(
@@ -79,7 +80,8 @@ test("the wait falls with more regular arrivals and rises with load, and Kingman
       fc.double({ min: 0.5, max: 0.99, noNaN: true }),
       (rho, stages, less) => {
         const given = { arrivalRate: rho, serviceTime: 1 };
-        const [here, smoother] = [ekM1({ ...given, stages }), ekM1({ ...given, stages: stages + 1 })];
+        const here = ekM1({ ...given, stages });
+        const smoother = ekM1({ ...given, stages: stages + 1 });
         holds(
           smoother.waitingTime <= here.waitingTime * (1 + 1e-12),
           "an extra stage does not increase the wait",
@@ -105,11 +107,13 @@ test("GI/M/1 matches its Markov chain for hyperexponential and Erlang arrivals",
   const SIZE = 400;
   // State 2n + i has n requests and arrival phase i. The phase ends at rate rates[i] with an arrival, and the
   // next phase is 0 with probability p.
-  const [p, rates] = [0.3, [0.4, 1.9]];
+  const p = 0.3;
+  const rates = [0.4, 1.9];
   const mean = p / rates[0] + (1 - p) / rates[1];
   const serviceTime = 0.75 * mean;
   const chain = stationary(2 * SIZE, 3, (state): readonly Jump[] => {
-    const [n, i] = [Math.floor(state / 2), state % 2];
+    const n = Math.floor(state / 2);
+    const i = state % 2;
     const up = Math.min(n + 1, SIZE - 1);
     return [
       [2 * up, rates[i] * p],
@@ -144,7 +148,9 @@ test("the D/M/1 waiting-time quantile inverts the distribution that arrivals see
   const given = { arrivalRate: 0.85, serviceTime: 1, probability: 0.97 };
   const { waitProbability: sigma, waitingTimeQuantile: t } = dM1(given);
   near(Math.exp(-(1 - sigma) / 0.85), sigma, 1e-12);
-  let [above, term, sum] = [0, Math.exp(-t), 0];
+  let above = 0;
+  let term = Math.exp(-t);
+  let sum = 0;
   for (let n = 1; n < 400; n++) {
     // P(n exponentials last longer than t) = P(fewer than n events by t).
     sum += term;

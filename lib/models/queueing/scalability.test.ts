@@ -147,7 +147,8 @@ slow(
     }
     // If the USL fit has β = 0, the two fits coincide.
     const open = dataset("raytracer");
-    const [serial, both] = [fitAmdahl(open), fitUsl(open)];
+    const serial = fitAmdahl(open);
+    const both = fitUsl(open);
     near(serial.residualSquares, both.residualSquares, 1e-12);
     near(serial.contention, both.contention, 1e-6);
     const left = (points: readonly UslPoint[], single: number, a: number): number =>
@@ -188,7 +189,8 @@ slow("a confidence interval ends where the sum of squares has grown by the fract
   };
   /** Minimizes over the other parameter by ternary search. */
   const least = (of: (x: number) => number, from: number, to: number): number => {
-    let [low, high] = [from, to];
+    let low = from;
+    let high = to;
     for (let i = 0; i < 120; i++) {
       const third = (high - low) / 3;
       if (of(low + third) < of(high - third)) high -= third;
@@ -216,7 +218,9 @@ slow("a confidence interval ends where the sum of squares has grown by the fract
 
 slow("confidence intervals have about their nominal coverage, and are one-sided at a constraint", () => {
   const stream = randomStreams(64).stream("noise");
-  const [single, contention, coherency] = [100, 0.03, 0.0005];
+  const single = 100;
+  const contention = 0.03;
+  const coherency = 0.0005;
   const runs = cases(100);
   let held = 0;
   for (let k = 0; k < runs; k++) {

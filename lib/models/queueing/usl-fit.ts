@@ -103,7 +103,8 @@ const FIXED: Readonly<Record<"contention" | "coherency" | "peakNodes", (value: n
 
 /** Finds a sign change of `excess` by bisection. `excess` must be ≤ 0 at `inside` and > 0 at `outside`. */
 function crossing(excess: (value: number) => number, inside: number, outside: number): number {
-  let [near, far] = [inside, outside];
+  let near = inside;
+  let far = outside;
   for (let i = 0; i < 40; i++) {
     const middle = (near + far) / 2;
     if (excess(middle) > 0) far = middle;
@@ -118,7 +119,8 @@ function crossing(excess: (value: number) => number, inside: number, outside: nu
  */
 function profile(excess: (value: number) => number, best: number, bound: number, unit: number): UslInterval {
   const low = excess(bound) <= 0 ? bound : crossing(excess, best, bound);
-  let [inside, step] = [best, unit];
+  let inside = best;
+  let step = unit;
   while (step < 1e12 * unit && excess(best + step) <= 0) {
     inside = best + step;
     step *= 2;

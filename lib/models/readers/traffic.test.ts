@@ -5,15 +5,17 @@ import { type Cluster, Traffic } from "./traffic.ts";
 const ROW = [0, 1, 2].map(() => ({ mean: 0 }));
 /** Three nodes whose links take 1 s for a value, and nothing else takes time. */
 const CLUSTER = {
-  ...{
-    oneWay: [ROW, ROW, ROW],
-    clients: [],
-    payload: 1,
-    headerBytes: 0,
-    egressPerByte: 1,
-    ingressPerByte: 1,
-  },
-  ...{ cpuReceive: 0, cpuSend: 0, cpuPerByte: 0, cores: 1, fsync: 0 },
+  oneWay: [ROW, ROW, ROW],
+  clients: [],
+  payload: 1,
+  headerBytes: 0,
+  egressPerByte: 1,
+  ingressPerByte: 1,
+  cpuReceive: 0,
+  cpuSend: 0,
+  cpuPerByte: 0,
+  cores: 1,
+  fsync: 0,
 } as unknown as Cluster;
 
 function settled(rate: number, record: (traffic: Traffic) => unknown): Traffic {

@@ -21,8 +21,16 @@ export const duration = (tex: string, meaning: string) =>
 
 /** The inputs that describe a cluster and its clients. */
 export const CLUSTER_INPUTS = {
-  ...{ oneWay, clients, payload, headerBytes, egressPerByte, ingressPerByte },
-  ...{ cpuReceive, cpuSend, cpuPerByte, cores },
+  oneWay,
+  clients,
+  payload,
+  headerBytes,
+  egressPerByte,
+  ingressPerByte,
+  cpuReceive,
+  cpuSend,
+  cpuPerByte,
+  cores,
   fsync: { ...duration("F", "mean time of a disk write"), default: 0 },
 } as const;
 export type Cluster = ModelInputs<typeof CLUSTER_INPUTS>;

@@ -40,7 +40,8 @@ function intervalsOf(side: number, replicas: number, pushPull: boolean): number 
   const others = ((1 << replicas) - 1) & ~side;
   let chances = new Float64Array(all + 1);
   chances[side | (others << replicas)] = 1;
-  let [intervals, left] = [0, 1];
+  let intervals = 0;
+  let left = 1;
   for (let turns = 0; left > IGNORED_TAIL; turns++) {
     const isFirst = turns > 0 && turns % replicas === 0;
     intervals += (left * (isFirst ? 2 : 1)) / (replicas + 1);

@@ -12,7 +12,8 @@ import { defineModel } from "../../formula/model.ts";
 /** Returns −x − ln(1 − x). For small x, sums the series Σ x^i / i from i = 2 to avoid cancellation. */
 function excess(x: number): number {
   if (x > 0.1) return -x - Math.log1p(-x);
-  let [power, sum] = [x, 0];
+  let power = x;
+  let sum = 0;
   for (let i = 2; i < 20; i++) {
     power *= x;
     sum += power / i;

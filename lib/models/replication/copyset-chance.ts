@@ -71,7 +71,8 @@ function logDisjointNone(down: number, nodes: number, replicas: number, sets: nu
   const lost = binomial(down, replicas);
   if (replicas === 1 || (sets * lost) / all > MAX_EXPECTED_LOSSES) return logDrawnNone(all, lost, sets);
   // Inclusion–exclusion: Σ (−1)^j C(sets, j) P(j given sets are all down).
-  let [term, none] = [1, 0];
+  let term = 1;
+  let none = 0;
   for (let j = 0; j < sets && (j + 1) * replicas <= down; j++) {
     term *= -(sets - j) / (j + 1);
     for (let i = j * replicas; i < (j + 1) * replicas; i++) term *= (down - i) / (nodes - i);
@@ -89,7 +90,8 @@ function logDisjointNone(down: number, nodes: number, replicas: number, sets: nu
 function logNone(down: number, nodes: number, replicas: number, sets: number): number {
   const perPermutation = Math.floor(nodes / replicas);
   if (sets <= perPermutation) return logDisjointNone(down, nodes, replicas, sets);
-  const [all, lost] = [binomial(nodes, replicas), binomial(down, replicas)];
+  const all = binomial(nodes, replicas);
+  const lost = binomial(down, replicas);
   const drawn = logDrawnNone(all, lost, sets);
   if (drawn === -Infinity) return drawn;
   /**

@@ -20,11 +20,14 @@ test("MTTDL matches a hand calculation, a linear solve on random groups, and the
   for (let run = 0; run < 200; run++) {
     const fragments = 1 + stream.integer(5);
     const needed = 1 + stream.integer(fragments);
-    const [mttf, mttr, repairs] = [1 + 9 * stream.uniform(), 0.2 + stream.uniform(), stream.integer(4)];
+    const mttf = 1 + 9 * stream.uniform();
+    const mttr = 0.2 + stream.uniform();
+    const repairs = stream.integer(4);
     const states = fragments - needed + 1;
     const rows = Array.from({ length: states }, () => new Array<number>(states).fill(0));
     for (let i = 0; i < states; i++) {
-      const [up, down] = [(fragments - i) / mttf, Math.min(i, repairs || i) / mttr];
+      const up = (fragments - i) / mttf;
+      const down = Math.min(i, repairs || i) / mttr;
       rows[i][i] = up + down;
       if (i + 1 < states) rows[i][i + 1] = -up;
       if (i > 0) rows[i][i - 1] = -down;
@@ -43,9 +46,11 @@ test("loss probability matches closed forms and stays accurate for rare losses",
   for (const time of [1e-4, 0.1, 1, 30])
     near(lossWithin(lossChain(4, 1, 1, 1e200, 0), time), (-Math.expm1(-time)) ** 4, 1e-12, `t ${time}:`);
   // For two copies, the first-passage density follows from partial fractions of s² + (3λ + μ)s + 2λ².
-  const [failure, repair] = [1, 20];
+  const failure = 1;
+  const repair = 20;
   const root = Math.sqrt((3 * failure + repair) ** 2 - 8 * failure ** 2);
-  const [fast, slow] = [(3 * failure + repair + root) / 2, (3 * failure + repair - root) / 2];
+  const fast = (3 * failure + repair + root) / 2;
+  const slow = (3 * failure + repair - root) / 2;
   for (const time of [0.5, 10, 100]) {
     const alive = (fast * Math.exp(-slow * time) - slow * Math.exp(-fast * time)) / (fast - slow);
     near(lossWithin(lossChain(2, 1, 1 / failure, 1 / repair, 0), time), 1 - alive, 1e-11, `t ${time}:`);

@@ -24,7 +24,8 @@ export interface Answers {
 /** Returns the first index at which a cumulative sum reaches the given fraction of its total. */
 function indexAtFraction(running: ArrayLike<number>, share: number): number {
   const sought = share * running[running.length - 1];
-  let [low, high] = [0, running.length - 1];
+  let low = 0;
+  let high = running.length - 1;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (running[middle] < sought) low = middle + 1;

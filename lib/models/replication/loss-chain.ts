@@ -33,7 +33,8 @@ export function lossChain(n: number, k: number, mttf: number, mttr: number, crew
  * Returns the mean time to data loss from a healthy group, by summing the first-passage times between states.
  */
 export function meanTimeToLoss({ failures, repairs }: LossChain): number {
-  let [step, sum] = [0, 0];
+  let step = 0;
+  let sum = 0;
   for (const [i, rate] of failures.entries()) {
     step = (1 + repairs[i] * step) / rate;
     sum += step;

@@ -47,7 +47,9 @@ function integrated(length: number, here: number, there: number): readonly [shar
 slow("staleness matches numerical integration for random rates", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let i = 0; i < 20; i++) {
-    const [length, here, there] = [1 + 20 * random.uniform(), random.uniform(), 0.01 + random.uniform()];
+    const length = 1 + 20 * random.uniform();
+    const here = random.uniform();
+    const there = 0.01 + random.uniform();
     const { staleShare, staleAge } = models.partitionStaleness({
       length,
       writesHere: here,

@@ -104,7 +104,8 @@ const smallest = (masks: readonly number[]): number => Math.min(...masks.map(set
 function boundOf({ system, mix, readTimes, writeTimes }: Solved): number {
   const { nodes, reads, writes } = system;
   const reading = mix.reduce((sum, [share, weight]) => sum + share * weight, 0);
-  const [read, write] = [reading * Math.min(...readTimes), (1 - reading) * Math.min(...writeTimes)];
+  const read = reading * Math.min(...readTimes);
+  const write = (1 - reading) * Math.min(...writeTimes);
   const isRead = new Set(reads);
   const isWrite = new Set(writes);
   const met = [...reads, ...writes].map(

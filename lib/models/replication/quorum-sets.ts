@@ -85,7 +85,8 @@ export function readQuorums(where: string, given: QuorumsGiven): QuorumMasks {
   for (const read of reads) {
     const missed = writes.find((write) => (write & read) === 0);
     if (missed === undefined) continue;
-    const [one, other] = [show(membersOf(read)), show(membersOf(missed))];
+    const one = show(membersOf(read));
+    const other = show(membersOf(missed));
     throw new DomainError(
       `${where}: every read quorum must intersect every write quorum, got ${one} and ${other}`,
     );

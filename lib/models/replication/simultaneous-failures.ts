@@ -58,7 +58,8 @@ function overNodesDown(nodes: number, share: number, first: number, value: (i: n
   const mean = nodes * share;
   const width = 12 * Math.sqrt(mean) + 40;
   const from = Math.max(first, Math.floor(mean - width));
-  let [weight, sum] = [chanceDown(from, nodes, share), 0];
+  let weight = chanceDown(from, nodes, share);
+  let sum = 0;
   for (let i = from; i <= nodes; i++) {
     sum += weight * value(i);
     if (i > mean && weight < 1e-18 * sum) break;
@@ -191,7 +192,8 @@ export const independentLoss = defineModel({
       meaning:
         "expected number of down nodes whose failure took down the last replica of some data, Σ Pr(i) · i · (P(loss | i) − P(loss | i − 1))",
       compute(load: number, n: number, r: number, c: number) {
-        let [last, before] = [-1, 0];
+        let last = -1;
+        let before = 0;
         return overNodesDown(n, load / n, r, (i) => {
           const fewer = last === i - 1 ? before : lossChance(i - 1, n, r, c);
           [last, before] = [i, lossChance(i, n, r, c)];

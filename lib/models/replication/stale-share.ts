@@ -86,7 +86,8 @@ export function staleShareOf(store: ReadsAndWrites, rate: number): number {
   const { send, reads } = store;
   const cuts = cutsOf(store, rate);
   const cells = cuts.slice(1).flatMap((to, i) => {
-    const [from, middle] = [cuts[i], (cuts[i] + to) / 2];
+    const from = cuts[i];
+    const middle = (cuts[i] + to) / 2;
     return to > from ? [{ middle, width: to - from, ended: store.hadEnded(middle) }] : [];
   });
   let share = 0;

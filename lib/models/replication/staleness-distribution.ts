@@ -67,7 +67,8 @@ interface Sums extends Atoms {
 function sumOf(one: Atoms, other: Atoms): Sums {
   const size = one.values.length * other.values.length;
   const all = Array.from({ length: size }, (_, at) => {
-    const [i, j] = [Math.floor(at / other.values.length), at % other.values.length];
+    const i = Math.floor(at / other.values.length);
+    const j = at % other.values.length;
     return { value: one.values[i] + other.values[j], weight: one.weights[i] * other.weights[j], first: i };
   }).sort((a, b) => a.value - b.value);
   const above = new Float64Array(size);
@@ -177,7 +178,8 @@ export class StalenessDistribution {
   private allMissing(missing: Float64Array): number {
     const { r, slower } = this;
     const { weights, first } = this.reads;
-    let [behind, all] = [0, 0];
+    let behind = 0;
+    let all = 0;
     for (let at = 0; at < weights.length; at++) {
       const one = weights[at] * missing[first[at]];
       const before = behind + one / 2;
@@ -190,8 +192,12 @@ export class StalenessDistribution {
   /** Returns the time after a write at which a read is fresh with probability at least `p`. */
   visibleAfter(p: number): number {
     if (this.stale(0) <= 1 - p) return 0;
-    let [low, high] = [0, Math.max(this.send.mean, this.send.quantile(0.5)) || 1e-9];
-    while (this.stale(high) > 1 - p) [low, high] = [high, 2 * high];
+    let low = 0;
+    let high = Math.max(this.send.mean, this.send.quantile(0.5)) || 1e-9;
+    while (this.stale(high) > 1 - p) {
+      low = high;
+      high = 2 * high;
+    }
     return bisect(low, high, (time) => this.stale(time) > 1 - p, { steps: 40, relative: 1e-6 }).high;
   }
 
@@ -209,7 +215,8 @@ export class StalenessDistribution {
   /** Returns the probability that one replica's write acknowledgment arrives after `time`. */
   private laterThan(time: number): number {
     const { values, above } = this.writes;
-    let [low, high] = [0, values.length];
+    let low = 0;
+    let high = values.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (values[middle] > time) high = middle;
@@ -220,7 +227,8 @@ export class StalenessDistribution {
 
   /** Returns the index of the p-quantile of the time until `needed` of the n replicas have replied. */
   private quantileIndex({ above }: Sums, needed: number, p: number): number {
-    let [low, high] = [0, above.length - 1];
+    let low = 0;
+    let high = above.length - 1;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (atLeast(needed, this.n, 1 - above[middle]) < p) low = middle + 1;
@@ -230,7 +238,8 @@ export class StalenessDistribution {
   }
 
   private meanOf({ values, above }: Sums, needed: number): number {
-    let [mean, before] = [0, 0];
+    let mean = 0;
+    let before = 0;
     for (let at = 0; at < values.length; at++) {
       const reached = at === values.length - 1 ? 1 : atLeast(needed, this.n, 1 - above[at]);
       mean += values[at] * (reached - before);

@@ -20,7 +20,9 @@ function drawn(n: number, r: number, w: number, ways: readonly Distribution[], a
   const random = new RandomStream(1, 2, 3, 4);
   const [send, acknowledge, ask, answer] = ways;
   const draws = 60_000;
-  let [stale, read, write] = [0, 0, 0];
+  let stale = 0;
+  let read = 0;
+  let write = 0;
   for (let i = 0; i < draws; i++) {
     const replicas = Array.from({ length: n }, () => {
       const reached = send.sample(random);

@@ -22,7 +22,8 @@ const tokens = (tex: string, fallback: number, meaning: string) =>
  */
 function occupancyOf(slots: number, base: number, each: number): { running: number; waiting: number } {
   // Among the states up to n: the probability of state n, and the mean state
-  let [last, mean] = [1, 0];
+  let last = 1;
+  let mean = 0;
   for (let n = 1; n <= slots && last > 1e-18; n++) {
     const odds = last * (base / n + each);
     last = odds / (1 + odds);

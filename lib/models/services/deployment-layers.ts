@@ -63,7 +63,8 @@ function later(a: Moments, b: Moments): Moments {
   const spread = Math.sqrt(a.variance + b.variance);
   if (spread === 0 || a.mean === 0 || b.mean === 0) return a.mean > b.mean ? a : b;
   const z = (a.mean - b.mean) / spread;
-  const [p, edge] = [normalCdf(z), (spread * Math.exp((-z * z) / 2)) / Math.sqrt(2 * Math.PI)];
+  const p = normalCdf(z);
+  const edge = (spread * Math.exp((-z * z) / 2)) / Math.sqrt(2 * Math.PI);
   const mean = p * a.mean + (1 - p) * b.mean + edge;
   const square =
     p * (a.variance + a.mean ** 2) + (1 - p) * (b.variance + b.mean ** 2) + (a.mean + b.mean) * edge;

@@ -25,7 +25,8 @@ const moreThan = (x: number, k: number, c: number): number =>
 
 /** Returns the x in [0, high] at which a decreasing function falls to `limit`, by bisection. */
 function fallsBelow(f: (x: number) => number, limit: number, high: number): number {
-  let [low, up] = [0, high];
+  let low = 0;
+  let up = high;
   for (let i = 0; i < 60; i++) {
     const middle = (low + up) / 2;
     if (f(middle) > limit) low = middle;
@@ -127,7 +128,9 @@ function quantileOfKeys(n: number, k: number, keys: number, p: number): number {
   const ratio = (x: number): number => ((keys - x) * (k + x)) / ((x + 1) * (others + keys - x - 1));
   const middle = Math.floor(keys / n);
   const weights = new Map([[middle, 1]]);
-  let [first, last, sum] = [middle, middle, 1];
+  let first = middle;
+  let last = middle;
+  let sum = 1;
   for (let at = 1; first > 0 && at > 1e-18 * sum; sum += at) {
     at /= ratio(--first);
     weights.set(first, at);
@@ -136,7 +139,8 @@ function quantileOfKeys(n: number, k: number, keys: number, p: number): number {
     at *= ratio(last++);
     weights.set(last, at);
   }
-  let [x, upTo] = [first, weights.get(first) ?? 0];
+  let x = first;
+  let upTo = weights.get(first) ?? 0;
   // Allow for rounding error when the cumulative probability equals p exactly.
   while (upTo < p * sum * (1 - 1e-12) && x < last) upTo += weights.get(++x) ?? 0;
   return (x * n) / keys;

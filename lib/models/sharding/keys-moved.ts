@@ -11,7 +11,8 @@
 import { defineModel } from "../../formula/model.ts";
 
 function leastCommonMultiple(a: number, b: number): number {
-  let [x, y] = [a, b];
+  let x = a;
+  let y = b;
   while (y > 0) [x, y] = [y, x % y];
   return (a / x) * b;
 }

@@ -68,7 +68,8 @@ test("lruHitShare: matches bisection on random inputs, stays below the perfect c
         const law = lawOf(keys, exponent);
         const held = (time: number): number =>
           law.reduce((sum, p) => sum + reads * (1 - Math.exp(-p * time)), 0);
-        let [low, high] = [0, 1];
+        let low = 0;
+        let high = 1;
         while (held(high) < entries && high < 1e15) high *= 2;
         if (high >= 1e12) return; // The distribution is too skewed for bisection to stay accurate.
         for (let i = 0; i < 200; i++) {

@@ -24,7 +24,9 @@ function touchedWithin(
   exponent: number,
 ): { readonly number: number; readonly growth: number; readonly share: number } {
   const whole = harmonicNumber(keys, exponent);
-  let [number, growth, share] = [0, 0, 0];
+  let number = 0;
+  let growth = 0;
+  let share = 0;
   for (let key = keys; key >= 1; key--) {
     const probability = key ** -exponent / whole;
     const touched = -Math.expm1(-probability * time);

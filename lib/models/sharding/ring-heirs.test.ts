@@ -77,7 +77,8 @@ slow("ringHeirs: matches real rings that lose a node", () => {
   ]) {
     const heirs = Array.from({ length: 200 }, (_, seed) => {
       const before = placements.ring({ nodes: Array.from({ length: nodes }, (_, i) => i), points, seed });
-      const [was, is] = [before.shares(), before.without(0).shares()];
+      const was = before.shares();
+      const is = before.without(0).shares();
       return is.filter((share, i) => share > was[i + 1] + 1e-12).length;
     });
     const { low, high } = replicationInterval(heirs, 0.9999);

@@ -44,7 +44,8 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
   const traffic = new Traffic(clusterOf(where, system, workload));
   const overhead = traffic.serve((node, share) =>
     shares.reduce((sum, part, i) => {
-      const [server, count] = [routers + i, share * part];
+      const server = routers + i;
+      const count = share * part;
       const trip = traffic.send(node, server, count, 1 - reads) + traffic.send(server, node, count, reads);
       return sum + part * trip;
     }, 0),

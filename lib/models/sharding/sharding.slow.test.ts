@@ -87,7 +87,8 @@ test("keyShares: matches sampled rings, improves with more virtual nodes, and is
     [40, 10, 20],
   ]) {
     const trials = 4000;
-    let [squares, largest] = [0, 0];
+    let squares = 0;
+    let largest = 0;
     for (let trial = 0; trial < trials; trial++) {
       const parts = nodesUpTo(nodes).map(() => {
         let sum = 0;
@@ -112,7 +113,8 @@ test("keyShares: matches sampled rings, improves with more virtual nodes, and is
   }
   fc.assert(
     fc.property(counts, fc.integer({ min: 1, max: 200 }), (nodes, points) => {
-      const [here, finer] = [keyShares({ nodes, points }), keyShares({ nodes, points: points + 1 })];
+      const here = keyShares({ nodes, points });
+      const finer = keyShares({ nodes, points: points + 1 });
       assert.ok(here.maxOverMean >= 1 - 1e-9 && here.maxOverMean <= nodes + 1e-9);
       assert.ok(
         nodes === 1 || (finer.maxOverMean < here.maxOverMean && finer.loadDeviation < here.loadDeviation),
@@ -152,7 +154,8 @@ test("keysMoved: matches a count over all residues, is symmetric, and is zero if
 test("boundedLoad: the fraction of full nodes and the displacement match real placements", () => {
   for (const factor of few([1.25, 1.05, 2])) {
     const model = boundedLoad({ keys: 500_000, nodes: 5000, factor });
-    let [full, passed] = [0, 0];
+    let full = 0;
+    let passed = 0;
     const seeds = [1, 2, 3, 4];
     for (const seed of seeds) {
       const placement = placements.boundedLoads({ nodes: nodesUpTo(5000), keys: 500_000, factor, seed });
@@ -183,7 +186,8 @@ test("boundedLoad: matches sampled rings for few nodes, and the D/M/1 wait for m
   ]) {
     const model = boundedLoad({ keys: 1e12, nodes, factor });
     const rings = 100_000 / nodes;
-    let [full, passed] = [0, 0];
+    let full = 0;
+    let passed = 0;
     for (let ring = 0; ring < rings; ring++) {
       const arcs = nodesUpTo(nodes).map(() => stream.exponential());
       const mean = arcs.reduce((a, b) => a + b) / nodes;

@@ -40,10 +40,14 @@ function imbalance(nodes: number, entries: number, missing: number): number {
  * `FEW_KEYS_PER_NODE` uncached keys per node.
  */
 function worstFew(nodes: number, entries: number): number {
-  let [worst, most] = [1, 0];
+  let worst = 1;
+  let most = 0;
   for (let missing = 1; missing <= FEW_KEYS_PER_NODE * nodes; missing = Math.ceil(1.2 * missing)) {
     const load = imbalance(nodes, entries, missing);
-    if (load > most) [worst, most] = [missing, load];
+    if (load > most) {
+      worst = missing;
+      most = load;
+    }
   }
   return worst;
 }

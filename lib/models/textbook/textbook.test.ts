@@ -90,7 +90,8 @@ test("waiting for a majority shortens the delay but does not raise maximum throu
       fc.double({ min: 0, max: 1, noNaN: true }),
       (nodes, messageSize, bandwidth, roundTrip) => {
         const port = { nodes, messageSize, bandwidth };
-        const [all, some] = [nicBound(port), quorumBound({ ...port, roundTrip })];
+        const all = nicBound(port);
+        const some = quorumBound({ ...port, roundTrip });
         near(some.maxRate, all.maxRate);
         // Copies are sent sequentially until more than half of the nodes have one.
         const copy = (8 * messageSize) / bandwidth;

@@ -75,7 +75,8 @@ function broadcastOutcome({ variant, origin, participants, acceptors: [leader] }
 function coordinatorFlow(transaction: Transaction): Flow {
   const { variant, origin, participants, acceptors } = transaction;
   const [leader] = acceptors;
-  const [votes, ready] = ["votes", "ready"];
+  const votes = "votes";
+  const ready = "ready";
   const requestVotes = (some: readonly number[]): Action[] =>
     sendToAll(leader, some, OPERATION, (one) => [
       FORCED_WRITE,

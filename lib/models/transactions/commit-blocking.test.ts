@@ -28,7 +28,8 @@ function untilDecided(f: number, fails: number, repairs: number): number {
   // With all nodes down, the next event is a repair. In other states, another failure may come first.
   let back = 1 / (n * repairs);
   for (let down = n - 1; down > f; down--) {
-    const [worse, better] = [(n - down) * fails, down * repairs];
+    const worse = (n - down) * fails;
+    const better = down * repairs;
     back = (1 + worse * back) / better;
   }
   return back;
@@ -38,7 +39,8 @@ test("with several acceptors, the outage duration matches the chain of failures 
   const random = new RandomStream(1, 2, 3, 4);
   for (let i = 0; i < 50; i++) {
     const toleratedFaults = random.integer(6);
-    const [timeToFailure, timeToRepair] = [0.1 + 10 * random.uniform(), 0.1 + random.uniform()];
+    const timeToFailure = 0.1 + 10 * random.uniform();
+    const timeToRepair = 0.1 + random.uniform();
     const of = commitBlocking({ uncertaintyWindow: 0.01, timeToFailure, timeToRepair, toleratedFaults });
     near(of.blockedTime, untilDecided(toleratedFaults, 1 / timeToFailure, 1 / timeToRepair));
   }

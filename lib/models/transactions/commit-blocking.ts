@@ -34,7 +34,8 @@ function tooManyDown(f: number, u: number): number {
  * @param odds ratio of one node's downtime to its uptime
  */
 function availableRatio(f: number, odds: number): number {
-  let [sum, term] = [0, 1];
+  let sum = 0;
+  let term = 1;
   for (let fewer = 0; fewer <= f; fewer++) {
     sum += term;
     term *= (f - fewer) / (f + 2 + fewer) / odds;
@@ -44,7 +45,8 @@ function availableRatio(f: number, odds: number): number {
 const MAX_RATIO = 1e250;
 /** Returns P(more than F nodes are down)/P(exactly F are down), capped to stay finite. */
 function unavailableRatio(f: number, odds: number): number {
-  let [sum, term] = [0, 1];
+  let sum = 0;
+  let term = 1;
   for (let more = 0; more <= f; more++) {
     term *= ((f + 1 - more) / (f + 1 + more)) * odds;
     sum += term;

@@ -28,7 +28,8 @@ test("parallel commit saves a round and costs an extra write (Taft et al. 2020, 
 test("two-phase commit matches twoPhaseCommitLatency with an unreplicated coordinator", () => {
   // `commitRounds` counts the transaction record as a round. `twoPhaseCommitLatency` counts it as the
   // coordinator's write plus the round trip to the coordinator.
-  const [roundTrip, writeTime] = [0.01, 0.004];
+  const roundTrip = 0.01;
+  const writeTime = 0.004;
   const steps = twoPhaseCommitLatency({
     participants: 2,
     roundTrip,

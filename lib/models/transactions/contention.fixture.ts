@@ -110,7 +110,8 @@ class Store {
   /** Schedules an event. The list is sorted in descending time, so the next event is last. */
   private after(delay: number, does: () => void): void {
     const at = this.now + delay;
-    let [low, high] = [0, this.events.length];
+    let low = 0;
+    let high = this.events.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (this.events[middle].at > at) low = middle + 1;

@@ -41,7 +41,8 @@ function both({ transactionSize, readShare, keys, commitTime }: Setting) {
 }
 
 test("lockHoldTime matches sequentially acquired locks, and the default executionTime agrees with it", () => {
-  const [transactionSize, commitTime] = [7, 0.004];
+  const transactionSize = 7;
+  const commitTime = 0.004;
   const taken = Array.from({ length: transactionSize }, (_, i) => (transactionSize - i) * roundTrip);
   const { holdTime, executionTime } = lockHoldTime({ transactionSize, roundTrip, commitTime });
   near(holdTime, taken.reduce((a, b) => a + b) / transactionSize + commitTime, 1e-12);
@@ -90,7 +91,8 @@ function drawnByZipf(keys: number, exponent: number): () => number {
   const random = new RandomStream(5, 6, 7, 8);
   return () => {
     const u = random.uniform();
-    let [low, high] = [0, keys - 1];
+    let low = 0;
+    let high = keys - 1;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (upTo[middle] < u) low = middle + 1;
@@ -101,7 +103,8 @@ function drawnByZipf(keys: number, exponent: number): () => number {
 }
 
 test("skewed keys act like 1/Σp² uniform keys at light load, and the hottest key limits throughput", () => {
-  const [keys, exponent] = [10_000, 0.8];
+  const keys = 10_000;
+  const exponent = 0.8;
   const { given, simulate } = both({ transactionSize: 4, readShare: 0, keys, commitTime: 0.01 });
   const total = harmonicNumber(keys, exponent);
   const drawKey = drawnByZipf(keys, exponent);

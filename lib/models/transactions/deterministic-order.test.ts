@@ -10,7 +10,9 @@ const near = (value: number, expected: number, relative: number): void =>
 /** Simulates the mean wait for one key whose Poisson arrivals are released at the end of each epoch. */
 function simulatedWait(arrivalRate: number, epoch: number, holdTime: number, count: number): number {
   const random = new RandomStream(1, 2, 3, 4);
-  let [arrival, free, waited] = [0, 0, 0];
+  let arrival = 0;
+  let free = 0;
+  let waited = 0;
   for (let i = 0; i < count; i++) {
     arrival -= Math.log(1 - random.uniform()) / arrivalRate;
     const ordered = Math.ceil(arrival / epoch) * epoch;
@@ -34,7 +36,8 @@ slow("the hot-key wait is within 2% of simulation, for epochs longer and shorter
 });
 
 test("with very short epochs, the hot key is an M/D/1 queue", () => {
-  const [holdTime, utilisation] = [0.01, 0.6];
+  const holdTime = 0.01;
+  const utilisation = 0.6;
   const given = { arrivalRate: utilisation / holdTime, holdTime, hotShare: 1, epoch: 1e-6 };
   near(deterministicOrder(given).hotWaitingTime, (utilisation / (2 * (1 - utilisation))) * holdTime, 1e-3);
 });

@@ -17,7 +17,9 @@ const ONE_KEY = { keys: 1, hottestShare: 0, exponent: 0 };
 test("for one key with Poisson reads, the attempts are within 1% of a simulated counter with dead time", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (const readsInWindow of [0.2, 1, 5]) {
-    let [now, committed, commits] = [0, Number.NEGATIVE_INFINITY, 0];
+    let now = 0;
+    let committed = Number.NEGATIVE_INFINITY;
+    let commits = 0;
     const reads = 400_000;
     for (let i = 0; i < reads; i++) {
       now -= Math.log(1 - random.uniform()) / readsInWindow;
@@ -33,7 +35,9 @@ test("for one key with Poisson reads, the attempts are within 1% of a simulated 
 });
 
 test("attempts match a sum over all keys for one-key transactions, and over all pairs for two keys", () => {
-  const [keys, exponent, commits] = [300, 1, 3];
+  const keys = 300;
+  const exponent = 1;
+  const commits = 3;
   const popularity = { keys, exponent, hottestShare: 0 };
   const shares = zipf(keys, exponent);
   near(hottestOf(1, popularity), shares[0], 1e-12);
@@ -52,7 +56,9 @@ test("attempts match a sum over all keys for one-key transactions, and over all 
 });
 
 test("one hot key among uniform keys is described by its access fraction and Σp²", () => {
-  const [hottestShare, others, commits] = [0.05, 100, 8];
+  const hottestShare = 0.05;
+  const others = 100;
+  const commits = 8;
   const each = (1 - hottestShare) / others;
   const keys = 1 / (hottestShare ** 2 + others * each ** 2);
   near(

@@ -88,7 +88,8 @@ export function meanAttempts(
   const hottestProbability = hottestOf(size, popularity);
   const atHottest = tries(commits * hottestProbability);
   if (hottest === 1) return atHottest;
-  let [atOthers, rest] = [0, 0];
+  let atOthers = 0;
+  let rest = 0;
   for (const [count, share] of otherKeys(popularity)) {
     // Estimate the probability that a transaction accesses this key. For large transactions, the estimate
     // could exceed the probability for the hottest key, so cap the estimate at that value.

@@ -60,7 +60,8 @@ function clientsForWait(wait: number, think: number, locking: Locking): number {
 /** Returns the root of an increasing function in [0, high] by bisection, or 0 if f(0) ≥ 0. */
 export function rootOf(f: (x: number) => number, high: number): number {
   if (f(0) >= 0) return 0;
-  let [low, up] = [0, high];
+  let low = 0;
+  let up = high;
   for (let i = 0; i < 100; i++) {
     const middle = (low + up) / 2;
     if (f(middle) < 0) low = middle;
@@ -74,7 +75,8 @@ export function rootOf(f: (x: number) => number, high: number): number {
  * log scale.
  */
 function peakOf(f: (wait: number) => number, duration: number): number {
-  let [low, high] = [Math.log(1e-9 * duration), Math.log(MAX_WAIT * duration)];
+  let low = Math.log(1e-9 * duration);
+  let high = Math.log(MAX_WAIT * duration);
   for (let i = 0; i < 100; i++) {
     const third = (high - low) / 3;
     if (f(Math.exp(low + third)) < f(Math.exp(high - third))) low += third;
@@ -124,7 +126,7 @@ export function closedLocking(clients: number, think: number, locking: Locking):
   }
   const waits = [0];
   const rates = [0, rateAt(1, 0)];
-  for (let [count, waitProbability] = [1, 0]; rates[count] > rates[count - 1]; count++) {
+  for (let count = 1, waitProbability = 0; rates[count] > rates[count - 1]; count++) {
     const wait = waits[count - 1];
     const { held, squares } = heldAt(wait, locking);
     const spread = waitProbability > 0 ? ((2 / waitProbability - 1) * wait ** 2 * size * (size - 1)) / 2 : 0;

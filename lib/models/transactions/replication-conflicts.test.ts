@@ -24,7 +24,9 @@ test("lazy-group has as many reconciliations as eager-group has waits", () => {
 
 test("on one node with long transactions, waits match two-phase locking and deadlocks are three times as many", () => {
   const transactionSize = 1000;
-  const [arrivalRate, actionTime, keys] = [1, 1e-3, 1e10];
+  const arrivalRate = 1;
+  const actionTime = 1e-3;
+  const keys = 1e10;
   const one = replicationConflicts({ nodes: 1, arrivalRate, transactionSize, actionTime, keys });
   const holdTime = ((transactionSize + 1) / 2) * actionTime;
   const locks = twoPhaseLocking({ arrivalRate, transactionSize, keys, holdTime });

@@ -10,8 +10,12 @@ test("the means match an enumeration of all outcomes", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let run = 0; run < 50; run++) {
     const list = () => Array.from({ length: 1 + (run % 6) }, () => 0.01 + random.uniform() * 0.9);
-    const [stepTimes, failureShares, compensationTimes] = [list(), list(), list()];
-    let [commits, took, undoing] = [0, 0, 0];
+    const stepTimes = list();
+    const failureShares = list();
+    const compensationTimes = list();
+    let commits = 0;
+    let took = 0;
+    let undoing = 0;
     for (let failed = 0; failed <= stepTimes.length; failed++) {
       const done = failureShares.slice(0, failed).reduce((share, p) => share * (1 - p), 1);
       const share = done * (failureShares[failed] ?? 1);

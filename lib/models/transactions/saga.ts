@@ -34,7 +34,10 @@ interface Run {
 
 function runOf(times: Numbers, failures: Numbers, compensations: Numbers): Run {
   sameLength("saga", { stepTimes: times, failureShares: failures, compensationTimes: compensations });
-  let [succeeds, forward, back, toUndo] = [1, 0, 0, 0];
+  let succeeds = 1;
+  let forward = 0;
+  let back = 0;
+  let toUndo = 0;
   for (const [i, time] of times.entries()) {
     forward += succeeds * time;
     back += succeeds * failures[i] * toUndo;

@@ -198,7 +198,8 @@ const optimistic: Plan = (steps, { restarts }) => {
 const percolator: Plan = (steps, { lockWait, restarts }) => {
   const { given, traffic, node, share } = steps;
   const { size, writeShare, shards } = given;
-  const [writes, updating] = [size * writeShare, updates(given)];
+  const writes = size * writeShare;
+  const updating = updates(given);
   // The mean number of writes that precede a given write in its transaction.
   const earlier = ((size - 1) * writeShare) / 2;
   const timestamp = traffic.call(node, 0, share * (1 + restarts + updating));
@@ -242,7 +243,8 @@ function chainLength(conflicts: number): number {
 const calvin: Plan = (steps) => {
   const { given, traffic, node, leaders } = steps;
   const { size, writeShare, shards, epoch, arrivalRate, cpuSend, cpuReceive, egressPerByte } = given;
-  const [touched, written] = [steps.touches(1), steps.touches(writeShare)];
+  const touched = steps.touches(1);
+  const written = steps.touches(writeShare);
   // Every shard sends its reads to each other shard that writes.
   const exchanges =
     shards === 1 ? 0 : shards * (shards - 1) * (touched + written - steps.touches(1 + writeShare));

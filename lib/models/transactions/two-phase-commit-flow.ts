@@ -19,7 +19,8 @@ import { twoPhaseCommitLatency } from "./two-phase-commit-latency.ts";
 
 /** Returns the flow of a transaction that begins at node `origin` and is coordinated by node `at`. */
 function flowAt(origin: number, at: number, leaders: readonly number[], replicas: number): Flow {
-  const [prepares, decisions]: Quorum[][] = [[], []];
+  const prepares: Quorum[] = [];
+  const decisions: Quorum[] = [];
   const log = (quorums: Quorum[], leader: number, entry: Carried, does: readonly Action[]): Action[] => {
     if (replicas === 1) return [{ persist: entry }, ...does];
     const name = `entry ${prepares.length + decisions.length}`;

@@ -26,7 +26,9 @@ test("the latency matches a step-by-step trace with random delays", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let i = 0; i < 100; i++) {
     const votes = Array.from({ length: 1 + random.integer(5) }, () => [random.uniform(), random.uniform()]);
-    const [roundTrip, logLatency, write] = [random.uniform(), random.uniform(), random.uniform()];
+    const roundTrip = random.uniform();
+    const logLatency = random.uniform();
+    const write = random.uniform();
     // The coordinator receives the commit request and then each vote. After the last, it logs and sends its
     // decision.
     const asked = logLatency + roundTrip / 2;

@@ -25,7 +25,8 @@ const PER_FOLLOWER: Readonly<Record<string, number>> = {
  * is 0.
  */
 function meanMaximum(times: readonly number[], drawn: number): number {
-  let [mean, noLonger] = [0, 1];
+  let mean = 0;
+  let noLonger = 1;
   const longestFirst = [...times].sort((a, b) => b - a);
   for (const [longer, time] of longestFirst.entries()) {
     const isDrawn = Math.min(1, drawn / (times.length - longer));
@@ -48,7 +49,8 @@ function votesAt(
   replicas: number,
 ) {
   const groups = Math.min(keys, times.length);
-  let [slowest, ownPart] = [0, 0];
+  let slowest = 0;
+  let ownPart = 0;
   for (let group = 0; group < groups; group++) {
     const others = times.filter((_, other) => other !== group);
     const longer = others.map((one) => Math.max(one, times[group]));
@@ -64,11 +66,9 @@ function readInputs(system: SystemSpec, workload: WorkloadSpec) {
   const where = "twoPhaseCommitLatency";
   const { settings, network, disk } = system;
   const { clients } = readFlowInputs(where, "two-phase-commit", "any", system, workload);
-  const [participants, replicas, log] = [
-    Number(settings.participants),
-    Number(settings.replicas),
-    String(settings.log),
-  ];
+  const participants = Number(settings.participants);
+  const replicas = Number(settings.replicas);
+  const log = String(settings.log);
   if (!(log in PER_FOLLOWER))
     throw new DomainError(`${where}: log must be one of ${Object.keys(PER_FOLLOWER).join(", ")}, got ${log}`);
   const { oneWay, placement } = network;
@@ -87,7 +87,8 @@ function readInputs(system: SystemSpec, workload: WorkloadSpec) {
   };
   const groups = (placement.length - 1) / replicas;
   if (settings.coordinator === "site") {
-    let [slowestVote, ownPart] = [0, 0];
+    let slowestVote = 0;
+    let ownPart = 0;
     for (const { replica, share } of clients) {
       const times = Array.from(
         { length: groups },

@@ -121,7 +121,9 @@ export class CellCompiler {
    * checking at a cell whose types may depend on running the earlier cells.
    */
   check(declarations: string, cells: readonly string[]): (Compilation & { readonly at: number }) | undefined {
-    let [known, mayWrite, mayImportOutput] = [declarations, false, false];
+    let known = declarations;
+    let mayWrite = false;
+    let mayImportOutput = false;
     for (const [at, text] of cells.entries()) {
       if (!this.isRunnable(text)) return undefined;
       const compiled = this.compile(known, text);

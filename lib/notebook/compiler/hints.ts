@@ -249,7 +249,8 @@ export class CellHints {
 
   #unknownMember(name: string, owner: ts.Expression, hasSuggestion: boolean): string | undefined {
     const { checker } = this.#cell;
-    const [type, text] = [checker.getTypeAtLocation(owner), shortText(owner)];
+    const type = checker.getTypeAtLocation(owner);
+    const text = shortText(owner);
     if (has(type, "then")) return awaitAdvice(owner);
     if (has(type, "settingTypes"))
       return `A scenario only describes a system. Use await study(${text}).run().`;
@@ -274,7 +275,8 @@ export class CellHints {
       const member = membersOf(within).find((one) => spellings.includes(plainWord(one)));
       return member && within && returned(within, member) ? `${member}()` : member;
     };
-    const [habit, own] = [habitIn(MEMBERS, name), spelledIn(type)];
+    const habit = habitIn(MEMBERS, name);
+    const own = spelledIn(type);
     const isFunction = type.getCallSignatures().length > 0;
     const isData = isTabular(type) || isFunction || has(type, "withLayout") || has(type, "flatMap");
     if (name === "plot" && has(type, "flatMap"))
@@ -310,7 +312,8 @@ export class CellHints {
 
   /** Fills in advice with the user's own expression, in the role that its type has. */
   #about(owner: ts.Expression, advice: string): string {
-    const [type, text] = [this.#cell.checker.getTypeAtLocation(owner), shortText(owner)];
+    const type = this.#cell.checker.getTypeAtLocation(owner);
+    const text = shortText(owner);
     if (isResult(type))
       return filledIn(has(type, "records") ? advice : advice.replaceAll("ROWS", "RESULT.rows"), text);
     const role = has(type, "withLayout")

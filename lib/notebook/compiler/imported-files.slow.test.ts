@@ -96,10 +96,8 @@ test("data that a module read while loading marks every importer, and is read ag
     'import { readFileSync } from "node:fs"; export const cost = readFileSync("cost.txt", "utf8");';
   writeFileSync(join(topic, "costs.ts"), reader);
   writeFileSync(join(topic, "prices.ts"), 'export { cost as price } from "./costs.ts";');
-  const [direct, indirect] = [
-    'import { cost } from "./costs"; cost',
-    'import { price } from "./prices"; price',
-  ];
+  const direct = 'import { cost } from "./costs"; cost';
+  const indirect = 'import { price } from "./prices"; price';
   const cells = [await run("cost", direct, ["reader"]), await run("price", indirect)];
   writeFileSync(join(project, "cost.txt"), "7");
   await run("other", "1");

@@ -115,7 +115,8 @@ export class ImportedFiles {
   }
 
   #remember(path: string, data: DataStates): void {
-    const [module, state] = [this.#cache[path], fileState(path)];
+    const module = this.#cache[path];
+    const state = fileState(path);
     if (module !== undefined && state !== "none") this.#loaded.set(path, { module, state, data });
   }
 

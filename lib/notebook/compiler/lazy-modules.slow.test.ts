@@ -7,7 +7,8 @@ import { LazyModules } from "./lazy-modules.ts";
 test("a misspelled setting is found without reading the other protocols or the models", () => {
   const compiler = loadCompiler();
   const options = { lib: ["lib.es2022.d.ts"], types: [], allowImportingTsExtensions: true };
-  const [host, cell] = [compiler.createIncrementalCompilerHost(options), codePath("cell.ts")];
+  const host = compiler.createIncrementalCompilerHost(options);
+  const cell = codePath("cell.ts");
   const code =
     'import { scenario } from "./lib/index.ts"; scenario("raft", { batchMax: 2 }); scenario("raft", { batchMix: 2 });';
   host.readFile = (path) => (path === cell ? code : compiler.sys.readFile(path));

@@ -75,7 +75,8 @@ test("every export of the library has the same type as in its sources", () => {
     existsSync(path) ? readFileSync(path, "utf8") : undefined;
   const file = join(folder, "types.json");
   const typesOf = typesOfLibrary(() => compiler, file);
-  const [whole, slim] = [exportsOf(read), exportsOf((path) => typesOf(path, () => read(path)), true)];
+  const whole = exportsOf(read);
+  const slim = exportsOf((path) => typesOf(path, () => read(path)), true);
   assert.ok(whole.size > 100);
   assert.deepEqual([...slim.keys()], [...whole.keys()]);
   const different = [...whole].filter(([name, type]) => slim.get(name) !== type);

@@ -105,7 +105,8 @@ function stripStatement(
     });
   };
   visit(statement, source);
-  let [text, at] = ["", statement.pos];
+  let text = "";
+  let at = statement.pos;
   for (const { from, to, by } of edits.sort((a, b) => a.from - b.from)) {
     text += source.text.slice(at, from) + by;
     at = to;

@@ -52,7 +52,8 @@ export function describeThrown(thrown: unknown, frames: CellFrames, cell: number
     return { ename: "Thrown", evalue, traceback: [`Thrown: ${evalue}`] };
   }
   const lines = frames.stackOf(thrown).flatMap((frame) => frames.lineOf(frame) ?? []);
-  const [first, own] = [lines[0], lines.find((one) => one.cell === cell)];
+  const first = lines[0];
+  const own = lines.find((one) => one.cell === cell);
   return {
     ename: thrown.name || "Error",
     evalue: thrown.message,

@@ -521,7 +521,8 @@ describe("a kernel", { timeout: 600_000 }, () => {
     await run("'second of two'; 7");
     const ask = async (content: WireContent): Promise<unknown> =>
       (await kernel.request("history_request", { output: false, raw: true, ...content }))["history"];
-    const [first, second] = [Number(line), Number(line) + 1];
+    const first = Number(line);
+    const second = Number(line) + 1;
     assert.deepEqual(await ask({ hist_access_type: "tail", n: 1 }), [[0, second, "'second of two'; 7"]]);
     assert.deepEqual(await ask({ hist_access_type: "range", session: 0, start: first, stop: second }), [
       [0, first, "'first of two'"],

@@ -28,7 +28,8 @@ test("saving a new file does not count as reading its folder's list", () => {
 });
 
 test("a cell depends on the folders that it lists and the files that it looks for, but not on the library's", () => {
-  const [inputs, runs] = [new CellInputs(), mkdtempSync(join(folder, "runs"))];
+  const inputs = new CellInputs();
+  const runs = mkdtempSync(join(folder, "runs"));
   watchLookups((path) => inputs.lookedUp.add(path));
   fs.readdirSync(folder);
   runInThisContext('(fs, at) => [fs.readdirSync(at), fs.existsSync(at), fs.existsSync(at + "/a.csv")]')(

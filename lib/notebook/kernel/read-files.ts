@@ -74,7 +74,8 @@ export const LISTING = "*";
 
 /** Whether a cell's code called a running function. Only one frame is read, because a whole stack is slow. */
 function isCalledByCell(running: Open): boolean {
-  const [limit, trace] = [Error.stackTraceLimit, { stack: "" }];
+  const limit = Error.stackTraceLimit;
+  const trace = { stack: "" };
   Error.stackTraceLimit = 1;
   Error.captureStackTrace(trace, running);
   Error.stackTraceLimit = limit;

@@ -50,7 +50,8 @@ function kafkaEntries(file: ConfigFile): Entry[] {
 
 /** Returns the IDs of the brokers in a file. A Compose file lists several nodes, each with its roles. */
 function brokerIds(entries: readonly Entry[]): Entry[] {
-  const [nodes, roles] = [named(entries, "node.id"), named(entries, "process.roles")];
+  const nodes = named(entries, "node.id");
+  const roles = named(entries, "process.roles");
   const ids = nodes.length > 0 ? nodes : named(entries, "broker.id");
   return ids.filter((_, i) => (roles[i] ?? roles[0])?.args[0].includes("broker") ?? true);
 }

@@ -27,7 +27,8 @@ function parse(
   variables: Map<string, readonly string[]>,
 ): Entry[] {
   const text = linesOf(raw).join("\n");
-  let [at, line] = [0, 1];
+  let at = 0;
+  let line = 1;
   const take = (pattern: RegExp): string => {
     pattern.lastIndex = at;
     const token = pattern.exec(text)?.[0] ?? "";

@@ -33,7 +33,8 @@ const MAX_DEPTH = 100;
 /** Parses a file into a tree of directives, with its includes in place. */
 function parse({ path: file, text: raw }: ConfigFile, includes: Includes, base: string): Entry[] {
   const text = linesOf(raw).join("\n");
-  let [at, line] = [0, 1];
+  let at = 0;
+  let line = 1;
   const take = (pattern: RegExp): string => {
     pattern.lastIndex = at;
     const token = pattern.exec(text)?.[0] ?? "";
@@ -52,7 +53,8 @@ function parse({ path: file, text: raw }: ConfigFile, includes: Includes, base: 
     if (depth > MAX_DEPTH)
       throw syntaxError({ file, line }, `blocks must be nested at most ${MAX_DEPTH} deep`);
     const entries: Entry[] = [];
-    let [words, start] = [[] as string[], line];
+    let words = [] as string[];
+    let start = line;
     for (let token = take(TOKEN); token !== ""; token = take(TOKEN)) {
       if (/^[\s#]/.test(token)) continue;
       if (!/^[;{}]$/.test(token)) {

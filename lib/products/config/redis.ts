@@ -41,15 +41,14 @@ function parse({ path: file, text }: ConfigFile, includes: Includes): Entry[] {
 function sizeValues(own: readonly Entry[], values: readonly Value[]): Value[] {
   const needs = (setting: string): Value | undefined =>
     values.filter((one) => one.setting === setting).at(-1);
-  const [quorum, minimum] = [needs("quorum"), needs("min-replicas-to-write")];
+  const quorum = needs("quorum");
+  const minimum = needs("min-replicas-to-write");
   const replicas = named(own, "sentinel known-replica", "sentinel known-slave");
   const peers = named(own, "sentinel known-sentinel");
   const count = (known: readonly Entry[], least: number): number =>
     Math.max(known.length > 0 ? known.length + 1 : USUAL_COUNT, least || 0);
-  const [servers, sentinels] = [
-    count(replicas, Number(minimum?.value) + 1),
-    count(peers, Number(quorum?.value)),
-  ];
+  const servers = count(replicas, Number(minimum?.value) + 1);
+  const sentinels = count(peers, Number(quorum?.value));
   const from = [...replicas, ...peers];
   if (from.length === 0 && servers === USUAL_COUNT && sentinels === USUAL_COUNT) return [];
   if (from.length === 0) from.push(...(quorum?.from ?? []), ...(minimum?.from ?? []));

@@ -145,7 +145,8 @@ function serversIn(file: ConfigFile, includes: Includes, product: Product): Sect
   const flags = shellEntries(file).filter(({ name }) => name.startsWith("--"));
   const commands = starts.length > 0 ? starts : [{ line: 1, model: undefined }];
   return commands.map(({ line, model }, i) => {
-    const [from, to] = [i === 0 ? 0 : line, commands[i + 1]?.line ?? Number.POSITIVE_INFINITY];
+    const from = i === 0 ? 0 : line;
+    const to = commands[i + 1]?.line ?? Number.POSITIVE_INFINITY;
     const own = flags.filter((flag) => flag.line >= from && flag.line < to);
     if (model !== undefined) own.unshift({ file: file.path, line, name: "--model", args: [model] });
     const isUnique = commands.filter((other) => other.model === model).length === 1;

@@ -60,9 +60,11 @@ function checkRandom(
 
 slow("a healthy log serves large payloads over long links, without failovers or consumer lag", () => {
   const draw = (random: RandomStream): Setup => {
-    const [rtt, payload] = [logUniform(random, 0.01, 1.5), logUniform(random, 1e5, 2e7)];
+    const rtt = logUniform(random, 0.01, 1.5);
+    const payload = logUniform(random, 1e5, 2e7);
     const transfer = logUniform(random, 0.02, 6);
-    const [replicas, partitions] = [1 + random.integer(3), 1 + random.integer(3)];
+    const replicas = 1 + random.integer(3);
+    const partitions = 1 + random.integer(3);
     const acks = (["all", "leader", "none"] as const)[random.integer(3)];
     const network = networks.lan({
       nodes: 5,
@@ -101,13 +103,13 @@ slow("a healthy log serves large payloads over long links, without failovers or 
 
 slow("a healthy block store serves transfers of seconds to minutes, and repairs nothing", () => {
   const draw = (random: RandomStream): Setup => {
-    const [rtt, payload] = [logUniform(random, 0.01, 1.5), logUniform(random, 1e5, 3e7)];
-    const [linkTime, diskTime] = [logUniform(random, 0.1, 150), logUniform(random, 0.1, 150)];
-    const [dataNodes, clientNodes, reads] = [
-      4 + random.integer(3),
-      1 + random.integer(3),
-      random.integer(3) / 2,
-    ];
+    const rtt = logUniform(random, 0.01, 1.5);
+    const payload = logUniform(random, 1e5, 3e7);
+    const linkTime = logUniform(random, 0.1, 150);
+    const diskTime = logUniform(random, 0.1, 150);
+    const dataNodes = 4 + random.integer(3);
+    const clientNodes = 1 + random.integer(3);
+    const reads = random.integer(3) / 2;
     const network = networks.lan({
       nodes: 1 + dataNodes + clientNodes,
       rtt,
@@ -127,12 +129,11 @@ slow("a healthy block store serves transfers of seconds to minutes, and repairs 
 
 test("a healthy job scheduler runs large jobs over long links without repeating any task", () => {
   const draw = (random: RandomStream): Setup => {
-    const [rtt, upload, duration] = [
-      logUniform(random, 0.01, 3),
-      logUniform(random, 0.02, 6),
-      logUniform(random, 0.01, 3),
-    ];
-    const [workers, tasks] = [2 + random.integer(4), 1 + random.integer(6)];
+    const rtt = logUniform(random, 0.01, 3);
+    const upload = logUniform(random, 0.02, 6);
+    const duration = logUniform(random, 0.01, 3);
+    const workers = 2 + random.integer(4);
+    const tasks = 1 + random.integer(6);
     const network = networks.lan({ nodes: 1 + workers, rtt, bandwidth: 8e7 / upload });
     const stages = [
       { tasks, duration },

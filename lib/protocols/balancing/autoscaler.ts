@@ -56,7 +56,8 @@ export class Autoscaler implements Scaler {
   handleUsage(server: number, usage: Usage, know: ServerView, context: BalancerContext): void {
     const before = this.last.get(server) ?? AT_START;
     this.last.set(server, usage);
-    const [busy, time] = [usage.busy - before.busy, usage.at - before.at];
+    const busy = usage.busy - before.busy;
+    const time = usage.at - before.at;
     // Skip a server that has restarted, because its busy time has been reset.
     if (!this.isCollecting || !this.inUse.has(server) || time <= 0 || busy < 0) return;
     this.measured.set(server, busy / time);

@@ -71,7 +71,8 @@ function afterStop(settings: object) {
 }
 
 slow("a pause causes a metastable failure, unless servers drop work whose client has timed out", () => {
-  const [unaware, aware] = [afterStop({}), afterStop({ abort: true })];
+  const unaware = afterStop({});
+  const aware = afterStop({ abort: true });
   assert.deepEqual([unaware.recovers, aware.recovers], [false, true]);
   assert.ok(
     unaware.counts.late > 10 * aware.counts.late,

@@ -107,7 +107,8 @@ export class KubernetesAutoscaler implements Scaler {
     // A new server's first report only sets the baseline for its busy time. A restarted server's report
     // yields no utilization either, because the restart reset its busy time.
     if (before === undefined || !this.ready.has(server)) return;
-    const [busy, time] = [usage.busy - before.busy, usage.at - before.at];
+    const busy = usage.busy - before.busy;
+    const time = usage.at - before.at;
     if (time <= 0 || busy < 0) return;
     this.collected.byServer.set(server, busy / time);
   }

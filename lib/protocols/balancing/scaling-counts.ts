@@ -48,7 +48,8 @@ export class ScalingCounts {
   /** Records that `servers` servers are billed from `now` on. */
   setBilledServers(servers: number, now: number): void {
     this.serverSeconds += this.servers * (now - this.since);
-    [this.since, this.servers] = [now, servers];
+    this.since = now;
+    this.servers = servers;
   }
 
   /** Records the mean utilization over an interval of `seconds`. */

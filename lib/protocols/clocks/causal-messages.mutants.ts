@@ -9,11 +9,9 @@ import type { Mutant } from "../../simulation/mutant.ts";
 import { erased } from "../../simulation/protocol.ts";
 import { causalMessages, type LogicalRules, logicalRules } from "./causal-messages.ts";
 
-const [LAMPORT, VECTOR, HYBRID] = [
-  "Lamport, CACM 21(7), 1978",
-  "Mattern, Virtual Time and Global States of Distributed Systems, 1989, §4",
-  "Kulkarni et al., Logical Physical Clocks, OPODIS 2014, §3",
-];
+const LAMPORT = "Lamport, CACM 21(7), 1978";
+const VECTOR = "Mattern, Virtual Time and Global States of Distributed Systems, 1989, §4";
+const HYBRID = "Kulkarni et al., Logical Physical Clocks, OPODIS 2014, §3";
 
 const mutant = (id: string, name: string, source: string, patch: Partial<LogicalRules>): Mutant => ({
   id,

@@ -65,7 +65,8 @@ slow(
 test("an interval contains the true time for any message delays and any drift within the bound", () => {
   const random = new RandomStream(1, 2, 3, 4);
   for (let i = 0; i < 1000; i++) {
-    const [maxDrift, leastDelay] = [random.uniform() * 0.3, random.uniform()];
+    const maxDrift = random.uniform() * 0.3;
+    const leastDelay = random.uniform();
     const rate = 1 + (2 * random.uniform() - 1) * maxDrift;
     const [there, held, back, age] = Array.from({ length: 4 }, () => leastDelay + random.exponential());
     const exchange = { sent: 0, received: there, answered: there + held, back: rate * (there + held + back) };
@@ -95,11 +96,9 @@ test("bestOverlap agrees with a brute-force search", () => {
 });
 
 test("the clock filter prefers the narrower interval, and the first of two equally wide ones", () => {
-  const [wide, narrow, alike] = [
-    { earliest: 0, latest: 4 },
-    { earliest: 1, latest: 2 },
-    { earliest: 2, latest: 3 },
-  ];
+  const wide = { earliest: 0, latest: 4 };
+  const narrow = { earliest: 1, latest: 2 };
+  const alike = { earliest: 2, latest: 3 };
   assert.equal(narrower(null, wide), wide);
   assert.equal(narrower(wide, narrow), narrow);
   assert.equal(narrower(narrow, wide), narrow);

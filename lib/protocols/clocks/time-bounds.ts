@@ -85,7 +85,8 @@ export const narrower = (best: TimeInterval | null, other: TimeInterval): TimeIn
  * of that intersection, the result can exclude the true time.
  */
 export function bestOverlap(intervals: readonly TimeInterval[]): TimeInterval | null {
-  let [best, most]: [TimeInterval | null, number] = [null, 0];
+  let best: TimeInterval | null = null;
+  let most: number = 0;
   for (const { earliest } of intervals) {
     // The region of maximum overlap always starts where some interval starts.
     const sharing = intervals.filter((other) => other.earliest <= earliest && other.latest >= earliest);

@@ -15,7 +15,8 @@ const FIRST_BATCH_ID = 2 ** 52;
  * can be in several batches, so no member's ID can identify a batch.
  */
 function digest(operations: readonly Operation[]): number {
-  let [low, high] = [1, 2];
+  let low = 1;
+  let high = 2;
   for (const { id } of operations) {
     low = Math.imul(low ^ (low >>> 15), 0x85ebca6b) + id + 1;
     high = Math.imul(high ^ (high >>> 13) ^ low, 0xc2b2ae35);

@@ -151,7 +151,8 @@ test("only the replica that serves a read executes it", () => {
 });
 
 test("a Zab follower whose client waits gets a commit, even if commits are piggybacked", () => {
-  const [given, load] = [{ commitMessages: "piggybacked" }, lone({ clients: "node 1" })];
+  const given = { commitMessages: "piggybacked" };
+  const load = lone({ clients: "node 1" });
   assert.equal(perRequest("zab", given, sent, load), 6);
   assertNear(idleLatency("zab", given, load), 0.02, 1e-6, "latency");
 });

@@ -30,7 +30,8 @@ const QUIET = {
   suspectAfter: 10_000,
   patience: 1000,
 };
-const [ROUND, WRITE] = [ms(100), ms(1)];
+const ROUND = ms(100);
+const WRITE = ms(1);
 
 /**
  * Runs `operations` operations, and returns the message count, the disk write count, and the last latency.

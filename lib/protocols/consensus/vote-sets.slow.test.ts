@@ -32,8 +32,11 @@ test("node sets behave like Set, and each set has a single representation", () =
     const most = [5, 31, 32, 33, 101][random.integer(5)];
     const drawn = (): Set<number> =>
       new Set(Array.from({ length: random.integer(most) }, () => random.integer(most)));
-    const [a, b, node] = [drawn(), drawn(), random.integer(most)];
-    const [first, second] = [made(a), made(b)];
+    const a = drawn();
+    const b = drawn();
+    const node = random.integer(most);
+    const first = made(a);
+    const second = made(b);
     const both = [...a].filter((one) => b.has(one));
     const rest = [...a].filter((one) => !b.has(one));
     assert.equal(intersection(first, second), made(both));

@@ -31,10 +31,14 @@ export function untilAllKnow<Node extends Member>(
   considersFailed: (node: Node, member: NodeId) => boolean,
 ): (up: readonly Node[]) => boolean {
   const downOf = downNodesFinder();
-  let [cachedDown, at]: [readonly NodeId[], number] = [[], 0];
+  let cachedDown: readonly NodeId[] = [];
+  let at: number = 0;
   return (up) => {
     const down = downOf(up);
-    if (down !== cachedDown) [cachedDown, at] = [down, 0];
+    if (down !== cachedDown) {
+      cachedDown = down;
+      at = 0;
+    }
     while (at < up.length && down.every((member) => considersFailed(up[at], member))) at++;
     return at === up.length;
   };

@@ -74,7 +74,8 @@ for (const [mode, round, sent, delays] of few([
 ] as const))
   test(`${mode} in aligned rounds matches its Markov chain in rounds and messages`, () => {
     for (const nodes of [2, 3, 8, 20]) {
-      const [rounds, messages] = [new Moments(), new Moments()];
+      const rounds = new Moments();
+      const messages = new Moments();
       for (let seed = 0; seed < RUNS; seed++) {
         const { own, messages: all } = spread(nodes, seed, { mode, aligned: true });
         const count = own.untilAllKnow - (delays * RTT) / 2;
@@ -105,7 +106,7 @@ const pushPullRound: Round = (nodes, informed) => {
   const ways = (nodes - 1) ** nodes;
   for (let way = 0; way < ways; way++) {
     const learned = new Set<number>();
-    for (let [caller, rest] = [0, way]; caller < nodes; caller++, rest = Math.floor(rest / (nodes - 1))) {
+    for (let caller = 0, rest = way; caller < nodes; caller++, rest = Math.floor(rest / (nodes - 1))) {
       const drawn = rest % (nodes - 1);
       const other = drawn < caller ? drawn : drawn + 1;
       if (caller < informed !== other < informed) learned.add(Math.max(caller, other));

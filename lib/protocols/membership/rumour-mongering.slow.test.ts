@@ -80,7 +80,9 @@ test("feedback and counters reduce the residue, and a single node stops immediat
     for (let seed = 0; seed < 40; seed++) sum += tell(500, seed, { interest: 2, ...given }).own.residue;
     return sum / 40;
   };
-  const [best, coin, blind] = [{}, { removal: "coin" }, { removal: "coin", feedback: false }] as const;
+  const best = {} as const;
+  const coin = { removal: "coin" } as const;
+  const blind = { removal: "coin", feedback: false } as const;
   assert.ok(residue(best) < residue(coin) && residue(coin) < residue(blind));
   const { own } = tell(1, 1);
   assert.deepEqual([own.residue, own.traffic, own.untilQuiet], [0, 0, 0]);

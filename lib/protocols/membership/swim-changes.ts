@@ -97,7 +97,8 @@ function confirm(node: SwimNode, change: Change, ctx: Ctx): void {
 
 function change(node: SwimNode, news: Change, ctx: Ctx): void {
   const { member, key, from, isBack } = news;
-  const [before, now] = [stateOf(keyIn(node, member)), stateOf(key)];
+  const before = stateOf(keyIn(node, member));
+  const now = stateOf(key);
   node.known ??= new Map();
   node.known.set(member, key);
   const at = node.suspicions.findIndex((one) => one.member === member);

@@ -139,7 +139,8 @@ slow("runs are deterministic, and invalid settings and single-node groups are re
 });
 
 test("a partition that lasts until the end of the run counts one mistake per wrong failure declaration", () => {
-  const [nodes, seconds] = [5, 200];
+  const nodes = 5;
+  const seconds = 200;
   const { own } = run(nodes, { faults: [fault.partition({ groups: [[0]], at: 20 })] }, seconds);
   // Four nodes declare node 0 failed, and it declares all four failed. The rate is per pair and second.
   assert.ok(Math.abs(own.mistakeRate * nodes * (nodes - 1) * seconds - 8) < 0.01, `${own.mistakeRate}`);

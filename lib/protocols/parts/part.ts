@@ -375,7 +375,8 @@ export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execu
     if (fact !== this.lastClaim) {
       const name = this.claims.get(fact) ?? `${fact} in group ${this.group}`;
       this.claims.set(fact, name);
-      [this.lastClaim, this.lastName] = [fact, name];
+      this.lastClaim = fact;
+      this.lastName = name;
     }
     this.outer.claim(this.lastName, slot, value);
   }

@@ -42,7 +42,8 @@ for (const name of ["raft", "multi-paxos", "flexible-paxos", "pig-paxos", "zab"]
 slow(
   "embedded epaxos, which replies between messages to itself, sends as many messages and has latency within 2%",
   () => {
-    const [alone, part] = [told(protocolNamed("epaxos")), told(onlyPart(protocolNamed("epaxos")))];
+    const alone = told(protocolNamed("epaxos"));
+    const part = told(onlyPart(protocolNamed("epaxos")));
     const total = ({ latencies }: typeof alone): number =>
       latencies.reduce((sum, latency) => sum + latency, 0);
     assert.ok(Math.abs(part.sent / alone.sent - 1) < 0.002, `${part.sent} is not ${alone.sent}`);

@@ -247,7 +247,10 @@ function memoizeInner<Settings>(parts: Parts<Settings>): (settings: Settings, gr
   let known: Settings | null = null;
   let inners: Inner[] = [];
   return (settings, group) => {
-    if (known !== settings) [known, inners] = [settings, []];
+    if (known !== settings) {
+      known = settings;
+      inners = [];
+    }
     if (inners[group] === undefined) {
       const inner = parts.inner(settings, group);
       inners[group] = { ...inner, which: parts.protocols.indexOf(inner.protocol) };

@@ -218,7 +218,8 @@ class Storage {
 
   private setMissing(fragment: number, to: 0 | 1): void {
     const { fragments, needed } = this.run;
-    const [object, node] = [Math.floor(fragment / fragments), this.holder[fragment]];
+    const object = Math.floor(fragment / fragments);
+    const node = this.holder[fragment];
     const spare = fragments - needed;
     if (this.missingOf[object] === spare) this.exposed--;
     this.missing[fragment] = to;
@@ -249,7 +250,8 @@ class Storage {
   /** Starts a node's queued rebuilds, up to its concurrency limit. */
   private startRebuilds(node: number): void {
     const { rebuildsPerNode, rebuildTime, nodes } = this.run;
-    const [active, waiting] = [this.active[node], this.waiting[node]];
+    const active = this.active[node];
+    const waiting = this.waiting[node];
     for (const fragment of waiting) {
       if (rebuildsPerNode > 0 && active.size >= rebuildsPerNode) return;
       waiting.delete(fragment);

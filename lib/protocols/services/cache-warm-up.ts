@@ -71,7 +71,8 @@ const sumOver = (groups: readonly KeyGroup[], perKey: (rate: number) => number):
 
 /** Returns the first time at which a monotonic condition holds, or Infinity if it never does. */
 function firstTime(holds: (time: number) => boolean): number {
-  let [low, high] = [0, Math.log(Number.MAX_SAFE_INTEGER)];
+  let low = 0;
+  let high = Math.log(Number.MAX_SAFE_INTEGER);
   if (!holds(Math.exp(high))) return Number.POSITIVE_INFINITY;
   while (high - low > 1e-4) {
     const middle = (low + high) / 2;
@@ -174,7 +175,8 @@ export function cacheFills(
     return [];
   const incoming = new Map<Steps, Traffic>();
   const send = ({ steps, byKey }: ServiceCall, traffic: Traffic): void => {
-    const [sent, earlier] = [{ ...traffic, byKey }, incoming.get(steps)];
+    const sent = { ...traffic, byKey };
+    const earlier = incoming.get(steps);
     incoming.set(steps, earlier === undefined ? sent : merged(earlier, sent));
   };
   const fills: CacheFill[] = [];

@@ -81,7 +81,8 @@ export function isolatedEndpoints(
   if (reached.size === 0 || reached.has(-1)) return [];
   if (load !== undefined) for (const index of shieldedServices(graph, reached, load)) reached.delete(index);
   for (;;) {
-    const [waits, { size }] = [waitsFor(new Set(reached)), reached];
+    const waits = waitsFor(new Set(reached));
+    const { size } = reached;
     const isDelayed = ({ to, steps }: ServiceCall): boolean => reached.has(to) || waits(steps);
     for (const { to, steps } of calls.values())
       if (blocksWorkers(services[to]) && waits(steps)) reached.add(to);

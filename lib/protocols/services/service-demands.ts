@@ -71,7 +71,10 @@ class Visits {
     let reached = 1;
     for (const step of steps) {
       if (step.kind === "cache") reached *= leastMisses(step.entries, service.servers, this.load);
-      else if (this.add(visit, step, to, reached)) [reached, visit.canFail] = [0, true];
+      else if (this.add(visit, step, to, reached)) {
+        reached = 0;
+        visit.canFail = true;
+      }
     }
     this.known.set(steps, visit);
     return visit;
@@ -105,7 +108,8 @@ class Visits {
       visit.duration += reached * Math.max(0, ...step.calls.map((call) => this.waitFor(call, service)));
       return step.calls.some((call) => !call.optional && this.fails(call, service));
     }
-    let [duration, canFail] = [0, false];
+    let duration = 0;
+    let canFail = false;
     for (const { steps, times: stated } of step.blocks) {
       const inner = this.of({ to, steps });
       const runs =
@@ -157,7 +161,9 @@ function usesOf(
   }
   const uses = services.map((): Use => ({ workers: 0, cores: 0, pools: new Map(), sockets: new Map() }));
   for (const target of [...calleesFirst.values()].reverse()) {
-    const [service, use, rate] = [services[target.to], uses[target.to], rates.get(target.steps) ?? 0];
+    const service = services[target.to];
+    const use = uses[target.to];
+    const rate = rates.get(target.steps) ?? 0;
     const { work, duration, calls, holds } = visits.of(target);
     const completed = rejects(service) ? 0 : rate;
     use.workers += rate * (service.async ? work : duration);
@@ -191,7 +197,8 @@ export function serviceDemands(
   omitted: ReadonlySet<ServiceCall> = new Set(),
 ): Demand[] {
   const { services } = graph;
-  const [uses, first] = [usesOf(graph, load, omitted), firstNodes(services)];
+  const uses = usesOf(graph, load, omitted);
+  const first = firstNodes(services);
   const balanced = new Set(
     [...graph.calls.values()].flatMap(({ to, byKey, hedge }) => (byKey && !isSet(hedge) ? [] : to)),
   );

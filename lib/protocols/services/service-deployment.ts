@@ -93,7 +93,8 @@ function measures(settings: ServicesSettings): Record<string, OwnMeasure> {
 function outages(settings: ServicesSettings, down: readonly NodeId[]): string[] {
   const { services, entries } = graphOf(settings);
   const first = firstNodes(services);
-  const [needed, seen] = [new Set<number>(), new Set<Steps>()];
+  const needed = new Set<number>();
+  const seen = new Set<Steps>();
   const visit = ({ to, steps }: { readonly to: number; readonly steps: Steps }): void => {
     needed.add(to);
     if (seen.has(steps)) return;

@@ -119,7 +119,9 @@ slow("an overloaded async service drops expired requests", () => {
     web: wide({ call: "db", timeout: "50 ms", deadline: true }),
     db: { async: true, steps: [{ work: "10 ms" }] },
   };
-  const [rate, mu, limit] = [110, 100, 0.05];
+  const rate = 110;
+  const mu = 100;
+  const limit = 0.05;
   // Integrates P(wait + work <= limit) over the density of the wait, idle · rate · exp((rate − mu) x).
   const inTime = (idleWithLimit(rate, mu, limit) * mu * Math.expm1((rate - mu) * limit)) / (rate - mu);
   near(inTime, 0.65, 0.005);

@@ -22,7 +22,9 @@ type Found = Readonly<Record<string, number>>;
 
 const runs = (description: ServicesInput, load: WorkloadSpec, options: ServicesOptions = {}, seeds = 10) =>
   Array.from({ length: seeds }, (_, seed): Found => {
-    let [sum, answered, refused] = [0, 0, 0];
+    let sum = 0;
+    let answered = 0;
+    let refused = 0;
     const { own } = simulateRun(
       protocolNamed("services"),
       services(description, { rtt: 0, ...options }),
@@ -33,8 +35,10 @@ const runs = (description: ServicesInput, load: WorkloadSpec, options: ServicesO
         operations: cases(40_000),
         history: "off",
         completion: (_commit, latency, _isRead, state) => {
-          if (state === 0) [sum, answered] = [sum + latency, answered + 1];
-          else refused++;
+          if (state === 0) {
+            sum = sum + latency;
+            answered = answered + 1;
+          } else refused++;
         },
       },
     );
@@ -109,7 +113,9 @@ function steadyState(states: readonly string[], rate: (from: number[], to: numbe
 }
 
 test("two threads that share a backend worker, with no queue, match a six-state Markov chain", () => {
-  const [arrivals, work, store] = [1, 2, 1.5];
+  const arrivals = 1;
+  const work = 2;
+  const store = 1.5;
   // Digits: requests working in web, and requests at the store.
   const states = ["00", "10", "01", "20", "11", "02"];
   const chances = steadyState(states, ([i, j], [k, l]) => {
@@ -300,10 +306,8 @@ test("calling a store adds exactly its protocol's commit latency", () => {
 });
 
 test("a store recovers from a leader crash, and callers find the new leader", () => {
-  const [web, database] = [
-    { steps: [{ call: "database", timeout: "50 ms", retries: 20 }] },
-    { store: "raft" },
-  ];
+  const web = { steps: [{ call: "database", timeout: "50 ms", retries: 20 }] };
+  const database = { store: "raft" };
   const faults = [fault.crash({ node: 2, at: "15 s", lasts: "1 h" })];
   const found = latencies({ web, database }, { rtt: "2 ms", faults }, { timeout: 60 });
   assert.equal(found.length, 8);

@@ -24,7 +24,10 @@ class OperationIds {
   of({ operation, site, round }: Task): number {
     const call = `${operation.id} ${site} ${round}`;
     const id = this.recent.get(call) ?? this.older.get(call) ?? this.next++;
-    if (this.recent.size >= REMEMBERED_IDS) [this.older, this.recent] = [this.recent, new Map()];
+    if (this.recent.size >= REMEMBERED_IDS) {
+      this.older = this.recent;
+      this.recent = new Map();
+    }
     this.recent.set(call, id);
     return id;
   }

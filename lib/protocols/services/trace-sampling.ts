@@ -80,7 +80,8 @@ export function samplingError(graph: ServiceGraph, resource: string): SamplingEr
   });
   const total = (of: (one: (typeof endpoints)[number]) => number): number =>
     endpoints.reduce((sum, one) => sum + of(one), 0);
-  const [traces, load] = [total(({ count }) => count), total(({ share, mean }) => share * mean)];
+  const traces = total(({ count }) => count);
+  const load = total(({ share, mean }) => share * mean);
   if (traces === 0 || !(load > 0)) return null;
   const isTracedMix = endpoints.every(
     ({ share, count }) => Math.abs(share - count / traces) <= SAME_SHARE * share,

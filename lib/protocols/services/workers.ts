@@ -132,7 +132,8 @@ class SharedCores implements Processor {
   }
 
   private advance(context: ServicesContext): void {
-    const [now, ran] = [context.localTime(), runTime(context)];
+    const now = context.localTime();
+    const ran = runTime(context);
     this.progress += (ran - this.since) * this.speed;
     const { busy } = this.state(now);
     // Report the work as it is done. Under overload, most of it belongs to steps that have not finished.

@@ -158,7 +158,8 @@ export function variantOf(baseName: string, extension: object): AnyDefinition {
   checkNestedKeys("extendProtocol", "extension", extension, [
     ...new Set([...REPLACED, ...ADDED, ...BEHAVIOR]),
   ]);
-  const [base, given] = [protocolNamed(baseName), extension as Fields];
+  const base = protocolNamed(baseName);
+  const given = extension as Fields;
   const { name, state } = extension as { readonly name: string; readonly state?: Handler };
   const variant: Record<string, unknown> = {
     ...handlersOf(name, base, given),
@@ -172,7 +173,8 @@ export function variantOf(baseName: string, extension: object): AnyDefinition {
   if (state !== undefined) {
     mustBeFunction(name, "state", state);
     variant.boot = (context: never, disk: never): object => {
-      const [node, own] = [base.boot(context, disk), state(context) as object];
+      const node = base.boot(context, disk);
+      const own = state(context) as object;
       const taken = Object.keys(own).find((key) => key in node);
       if (taken === undefined) return Object.assign(node, own);
       throw new DomainError(`${name}: state.${taken} must be renamed, because ${baseName} uses that field`);

@@ -315,7 +315,8 @@ function valueIn(
     return around(studentInterval(row.where, estimate, scope.level).halfWidth);
   }
   if (spreads.low === undefined || spreads.high === undefined) return { mean, low: null, high: null, count };
-  const [low, high] = [read(spreads.low), read(spreads.high)];
+  const low = read(spreads.low);
+  const high = read(spreads.high);
   if (low <= mean && mean <= high) return { mean, low, high, count };
   const [from, to] = [spreads.low, spreads.high].map((source) => cellOf(row, source));
   throw new DataError(

@@ -90,11 +90,13 @@ export const groupingOf = (header: string): Grouping | undefined =>
  */
 export function groupOfRow(scope: MeasuredScope, columns: ReadonlyMap<Grouping, Source>, row: Row): Group {
   const entries = [...columns].flatMap(([grouping, { index, header }]) => {
-    const [cell, known] = [String(row.cells[index] ?? ""), scope.groups[grouping]];
+    const cell = String(row.cells[index] ?? "");
+    const known = scope.groups[grouping];
     const value = (grouping === "kind" ? [...KINDS.keys()] : known).find((one) =>
       spellings(one).includes(words(cell)),
     );
-    const [isSplit, isKnown] = [scope.by.includes(grouping), value !== undefined && known.includes(value)];
+    const isSplit = scope.by.includes(grouping);
+    const isKnown = value !== undefined && known.includes(value);
     if (ALL_REQUESTS.test(words(cell))) return [];
     if (isSplit && isKnown) return [[grouping, value]];
     if (!isSplit && known.length < 2 && (isKnown || value === undefined || !scope.setup)) return [];

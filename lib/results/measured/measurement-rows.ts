@@ -92,14 +92,16 @@ export function filteredRows(
   where: NonNullable<MeasurementOptions["where"]>,
 ): { readonly rows: () => Iterable<Row>; readonly notes: readonly string[] } {
   const conditions = Object.entries(where).map(([name, values]) => {
-    const [index, texts] = [header.cells.indexOf(name), [values].flat().map(String)];
+    const index = header.cells.indexOf(name);
+    const texts = [values].flat().map(String);
     const holds = (row: Row): boolean =>
       texts.some((text) => isSame(text, textAt(row, index)) || text === row.bare?.[index]?.toString());
     return { index, text: `${name}=${texts.join(",")}`, holds };
   });
   if (conditions.length === 0) return { rows: all, notes: [] };
   const isKept = (row: Row): boolean => conditions.every(({ holds }) => holds(row));
-  let [kept, total] = [0, 0];
+  let kept = 0;
+  let total = 0;
   const examples = new Set<string>();
   for (const row of all()) {
     total++;

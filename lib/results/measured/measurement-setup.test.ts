@@ -57,7 +57,8 @@ slow("the latency of a site is compared with that site's, in tables and charts",
 });
 
 slow("a table and a study must be split alike", async () => {
-  const [whole, both] = [await run(REGIONS, {}), await run({ ...REGIONS, by: "site,kind" }, {})];
+  const whole = await run(REGIONS, {});
+  const both = await run({ ...REGIONS, by: "site,kind" }, {});
   assert.throws(() => read(whole, PER_SITE, { where: { site: "Tokyo" } }), /run it with by=site/);
   assert.throws(() => read(whole, "read_latency_ms\n1"), /only some requests; run the study with by=kind/);
   assert.deepEqual(read(whole, "site,latency_ms\nA,1\nB,3", { columns: { site: null } }), [

@@ -149,7 +149,8 @@ const sweeping = (name: string, values: readonly PointValue[]): StudyResult =>
 
 /** Returns the values that a file's cells give to a parameter. */
 function valuesRead(header: string, swept: readonly PointValue[], ...cells: string[]): PointValue[] {
-  const [name, path] = [header.split(" ")[0], join(folder, "one.csv")];
+  const name = header.split(" ")[0];
+  const path = join(folder, "one.csv");
   writeFileSync(path, [`${header},latency (ms)`, ...cells.map((cell) => `${cell},1.1`)].join("\n"));
   return sweeping(name, swept)
     .withMeasurements(path)

@@ -116,7 +116,8 @@ function pointReader(
   const readers = [...scope.swept.keys()].map((name): [string, (row: Row) => PointValue] => {
     const source = parameters.get(name);
     if (source === undefined) return [name, () => fixed[name]];
-    const [read, inRange] = [parameterReader(scope, table, name, source), rangeCheck(scope, name, source)];
+    const read = parameterReader(scope, table, name, source);
+    const inRange = rangeCheck(scope, name, source);
     return [name, (row) => inRange(row, read(row))];
   });
   const sources = [...parameters.values()];
@@ -178,7 +179,9 @@ function averaged(
   const pointOf = pointReader(scope, table, parameters, at);
   const readers = metrics.map((metric) => metricReader(scope, table, metric));
   const groups = new Map<string, { readonly point: PointShape; readonly repeats: Repeats[] }>();
-  const [emptyCells, emptyRows, partial] = [new Omissions(), new Omissions(), new Omissions()];
+  const emptyCells = new Omissions();
+  const emptyRows = new Omissions();
+  const partial = new Omissions();
   const hidden = new HiddenSettings(columns.leftOut, curve !== undefined);
   const checkSetup = setupCheck(scope, table, { ...columns, parameters });
   const keys = [...parameters.values()];

@@ -82,9 +82,11 @@ export class Inspector {
   }
 
   private post<Reply>(method: string, parameters: object): Reply {
-    let [failure, reply]: [Error | null, unknown] = [null, undefined];
+    let failure: Error | null = null;
+    let reply: unknown;
     this.session.post(method, parameters, (error, value) => {
-      [failure, reply] = [error, value];
+      failure = error;
+      reply = value;
     });
     if (reply === undefined) throw failure ?? new Error("the inspector did not reply");
     return reply as Reply;

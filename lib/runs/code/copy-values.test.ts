@@ -70,7 +70,8 @@ slow(
       next = (): number => ++this.#count;
     }
     Link.scale = 10;
-    const [link, table] = [new Slow(2), new AliasTable([1, 2])];
+    const link = new Slow(2);
+    const table = new AliasTable([1, 2]);
     const read = () => [
       ...link,
       ...new Slow(3),
@@ -85,8 +86,10 @@ slow(
 
 test("functions see the arguments of their own factory call, and ignore variables that they shadow", () => {
   const times = (factor: number) => (x: number) => x * factor;
-  const [double, triple] = [times(2), times(3)];
-  const [pending, key] = [Promise.resolve(), "half"];
+  const double = times(2);
+  const triple = times(3);
+  const pending = Promise.resolve();
+  const key = "half";
   const { max } = Math;
   const methods = {
     [key](x: number) {
@@ -114,7 +117,8 @@ test("a function gets the environment variables and globals that it names, and n
 
 test("every run starts from the copied values, however it modifies them", () => {
   let count = 3;
-  const [step, seen] = [() => ++count, { lists: [[0]], typed: new Int8Array(1), map: new Map() }];
+  const step = () => ++count;
+  const seen = { lists: [[0]], typed: new Int8Array(1), map: new Map() };
   const change = <T>(value: T, by: (value: T) => unknown): unknown => by(value);
   for (const [read, expected] of [
     [() => step() + count, 8],
@@ -142,7 +146,8 @@ test("values that would change their meaning are not copied", () => {
       return () => this;
     }
   }
-  const [a, b] = [counter(), counter()];
+  const a = counter();
+  const b = counter();
   const values = [
     new Secret(),
     new Secret().reader(),
@@ -168,7 +173,9 @@ test("private methods, and variables that two calls of a factory made, are not c
     let value = first;
     return { add: () => value++, get: () => value };
   };
-  const [{ add }, { get }, one] = [cell(1), cell(1), cell(1)];
+  const { add } = cell(1);
+  const { get } = cell(1);
+  const one = cell(1);
   assert.match(JSON.stringify(codeOf(() => cost.read())), /cost uses an object with private/);
   assert.match(JSON.stringify(codeOf(() => add() + get())), /several variables named value/);
   assert.equal(copyOf(() => one.add() + one.get())(), 3);

@@ -291,7 +291,8 @@ export class Copier {
   }
 
   private describeFunction(original: object, entry: Entry): void {
-    const [closure, via] = [this.inspector.closureOf(original), this.variable];
+    const closure = this.inspector.closureOf(original);
+    const via = this.variable;
     if (closure === undefined || closure.script.url.startsWith("node:"))
       this.refuse(`the native function ${Reflect.get(original, "name")}`);
     if (this.functions.length > MAX_FUNCTIONS) this.refuse(`more than ${MAX_FUNCTIONS} functions`);

@@ -38,10 +38,12 @@ export function readFunction(source: string): FunctionSource {
   const root = compiler.isObjectLiteralExpression(inner) ? inner.properties[0] : inner;
   let { text } = file;
   let obstacle: string | undefined;
-  const [references, starts] = [[] as ts.Identifier[], new Set<number>()];
+  const references = [] as ts.Identifier[];
+  const starts = new Set<number>();
   const declared = new Map<string, ts.Node[]>();
   const visit = (node: ts.Node): void => {
-    const [start, replacement] = [node.getStart(), replacementOf(compiler, node, root)];
+    const start = node.getStart();
+    const replacement = replacementOf(compiler, node, root);
     if (replacement !== undefined) {
       const blanks = text.slice(start + replacement.length, node.end).replace(/./g, " ");
       text = text.slice(0, start) + replacement + blanks + text.slice(node.end);

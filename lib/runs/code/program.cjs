@@ -95,11 +95,17 @@ async function bundle(root, entry, formulas) {
   const { outputFiles, metafile } = await esbuild.build({
     stdin: { contents: entry, resolveDir: root, sourcefile: "program.js" },
     absWorkingDir: root,
-    ...{ bundle: true, format: "cjs", platform: "node", target: "node20.19" },
+    bundle: true,
+    format: "cjs",
+    platform: "node",
+    target: "node20.19",
     // Less text loads faster. For readable stack traces, set PROTOLAB_DEBUG to run from the sources. Keep
     // lines short, because Node prints the offending line when a process crashes.
-    ...{ minifyWhitespace: true, lineLimit: 200 },
-    ...{ metafile: true, write: false, logLevel: "silent" },
+    minifyWhitespace: true,
+    lineLimit: 200,
+    metafile: true,
+    write: false,
+    logLevel: "silent",
     external: LEFT_OUT.flatMap((name) => [name, `${name}/*`]),
     plugins: [
       { name: "formulas", setup: (build) => formulas && withFormulas(build, formulas) },

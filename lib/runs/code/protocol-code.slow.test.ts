@@ -54,7 +54,8 @@ async function swept(builder: OwnSystemBuilder, workers: number, warn?: (line: s
 
 test("a protocol in a user's file gives identical results on one thread and on two", async () => {
   const { myStore } = await written("far-store.ts", readFileSync(STORE, "utf8"));
-  const [one, two] = [await swept(myStore, 1), await swept(myStore, 2)];
+  const one = await swept(myStore, 1);
+  const two = await swept(myStore, 2);
   assert.equal(two.workers, 2);
   assert.equal(two.rows, one.rows);
 });

@@ -138,7 +138,8 @@ function programOf(
   const shared = sharedVariables(functions);
   const declare = (variables: readonly Captured[]): string =>
     variables.map(({ name }) => `let ${name};`).join("");
-  const [makers, placed] = [new Map<string, number>(), [] as Placed[]];
+  const makers = new Map<string, number>();
+  const placed = [] as Placed[];
   let line = 2;
   for (const copied of functions) {
     const { source, variables } = copied;

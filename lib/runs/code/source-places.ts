@@ -41,7 +41,9 @@ function mapOf(script: Script): SourceMap | undefined {
 
 /** Returns the line and column of each of a text's offsets, which must ascend. */
 function positionsIn(text: string, offsets: readonly number[]): [line: number, column: number][] {
-  let [line, start, end] = [0, 0, text.indexOf("\n")];
+  let line = 0;
+  let start = 0;
+  let end = text.indexOf("\n");
   return offsets.map((offset) => {
     while (end >= 0 && end < offset) [line, start, end] = [line + 1, end + 1, text.indexOf("\n", end + 1)];
     return [line, offset - start];
@@ -57,7 +59,8 @@ const isInFile = ({ script }: CopiedFunction): boolean => urlOf(script.url).star
 function originsOf({ script, location, original }: CopiedFunction, offsets: readonly number[]): Origin[] {
   const inside = offsetIn(script.text, location.lineNumber, location.columnNumber ?? 0);
   const start = script.text.lastIndexOf(String(original), inside);
-  const [map, url] = [mapOf(script), urlOf(script.url)];
+  const map = mapOf(script);
+  const url = urlOf(script.url);
   return positionsIn(
     script.text,
     offsets.map((offset) => start + offset),
@@ -110,7 +113,8 @@ const encoded = (n: number): string => unsigned(n < 0 ? 1 - 2 * n : 2 * n);
 /** Returns the comments with which stack traces and debuggers find the user's files, if all functions have one. */
 export function sourceMapComments(functions: readonly Placed[]): string {
   if (functions.length === 0 || !functions.every(isInFile)) return "";
-  const [sources, lines] = [[] as string[], [] as string[][]];
+  const sources = [] as string[];
+  const lines = [] as string[][];
   let previous = [0, 0, 0, 0];
   for (const placed of functions) {
     const { text, starts } = placed.source;

@@ -8,7 +8,8 @@ let count = 0;
 
 /** Returns the warnings and the journal of a job whose protocol calls `read`. */
 function jobOf(read: () => unknown): { readonly lines: string[]; readonly journal: string | null } {
-  const [name, lines] = [`unseeded${count++}`, [] as string[]];
+  const name = `unseeded${count++}`;
+  const lines = [] as string[];
   defineProtocol({ name, boot: () => ({}), request: () => void read(), messages: {} } as never);
   const { journal } = protocolCodes("study", [name], { journal: "runs", warn: (line) => lines.push(line) });
   return { lines, journal };
@@ -29,7 +30,8 @@ slow("a handler that uses Math.random or the real clock gets one warning and no 
 });
 
 test("a value that the script drew before the runs gets no warning", () => {
-  const [drawn, day] = [Math.random(), new Date()];
+  const drawn = Math.random();
+  const day = new Date();
   assert.deepEqual(
     jobOf(() => Math.round(drawn) + day.getDay()),
     { lines: [], journal: "runs" },

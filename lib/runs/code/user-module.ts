@@ -65,7 +65,8 @@ async function registerHooks(): Promise<void> {
   // When Protolab runs from source, a TypeScript loader is already registered. Otherwise, register a loader
   // for the user's file.
   if (entryPoint.endsWith(".js") || running !== undefined) (await import("tsx/esm/api")).register();
-  const [url, data] = [`data:text/javascript,${encodeURIComponent(HOOKS)}`, { entryPoint, running }];
+  const url = `data:text/javascript,${encodeURIComponent(HOOKS)}`;
+  const data = { entryPoint, running };
   if (!hasSyncHooks()) return nodeModule.register(url, { data });
   const { initialize, resolveSync } = await import(url);
   initialize(data);

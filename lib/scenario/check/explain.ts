@@ -53,7 +53,8 @@ function explainEnd(protocol: AnyProtocol, rerun: Rerun, findsChange: boolean): 
     if (trace === null) throw error;
   }
   const events = log.events.slice(-LAST_EVENTS);
-  const [from, to] = [events[0].time, events[events.length - 1].time + MIN_WINDOW];
+  const from = events[0].time;
+  const to = events[events.length - 1].time + MIN_WINDOW;
   const summary = `the last ${events.length} events, from ${formatQuantity(from, "time", 6)}`;
   return new Explanation(summary, events, { ...(trace as SpaceTime), from, to });
 }

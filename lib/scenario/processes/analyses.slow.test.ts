@@ -60,7 +60,8 @@ test("preemptive priorities match the closed form of M/D/1", async () => {
   const classes = simulation("classes", { rate: "60/s" }, (sim) => {
     const cpu = sim.resource("cpu", 1, { preempt: true });
     sim.arrivals(function* () {
-      const [start, priority] = [sim.now, sim.random.integer(2)];
+      const start = sim.now;
+      const priority = sim.random.integer(2);
       yield* cpu.use(0.01, { priority });
       sim.record("stay", sim.now - start, { priority });
     });
@@ -99,11 +100,9 @@ test("a breakdown follows the deciding branch, a worker, and a remote call", asy
     arrivals: "deterministic",
   } as const;
   const mixed = simulation("mixed", settings, (sim) => {
-    const [quick, slow, jobs] = [
-      sim.resource("quick"),
-      sim.resource("slow"),
-      sim.channel<{ fire(): void }>("jobs"),
-    ];
+    const quick = sim.resource("quick");
+    const slow = sim.resource("slow");
+    const jobs = sim.channel<{ fire(): void }>("jobs");
     sim.spawn(function* () {
       for (;;) {
         const done = yield* jobs.take();

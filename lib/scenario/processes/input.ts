@@ -32,7 +32,8 @@ function digestOfCode(name: string): number {
 
 /** Measures how long an arrival takes without others, so that runs can be made long enough to outlast it. */
 function stayOf(system: SystemSpec, workload: WorkloadSpec): number {
-  let [sum, count] = [0, 0];
+  let sum = 0;
+  let count = 0;
   const completion = (_commit: number, latency: number): void => {
     sum += latency;
     count++;

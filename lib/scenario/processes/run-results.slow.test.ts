@@ -15,7 +15,9 @@ test("every analysis takes a percentile of a result over the runs", async () => 
     yield* sim.sleep(mode === "fixed" ? 3 : sim.random.exponential(10 / k));
     sim.result("finish", sim.now);
   });
-  const [jobs, measure, p90] = [study(scenario(job)), "finish.p90", 10 * Math.log(10)];
+  const jobs = study(scenario(job));
+  const measure = "finish.p90";
+  const p90 = 10 * Math.log(10);
   const sized = await jobs.size({ k: [1, 2, 4, 8, 16] }, { ...QUIET, meet: "finish.p90 <= 4 s" });
   assert.match(String(sized), /^k = 8\./);
   const difference = await jobs.difference({ a: { k: 2 }, b: { k: 1 } }, { ...QUIET, measure });

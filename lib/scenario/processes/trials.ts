@@ -27,13 +27,15 @@ interface TrialOptions {
 }
 
 /** Numbers of requests and of events after which a trial ends. */
-const [OPERATIONS, EVENTS] = [2000, 2e5];
+const OPERATIONS = 2000;
+const EVENTS = 2e5;
 
 export function runTrial(
   own: OwnProtocol,
   { settings = {}, isDistorted = false, isBrief }: TrialOptions = {},
 ): Trial {
-  const [{ protocol }, part] = [own, isBrief ? 0.1 : 1];
+  const { protocol } = own;
+  const part = isBrief ? 0.1 : 1;
   let found: Trial = {};
   try {
     const { system, workload, duration } = readSimulateInput(protocol, settings, [], "simulation");

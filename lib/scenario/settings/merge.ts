@@ -185,7 +185,8 @@ const detectionDefaults = (
     : {};
 
 function checkSettingNames(where: string, protocol: AnyProtocol, settings: Settings): void {
-  const [{ name, parameters }, { sharedKeys }] = [protocol, profileOf(protocol)];
+  const { name, parameters } = protocol;
+  const { sharedKeys } = profileOf(protocol);
   if (sharedKeys.includes("readShare") && settings.reads !== undefined && /^[\d.+-]/.test(settings.reads))
     throw new UsageError(
       `${where}: the reads setting selects the protocol's read mode, got reads=${settings.reads}; use readShare for the fraction of reads`,

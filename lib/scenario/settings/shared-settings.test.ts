@@ -40,7 +40,8 @@ slow("every quantity is a number or a text with a unit in code, and needs a unit
   };
   for (const key of sharedKeysWhere(({ dimension = "one" }) => dimension !== "one")) {
     const dimension = SHARED_SETTINGS[key].dimension as keyof typeof SAMPLES;
-    const [[number, text], needs = {}] = [SAMPLES[dimension], NEEDS[key]];
+    const [number, text] = SAMPLES[dimension];
+    const needs = NEEDS[key] ?? {};
     assert.equal(builtWith({ ...needs, [key]: number }), builtWith({ ...needs, [key]: text }), key);
     assert.notEqual(builtWith({ ...needs, [key]: number }), builtWith(needs), key);
     const words = Object.entries({ ...needs, [key]: number }).map((pair) => pair.join("="));

@@ -47,7 +47,8 @@ export function traceOnce(
 ): ProcessEvents {
   checkNames("traceOnce", "option", Object.keys(options), [...RANGE_KEYS, "seed", "operations", "duration"]);
   const { seed = 1, operations = 1e5, duration } = options;
-  const [system, workload] = [described.system(), described.workload()];
+  const system = described.system();
+  const workload = described.workload();
   const code = currentCode(system.protocol);
   const run = optionsOf("traceOnce", described, system, { seed, operations, duration });
   return eventsOf("traceOnce", { system, workload, ...(code && { code }) }, run, options);
@@ -63,7 +64,8 @@ export function runOnce(
   described: ScenarioDefinition<unknown>,
   options: Omit<SimulateOptions, "duration"> & { readonly duration?: TimeInput | undefined },
 ): RunResult {
-  const [system, workload] = [described.system(), described.workload()];
+  const system = described.system();
+  const workload = described.workload();
   const protocol = protocolNamed(system.protocol);
   const run = simulateRun(
     protocol,

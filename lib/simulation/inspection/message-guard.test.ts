@@ -19,7 +19,8 @@ const CHANGES: Record<string, (message: ReturnType<typeof sample>) => unknown> =
 
 test("the guard names the changed field, even in a rare kind of message", () => {
   for (const [field, change] of Object.entries(CHANGES)) {
-    const [guard, message] = [new MessageGuard("sample"), sample()];
+    const guard = new MessageGuard("sample");
+    const message = sample();
     for (let i = 0; i < 1000; i++) guard.sent({ kind: "frequent" });
     guard.sent(message);
     assert.equal(guard.change(), null);

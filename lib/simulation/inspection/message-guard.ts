@@ -69,7 +69,8 @@ export class MessageGuard {
   /** Describes the first watched message that has changed. Returns null if none has. */
   change(): string | null {
     for (const snapshot of this.snapshots.values()) {
-      const [before, now] = [snapshot.contents, contentsOf(snapshot.object)];
+      const before = snapshot.contents;
+      const now = contentsOf(snapshot.object);
       let i = 0;
       while (i < before.length && Object.is(before[i], now[i])) i++;
       if (i === before.length && i === now.length) continue;

@@ -23,7 +23,8 @@ export interface RunBreakdown {
   readonly requests: number;
 }
 
-const [WAITING, SERVICE] = [0, 1] as const;
+const WAITING = 0;
+const SERVICE = 1;
 type Part = readonly [place: string, phase: typeof WAITING | typeof SERVICE];
 
 interface Stretch {
@@ -168,7 +169,8 @@ export class CriticalPaths {
   moves(grant: Grant, holds: boolean): void {
     if (holds) this.holding.add(grant);
     else if (this.holding.delete(grant)) {
-      const [seconds, before] = [this.now - grant.grantedAt, this.served.get(grant)];
+      const seconds = this.now - grant.grantedAt;
+      const before = this.served.get(grant);
       this.use(grant.place, grant.owner, Number(before === undefined), grant.amount * seconds);
       this.served.set(grant, (before ?? 0) + seconds);
     }
@@ -182,7 +184,8 @@ export class CriticalPaths {
 
   /** Returns a message that continues the sender's chain at the receiver. */
   carrying(message: Envelope): Envelope {
-    const [{ chain, client }, sentAt] = [this.source(), this.now];
+    const { chain, client } = this.source();
+    const sentAt = this.now;
     const arrives = (): void => {
       this.carried = { chain: this.stretch(sentAt, this.now, ["network", SERVICE], chain), client };
       message.arrives();

@@ -14,7 +14,8 @@ test("a run keeps the 50 longest holds, in descending order", () => {
 slow("holds count after the warm-up, by the kind of their resource, unless its queue has a limit", () => {
   const shop = simulation("shop", { warmUp: "10 s" }, (sim) => {
     const [first, second, lock] = ["desk1", "desk2", "lock"].map((name) => sim.resource(name));
-    const [pair, small] = [sim.resource("pair", 2), sim.resource("small", 1, { limit: 1 })];
+    const pair = sim.resource("pair", 2);
+    const small = sim.resource("small", 1, { limit: 1 });
     sim.spawn(function* () {
       yield* first.use(11);
       yield* sim.all([first.use(1), first.use(1), second.use(3), small.use(4), pair.use(5)]);

@@ -4,9 +4,12 @@ import { randomStreams } from "../../core/random/random.ts";
 import { comparePriorities, Line } from "./line.ts";
 
 test("a line of several chunks acts like a sorted array, also once a user holds that array", () => {
-  const [random, line, plain] = [randomStreams(1).stream("line"), new Line<number>(), [] as number[]];
+  const random = randomStreams(1).stream("line");
+  const line = new Line<number>();
+  const plain = [] as number[];
   for (let step = 0; step < 9000; step++) {
-    const [item, at] = [random.uniform(), random.integer(Math.max(1, plain.length))];
+    const item = random.uniform();
+    const at = random.integer(Math.max(1, plain.length));
     if (step < 3000 || step >= 6000) {
       const position = plain.filter((one) => one <= item).length;
       assert.equal(

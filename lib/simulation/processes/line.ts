@@ -4,7 +4,8 @@ const CHUNK = 1024;
 
 /** Returns the number of leading items for which a test holds. It must fail for all later ones. */
 function leading<Item>(items: readonly Item[], holds: (item: Item) => boolean): number {
-  let [low, high] = [0, items.length];
+  let low = 0;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (holds(items[middle])) low = middle + 1;

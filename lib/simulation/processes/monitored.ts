@@ -84,7 +84,9 @@ export class Gauge {
     const before = this.value + this.slope * (now - this.since);
     part.set(part.valueAt(now) - before + value, now, Math.max(before, value));
     part.slope += slope - this.slope;
-    [this.value, this.slope, this.since] = [value, slope, now];
+    this.value = value;
+    this.slope = slope;
+    this.since = now;
   }
 }
 

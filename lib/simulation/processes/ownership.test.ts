@@ -56,7 +56,8 @@ test("the work in use starts only once it has its slot", () => {
 test("a slot that is passed through a channel is freed once, whenever its taker is canceled", () => {
   for (const cancelAt of [1, 3]) {
     const answer = answerOf(function* (sim) {
-      const [lock, jobs] = [sim.resource("lock"), sim.channel("jobs")];
+      const lock = sim.resource("lock");
+      const jobs = sim.channel("jobs");
       const dispatcher = sim.spawn(function* () {
         yield* lock.acquire();
         jobs.offer(1);
@@ -139,7 +140,8 @@ test("a token bucket lets a burst pass, then keeps to its rate, and fills up to 
   const { own } = runProcesses(function* (sim) {
     const tokens = sim.stock("tokens", 4, { limit: 4, refill: 2 });
     for (let i = 0; i < 8; i++) yield* tokens.take();
-    const [drained, isLeft] = [sim.now, tokens.tryTake()];
+    const drained = sim.now;
+    const isLeft = tokens.tryTake();
     yield* sim.sleep(8);
     tokens.add(9);
     return { drained, isLeft, full: tokens.level };

@@ -25,9 +25,23 @@ slow("each kind of quantity has its value by hand, as a whole and by label", () 
     return { answer: 42 };
   });
   const expected = {
-    ...{ offset: -1, "offset(side=a)": -3, hit: 0.25, jobs: 4, "jobs.rate": 0.4, "jobs.rate(side=b)": 0.3 },
-    ...{ perJob: 1.5, "perJob(side=a)": 6, "perJob(side=b)": 0, sent: 5000, "sent.rate": 4000, never: 0 },
-    ...{ depth: 1.4, "depth(side=a)": 2, "depth(side=b)": 0.8, end: 10, answer: 42 },
+    offset: -1,
+    "offset(side=a)": -3,
+    hit: 0.25,
+    jobs: 4,
+    "jobs.rate": 0.4,
+    "jobs.rate(side=b)": 0.3,
+    perJob: 1.5,
+    "perJob(side=a)": 6,
+    "perJob(side=b)": 0,
+    sent: 5000,
+    "sent.rate": 4000,
+    never: 0,
+    depth: 1.4,
+    "depth(side=a)": 2,
+    "depth(side=b)": 0.8,
+    end: 10,
+    answer: 42,
   };
   for (const [name, value] of Object.entries(expected)) assert.equal(own[name], value, name);
   assert.deepEqual(tallies.hit, { events: 1, among: 4, isShare: true });

@@ -99,7 +99,9 @@ export class Quantity {
   join(epoch: number, now: number): number {
     if (epoch > this.epoch && this.info.part !== undefined) {
       this.set(0, now);
-      [this.members, this.slope, this.epoch] = [0, 0, epoch];
+      this.members = 0;
+      this.slope = 0;
+      this.epoch = epoch;
     }
     this.members++;
     return this.epoch;
@@ -234,7 +236,8 @@ export class Quantities {
     const totals = new Map<string, readonly [number, number]>();
     for (const whole of this.byName.values()) {
       const { kind } = whole.info;
-      let [all, highest] = [0, Number.NEGATIVE_INFINITY];
+      let all = 0;
+      let highest = Number.NEGATIVE_INFINITY;
       for (const part of whole.parts.values()) {
         const result = kind === "result" && isEnd ? resultOf(whole, part) : Number.NaN;
         const sum = kind === "level" ? part.area(now) : kind === "result" ? result : part.sum;
@@ -299,7 +302,8 @@ export class Quantities {
             );
         } else if (info.kind !== "count") put(name, info, added(one), added(one, 1));
         else {
-          const [of, rate] = [`${whole.name}.rate`, rateOf(info, this.hasRounds)];
+          const of = `${whole.name}.rate`;
+          const rate = rateOf(info, this.hasRounds);
           const amount = rise(name) * (rate.dimension === "bandwidth" ? 8 : 1);
           put(name, showsRates ? { ...info, isMinor: true } : info, rise(name), 1);
           put(

@@ -10,7 +10,8 @@ test("processes sleep, return values, and start in the order of their spawning",
       yield* sim.sleep(seconds);
       return `${name} at ${sim.now}`;
     }
-    const [a, b] = [sim.spawn(child("a", 3)), sim.spawn(child("b", 1))];
+    const a = sim.spawn(child("a", 3));
+    const b = sim.spawn(child("b", 1));
     log.push("parent waits");
     log.push(yield* a, yield* b, yield* child("c", 0.5));
   });
@@ -107,7 +108,8 @@ test("a plain yield waits like yield*, and stop ends a run with an endless proce
 
 test("a process that waits forever is named with what it awaits, but an idle worker is not", () => {
   const { stuck } = runProcesses((sim) => {
-    const [lock, jobs] = [sim.resource("lock"), sim.channel("jobs")];
+    const lock = sim.resource("lock");
+    const jobs = sim.channel("jobs");
     function* greedy() {
       yield* lock.acquire();
       yield* lock.acquire();

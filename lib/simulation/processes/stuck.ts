@@ -33,7 +33,8 @@ function takenAt({ tracer }: Scheduler, grant: Grant): string {
 const isLeaked = ({ owner, seconds }: Grant): boolean => owner.isDone && seconds === null;
 
 function leakText(scheduler: Scheduler, leaked: readonly Grant[]): string {
-  const [[first], slots] = [leaked, sum(leaked.map(({ amount }) => amount))];
+  const [first] = leaked;
+  const slots = sum(leaked.map(({ amount }) => amount));
   const held =
     slots === 1
       ? `1 slot of ${first.place} is held by a process that has`

@@ -17,7 +17,8 @@ export interface Votes {
 }
 
 /** A distorted clock runs slow, so that a sleep until a stated time stays positive. Each reading also adds a little. */
-const [SPEED, CREEP] = [1 - Math.SQRT2 / 100, Math.PI * 1e-9];
+const SPEED = 1 - Math.SQRT2 / 100;
+const CREEP = Math.PI * 1e-9;
 /** Number of the latest readings that may end a difference. */
 const RECENT = 8;
 

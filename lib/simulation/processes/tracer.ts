@@ -162,10 +162,8 @@ export class Tracer {
       const process =
         names.get(task) ?? `${name || (task.onEnd ? "arrival" : "process")} ${this.numbers.get(task)}`;
       names.set(task, process);
-      const [request, node] = [
-        task.arrival?.operation.id ?? Number.NaN,
-        task.node < 0 ? Number.NaN : task.node,
-      ];
+      const request = task.arrival?.operation.id ?? Number.NaN;
+      const node = task.node < 0 ? Number.NaN : task.node;
       return { time, until, process, request, node, wait, resource, line };
     });
   }

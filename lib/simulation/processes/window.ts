@@ -166,7 +166,8 @@ export class Window {
         ? this.middle
         : this.marks.find(([time]) => 2 * time >= first[0] + last[0]);
     if (!middle) return values;
-    const [early, late] = [this.between(first, middle), this.between(middle, last)];
+    const early = this.between(first, middle);
+    const late = this.between(middle, last);
     const changing = Object.keys(values.own).filter(
       (name) => !["count", "result", "peak"].includes(values.quantities[name].kind),
     );

@@ -98,7 +98,8 @@ class Batches {
   private readonly clients: Clients;
 
   constructor(engine: TimedEngine, clients: Clients) {
-    [this.engine, this.clients] = [engine, clients];
+    this.engine = engine;
+    this.clients = clients;
   }
 
   /** Ends a batch, if one has begun, and begins the next. */
@@ -115,10 +116,12 @@ class Batches {
    */
   results(loads: readonly LoadProfile[], throughput: number): Batch[] {
     const { borders, engine, clients } = this;
-    const [first, last] = [borders[0], borders[borders.length - 1]];
+    const first = borders[0];
+    const last = borders[borders.length - 1];
     const counted = (last.outcomes[OK] - first.outcomes[OK]) / (last.busy.time - first.busy.time);
     return loads.map((load, i) => {
-      const [from, to] = [borders[i], borders[i + 1]];
+      const from = borders[i];
+      const to = borders[i + 1];
       const counters = countersBetween(engine, from, to);
       const rate = (to.outcomes[OK] - from.outcomes[OK]) / counters.seconds;
       return {

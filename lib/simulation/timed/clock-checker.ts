@@ -69,7 +69,8 @@ export class ClockChecker {
    */
   look(read: readonly (TimeInterval | null)[], time: number): void {
     this.part?.look(read, time);
-    let [first, last] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+    let first = Number.POSITIVE_INFINITY;
+    let last = Number.NEGATIVE_INFINITY;
     for (const interval of read) {
       if (interval === null) continue;
       const shown = (interval.earliest + interval.latest) / 2;

@@ -379,7 +379,8 @@ export abstract class EngineBase {
 
   /** Returns the utilizations between two results of `busyUntil`. Null stands for the start of the run. */
   utilisationBetween(before: Busy | null, after: Busy): Busy {
-    const [from, to] = [before?.time ?? 0, after.time];
+    const from = before?.time ?? 0;
+    const to = after.time;
     const share = (name: "cpu" | "egress" | "ingress" | "disk"): number[] =>
       after[name].map((busy, node) =>
         // Egress busy time is an estimate (see `sentUntil`), so the difference can be slightly negative.

@@ -27,7 +27,8 @@ interface Script {
 /** Returns the notes and replies in order, with their milliseconds since the first request. Links are instant. */
 function play({ steps, cpu: options, system, sentAfterExecution }: Script): string[] {
   const seen: string[] = [];
-  let [start, requests] = [0, 0];
+  let start = 0;
+  let requests = 0;
   const ms = (seconds: number): number => Math.round(seconds * 1e5) / 100;
   const receive = (_node: object, { text }: Note, from: number, context: Context): void => {
     if (from === context.self) context.send(1, { kind: "note", text });

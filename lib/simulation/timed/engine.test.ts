@@ -156,7 +156,8 @@ for (const name of ["raft", "multi-paxos"]) {
     const queued = latencies(system, load, { operations: 2000, queuedCpu: true });
     assert.equal(booked.length, 2000);
     const sorted = (xs: readonly number[]): number[] => [...xs].sort((a, b) => a - b);
-    const [a, b] = [sorted(booked), sorted(queued)];
+    const a = sorted(booked);
+    const b = sorted(queued);
     for (const [i, x] of a.entries()) near(x, b[i], 1e-9);
   });
 

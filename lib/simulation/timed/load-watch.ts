@@ -124,7 +124,8 @@ export const MIN_POOL = 8;
 
 /** Returns the pool of resources that have the given utilizations, or nothing if it is small. */
 function poolOf(utilizations: readonly number[]): Pick<ResourceUse, "pool"> {
-  const [total, squares] = [sum(utilizations), sum(utilizations.map((one) => one ** 2))];
+  const total = sum(utilizations);
+  const squares = sum(utilizations.map((one) => one ** 2));
   const size = Math.round(total ** 2 / squares);
   return size >= MIN_POOL ? { pool: { size, utilization: Math.min(1, squares / total) } } : {};
 }
@@ -208,7 +209,9 @@ export function busiestOver(
 }
 
 const namedUse = ({ name, node, label }: Reading, roleOf: (node: NodeId) => string | null): NamedUse => ({
-  ...{ name, role: label === undefined ? roleOf(node) : null, node },
+  name,
+  role: label === undefined ? roleOf(node) : null,
+  node,
   ...(label && { label }),
 });
 
@@ -231,7 +234,9 @@ export function profileOf(
   const busiest = new Map<string, { readonly use: ResourceUse; readonly early: number }>();
   const utilizations = new Map<string, number[]>();
   for (const [index, reading] of middle.readings.entries()) {
-    const [start, later, end] = [atFirst(reading, index), atLate(reading, index), atLast(reading, index)];
+    const start = atFirst(reading, index);
+    const later = atLate(reading, index);
+    const end = atLast(reading, index);
     if (later === undefined || end === undefined || (end.busy === 0 && end.waiting === 0)) continue;
     const { name, isBounded, batches = false, layers = 0 } = reading;
     const named = namedUse(reading, roleOf);

@@ -38,7 +38,8 @@ const KEPT = 500;
 /** Number of processes from which their waits, such as think times, are no rare events. */
 const MANY_OWNERS = 10;
 /** Fractions of the longest wait from which another is of the same kind, and from which it repeats that wait. */
-const [SIMILAR, REPEATED] = [0.125, 0.5];
+const SIMILAR = 0.125;
+const REPEATED = 0.5;
 
 /** The timer handlers of the shipped protocols, which declare their cycles. A user's variant that inherits one is judged alike. */
 export const shippedTimers = new WeakSet<object>();
@@ -80,7 +81,8 @@ export class LongWaits {
   slowest(now: number): SlowWait | undefined {
     const all = this.longestFirst();
     const [sure, idle] = [false, true].map((mayBeIdle) => all.filter((one) => one.mayBeIdle === mayBeIdle));
-    const [first, second] = [slowestOf(sure, now), slowestOf(idle, now)];
+    const first = slowestOf(sure, now);
+    const second = slowestOf(idle, now);
     if (!second || second.longest < Number(first?.longest)) return first;
     const runsOut = this.entries.every((one) => one.seconds !== second.longest || all.includes(one));
     return { ...second, otherwise: first, runsOut };
@@ -98,7 +100,10 @@ function slowestOf(all: readonly Entry[], now: number): SlowWait | undefined {
   const similar = all.filter((one) => one.seconds >= SIMILAR * seconds && one.seconds <= seconds);
   const finished = new Set(similar.filter((one) => endOf(one) <= now).map((one) => one.owner));
   return {
-    ...{ what, mayBeIdle, longest: seconds, period: periodOf(longest, all) },
+    what,
+    mayBeIdle,
+    longest: seconds,
+    period: periodOf(longest, all),
     seconds: average(similar.map((one) => one.seconds)),
     isPending:
       finished.size < MANY_OWNERS &&

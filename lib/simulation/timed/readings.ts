@@ -157,7 +157,8 @@ export function readingsOf(engine: TimedEngine, protocol: AnyProtocol, time: num
   for (let node = 0; node < engine.nodes; node++) {
     if (engine.isNodeUp(node) !== isUp) continue;
     const cpuAhead = ahead(cpuFree[node]);
-    const [executor, commands] = [engine.executors?.[node], engine.commands?.[node]];
+    const executor = engine.executors?.[node];
+    const commands = engine.commands?.[node];
     // Commands wait for the CPU, unless the state machine leaves cores free.
     const forCpu = commands?.width === coresPerNode[node] ? commands : { length: 0, seconds: 0 };
     const waiting = cores === null ? cpuAhead + forCpu.seconds : cores.waitingAt(node) + forCpu.length;

@@ -145,7 +145,9 @@ test("Poisson, paced, and bursty arrivals have the expected rates and variabilit
   assert.ok(Math.abs(paced.mean * 50 - 1) < 1e-9 && paced.scv < 1e-12);
   // An interrupted Poisson process is hyperexponential; its squared coefficient of variation is
   // 1 + 2 λ_on ω / (α + ω)², with α = 1/on, ω = 1/off, λ_on the rate while on (Fischer & Meier-Hellstern 1993).
-  const [on, off, rate] = [1, 3, 50];
+  const on = 1;
+  const off = 3;
+  const rate = 50;
   const bursty = gaps(workload.onOff(rate, { on, off }));
   const expected = 1 + (2 * ((rate * (on + off)) / on) * (1 / on)) / (1 / on + 1 / off) ** 2;
   assert.ok(Math.abs(bursty.mean * rate - 1) < 0.08, `${bursty.mean}`);

@@ -113,7 +113,8 @@ export class SteppedRun {
   backlog(rate: number): number {
     const { now, engine, protocol } = this;
     const { states, cores, cpuFree, network } = engine;
-    let [waiting, bookedUntil] = [0, now];
+    let waiting = 0;
+    let bookedUntil = now;
     for (let node = 0; node < states.length; node++) {
       for (const resource of protocol.resources?.(states[node], now) ?? []) waiting += resource.waiting;
       waiting += cores?.waitingAt(node) ?? 0;

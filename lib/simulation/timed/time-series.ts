@@ -84,7 +84,8 @@ function addNodeSeries(engine: Engine, borders: readonly Look[], interval: numbe
         [metric]: { kind: "level", dimension, part: { of, label: "node", value: node } },
       });
       for (const [i, { values }] of series.slices.entries()) {
-        const [before, after] = [byKey[i].get(key), byKey[i + 1].get(key)];
+        const before = byKey[i].get(key);
+        const after = byKey[i + 1].get(key);
         const used = Math.min(1, Math.max(0, (after?.busy ?? 0) - (before?.busy ?? 0)) / interval);
         const isKnown = !borders[i].down.includes(node) && !borders[i + 1].down.includes(node);
         values[metric] = !isKnown ? Number.NaN : suffix === "waiting" ? (after?.waiting ?? 0) : used;

@@ -25,6 +25,7 @@ function looksPerRound(rounds: number): number {
 }
 
 test("tracing a reply takes a constant number of steps, however long the server has been busy", () => {
-  const [short, long] = [looksPerRound(100), looksPerRound(3000)];
+  const short = looksPerRound(100);
+  const long = looksPerRound(3000);
   assert.ok(long < 2 * short, `${short} steps per request, then ${long}`);
 });

@@ -27,10 +27,12 @@ export class WalkTimers {
 
   /** Changes the list of timers at its end. The remaining timers keep running. */
   private resize(names: readonly string[]): void {
-    const [before, width] = [this.running, this.names.length];
+    const before = this.running;
+    const width = this.names.length;
     this.names = names;
     this.running = new Uint8Array(this.nodes * names.length);
-    [this.batchTimers, this.otherTimers] = [[], []];
+    this.batchTimers = [];
+    this.otherTimers = [];
     for (let index = 0; index < this.running.length; index++) {
       if (index % names.length < width)
         this.running[index] = before[Math.floor(index / names.length) * width + (index % names.length)];

@@ -41,9 +41,16 @@ export interface WalkProfile {
 }
 
 // Indexes of the action kinds in the array of weights.
-const [DELIVER, LOSE, REPEAT, STORE, FIRE, CRASH, RESTART, ASK, COMMAND, REQUEST] = [
-  0, 1, 2, 3, 4, 5, 6, 7, 8, 9,
-] as const;
+const DELIVER = 0;
+const LOSE = 1;
+const REPEAT = 2;
+const STORE = 3;
+const FIRE = 4;
+const CRASH = 5;
+const RESTART = 6;
+const ASK = 7;
+const COMMAND = 8;
+const REQUEST = 9;
 const KINDS = 10;
 
 const DEFAULT_LENGTH = 200;

@@ -163,15 +163,18 @@ test("a run that turns out to be long moves to a worker thread, with the same re
 test("a job that proves long moves to all cores, unless it is limited to one", async () => {
   const long = { ...studyRuns, run: () => [{ is: "limit", message: "too many events" } as const] };
   const task: StudyTask = {
-    ...{
-      kind: "measure",
-      system: server(),
-      workload: workload.poisson(100),
-      point: "{}",
-      first: 0,
-      seeds: [1],
-    },
-    ...{ warmUp: 0, operations: 100, attribution: false, histories: false, maxEvents: 1e7, maxSeconds: null },
+    kind: "measure",
+    system: server(),
+    workload: workload.poisson(100),
+    point: "{}",
+    first: 0,
+    seeds: [1],
+    warmUp: 0,
+    operations: 100,
+    attribution: false,
+    histories: false,
+    maxEvents: 1e7,
+    maxSeconds: null,
   };
   await closeWorkers();
   for (const workers of [1, null]) {

@@ -117,7 +117,8 @@ test("a flipped bit loses at most two batches of runs and never gives a wrong ro
   const path = join(folder, "damaged.journal");
   const { rows } = await ran(path);
   const whole = readFileSync(path);
-  const [bytes, tried] = [whole.indexOf("\n") + 1, cases(whole.indexOf("\n") + 1)];
+  const bytes = whole.indexOf("\n") + 1;
+  const tried = cases(whole.indexOf("\n") + 1);
   const draws = randomStreams(31).stream("flips");
   const bits = [
     ...Array.from({ length: cases(200) }, () => Math.floor(draws.uniform() * 8 * whole.length)),

@@ -100,7 +100,8 @@ describe("a Redis server that rejects commands", { skip: NO_REDIS }, () => {
 
   test("running out of memory later warns once, and the study either recovers or times out", () =>
     withRedis([], async (redis, admin) => {
-      const [lines, said]: [string[], string[]] = [[], []];
+      const lines: string[] = [];
+      const said: string[] = [];
       const stop = new AbortController();
       const serving = serveRedis(redis.url, {
         threads: 1,

@@ -84,7 +84,10 @@ const options = {
 
 const server = (name: string, seconds: () => number): OwnSystemBuilder =>
   defineProtocol({
-    ...{ name, answers: "none", messages: {}, boot: () => ({}) },
+    name,
+    answers: "none",
+    messages: {},
+    boot: () => ({}),
     request(_node, operation, context) {
       context.compute(seconds());
       context.reply(operation, 0);
@@ -115,7 +118,8 @@ test("two protocols of one name each run their own code", async (t) => {
     note.mock.calls.flatMap((call) => call.arguments),
     ["defineProtocol: store is already defined, so this protocol is named store-2"],
   );
-  const [systems, load] = [builders.map((builder) => builder({ network })), workload.poisson(0.01)];
+  const systems = builders.map((builder) => builder({ network }));
+  const load = workload.poisson(0.01);
   const together = await Promise.all(systems.map((system) => study({ system, workload: load }).run(options)));
   assert.deepEqual(together.flatMap(milliseconds), [1, 5]);
   const both = study({ system: (p) => systems[p.design], workload: load }).sweep({ design: [0, 1] });

@@ -48,7 +48,8 @@ test("trials are reused", async () => {
 });
 
 test("trials run on Redis", { skip: NO_REDIS }, async () => {
-  const [redis, stop] = [await testRedis("sesame"), new AbortController()];
+  const redis = await testRedis("sesame");
+  const stop = new AbortController();
   const serving = serveRedis(redis.url, { threads: 1, modules: [studyRuns.module], signal: stop.signal });
   try {
     await assertWarned(sweep.run({ ...OPTIONS, on: redis.url, warn: () => {} }));

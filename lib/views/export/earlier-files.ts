@@ -72,7 +72,9 @@ export class EarlierFiles {
   settle(written: readonly string[], replaces: boolean): Leftovers {
     const { path } = this.#folder;
     const { result, fullExport } = this.#author;
-    const [removed, stale, doubtful]: string[][] = [[], [], []];
+    const removed: string[] = [];
+    const stale: string[] = [];
+    const doubtful: string[] = [];
     this.#folder.update((records) => {
       const others = resultFilesIn(path).filter((name) => !written.includes(name));
       for (const name of this.#hasUnlistedExport ? others : [])

@@ -63,7 +63,10 @@ export function worksIn(text: string): string[] {
       const known = work.authors.filter((author) => named.has(author)).length;
       // Prefer a work whose authors are all named. `Ongaro 2014` then matches the thesis, not the Raft paper.
       const fit = known + (known === work.authors.length ? 0.5 : 0);
-      if (fit > bestFit) [best, bestFit] = [work, fit];
+      if (fit > bestFit) {
+        best = work;
+        bestFit = fit;
+      }
     }
     if (best !== null) found.add(best.entry);
   }

@@ -97,10 +97,8 @@ export function withReleasedModels(result: ResultData): ResultData {
     ...[...compared, ...withdrawn].flatMap((spec) => predecessorsOf(spec, result.rows)),
   ];
   if (former.length === 0) return result;
-  const [added, all] = [
-    new Map<string, CompareSpec>(),
-    new Map(compared.map((spec) => [spec.model.id, spec])),
-  ];
+  const added = new Map<string, CompareSpec>();
+  const all = new Map(compared.map((spec) => [spec.model.id, spec]));
   for (const spec of former)
     for (const specs of [added, all]) specs.set(spec.model.id, joined(specs.get(spec.model.id), spec));
   return Object.create(result, {

@@ -37,7 +37,8 @@ const sweep = (names: string | string[], settings = {}) =>
     .run(RUN);
 const chartsIn = (folder: string): string[] =>
   readdirSync(join(folder, "figures")).filter((name) => name.endsWith(".svg"));
-const [pair, raft] = [await sweep(["raft", "chain"]), await sweep("raft")];
+const pair = await sweep(["raft", "chain"]);
+const raft = await sweep("raft");
 
 /** Exports a result, and returns the outcome with its messages. */
 async function exported(result: Pick<StudyResult, "export">, folder: string, options: ExportOptions = {}) {
@@ -165,10 +166,8 @@ test("saving a chart or a table copies only edited and unknown files", async (t)
 
 const hasOtherDevice = existsSync("/dev/shm") && statSync("/dev/shm").dev !== statSync(root).dev;
 test("charts arrive in a linked folder, also on another file system", async (t) => {
-  const [folder, linked] = [
-    join(root, "linked"),
-    mkdtempSync(join(hasOtherDevice ? "/dev/shm" : root, "figs-")),
-  ];
+  const folder = join(root, "linked");
+  const linked = mkdtempSync(join(hasOtherDevice ? "/dev/shm" : root, "figs-"));
   t.after(() => rmSync(linked, { recursive: true }));
   mkdirSync(folder);
   symlinkSync(linked, join(folder, "figures"));
@@ -191,7 +190,8 @@ for (const [system, settings, model] of [
   ["quorum-store", {}, "consistencyPrice"],
 ] as const)
   test(`exports of ${system} keep the columns, keys, and chart of ${model}, also from a stored result`, async () => {
-    const [folder, again] = [join(root, model), join(root, `${model}-again`)];
+    const folder = join(root, model);
+    const again = join(root, `${model}-again`);
     const subject = study(scenario(system, { ...SHORT, ...settings })).sweep({ nodes: [3, 5] });
     await (await subject.run(RUN)).export(folder, QUIET);
     await readStoredResult(join(folder, "result.json")).export(again, QUIET);

@@ -144,7 +144,8 @@ export class ResultFolder {
     const none: Leftovers = { removed: [], stale: [], doubtful: [] };
     const found = this.#written.length === 0 ? none : this.earlier.settle(this.#written, replaces);
     const isConcerned = (name: string): boolean => !keeps || name.startsWith(`${UNFINISHED}/`);
-    const [stale, doubtful] = [found.stale.filter(isConcerned), found.doubtful.filter(isConcerned)];
+    const stale = found.stale.filter(isConcerned);
+    const doubtful = found.doubtful.filter(isConcerned);
     const lines = [
       this.#folder.copiesNote(),
       found.removed.length > 0 && `removed from ${path}, with the earlier result: ${listed(found.removed)}`,

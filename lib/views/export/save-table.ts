@@ -8,7 +8,8 @@ import { reasonOf } from "../../runs/file-error.ts";
 
 /** Writes a table's text, creating its folder if necessary, and returns the path. Names the rest of an export that it changes. */
 export async function saveTable(file: string, text: string): Promise<string> {
-  const [others, before] = [exportedWith(file), checksumOf(file)];
+  const others = exportedWith(file);
+  const before = checksumOf(file);
   try {
     saveFile(file, text.endsWith("\n") ? text : `${text}\n`);
   } catch (error) {

@@ -34,7 +34,8 @@ export function relativeTo(where: string, source: PlotSource, baseline: PointSha
       },
       predict(metric, changes) {
         const free = Object.fromEntries(Object.entries(changes).filter(([name]) => !(name in fixed)));
-        const [own, other] = [row.predict?.(metric, changes), base?.predict?.(metric, free)];
+        const own = row.predict?.(metric, changes);
+        const other = base?.predict?.(metric, free);
         if (typeof own !== "number") return own;
         return typeof other === "number" ? own / other : "inapplicable";
       },

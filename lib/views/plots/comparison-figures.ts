@@ -164,7 +164,8 @@ export function errorMap(result: ResultData, options: ErrorMapOptions): Chart {
     scale: scaleOf(rows.map((row) => row.point[name] as number)),
   });
   const quantity = `error of “${modelTitle(result, model)}” in predicting ${statisticTitle(reference, protocolsOf(rows))}`;
-  const [notes, plotted] = [errorNotes(result, shown, wanted, model), [source.metric(where, wanted)]];
+  const notes = errorNotes(result, shown, wanted, model);
+  const plotted = [source.metric(where, wanted)];
   return heatmapFigure({
     ...textOf(source, options, { quantity, rows: shown, notes, plotted, parameters: others }),
     x: axis(x),
@@ -228,7 +229,8 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
     ...errorNotes(result, source.rows, metric.key, only),
   ];
   const quantity = `${modelsText(result, only)} versus simulation`;
-  const [name, { dimension }] = [statisticTitle(reference, protocolsOf(result.rows)), metric];
+  const name = statisticTitle(reference, protocolsOf(result.rows));
+  const { dimension } = metric;
   const rows = found.map(errorRow);
   const x = defaultX(rows) ?? "";
   const formsLines =
@@ -236,7 +238,11 @@ export function comparisonPlot(result: ResultData, options: ComparisonPlotOption
   if (hasErrors && view === undefined && rows.length > MAX_ROWS.numeric && formsLines) {
     const errors: PlotSource = {
       ...source,
-      ...{ rows, all: source.rows, subject: quantity, about: [metric], hasLegendHeading: true },
+      rows,
+      all: source.rows,
+      subject: quantity,
+      about: [metric],
+      hasLegendHeading: true,
       tolerance: { label: toleranceName(tolerance), edge: [{ x: Number(rows[0].point[x]), y: tolerance }] },
       metric: () => plainMetric(metric.key, `error in ${name}`, "one"),
       notes: () => notes.map((note) => (note.code === "intervals" ? { ...note, code: "runs" } : note)),
@@ -285,7 +291,8 @@ function comparisonsIn(
     );
     const estimate = simulatedAt(own, reference);
     if (comparison === undefined || estimate === undefined) return [];
-    const [{ model, prediction, verdict }, { mean, low, high }] = [comparison, estimate];
+    const { model, prediction, verdict } = comparison;
+    const { mean, low, high } = estimate;
     const label = pointLabel(source, row.point, varying) || protocolTitle(result.study.name);
     const point = { label, simulated: mean, low, high, predicted: prediction, verdict } as ComparisonPoint;
     return { row, whole: withAllModels(own), model, point };

@@ -54,7 +54,8 @@ export function withHeadings(where: string, source: PlotSource, options: SweepPl
     headings,
     rows: source.rows.map(renamed),
     metric(at, name) {
-      const [metric, title] = [source.metric(at, name), headingOf({ headings }, name)];
+      const metric = source.metric(at, name);
+      const title = headingOf({ headings }, name);
       return title === undefined ? metric : { ...metric, title, quantity: title, label: title };
     },
   };

@@ -102,7 +102,8 @@ test("variants of a protocol share its hue, the title lists no systems, and the 
 test("latency against throughput is connected in the order of the load, even if the curve bends back", () => {
   const { users } = results;
   const rows = users.rows.map((row, i) => {
-    const [mean, own] = [[100, 300, 200][i], row.measures.throughput];
+    const mean = [100, 300, 200][i];
+    const own = row.measures.throughput;
     return { ...row, measures: { ...row.measures, throughput: own && { ...own, mean } } };
   });
   const chart = new StudyResult(users.study, rows.reverse(), users.facts).latencyThroughputPlot({

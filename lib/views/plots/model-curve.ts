@@ -116,7 +116,8 @@ interface Sampler {
 /** Bisects between neighbors of different kinds, and adds the two samples that enclose each edge. */
 function withEdges(samples: readonly Sample[], { evaluate, between }: Sampler): Sample[] {
   const edges = samples.slice(1).flatMap((next, i) => {
-    let [low, high] = [samples[i], next];
+    let low = samples[i];
+    let high = next;
     if (kindOf(low) === kindOf(high)) return [];
     for (let step = 0; step < MAX_BISECTIONS; step++) {
       const precision = [low, high].map(kindOf).includes("unstable") ? PRECISION : GAP_PRECISION;

@@ -27,8 +27,10 @@ test("coordinates restore the linear axis and its unit, unless the user chose th
   const result = await study(scenario("raft", { rate: 5, rtt: "0.1 ms" }))
     .sweep({ payload: ["100 B", "10 kB", "200 kB"] })
     .run({ ...RUN, operations: 20 });
-  const [chart, yaxis] = [result.plot({ models: false }), { range: [0, 6] }];
-  const [linear, log] = ["mean commit latency [ms], linear", "mean commit latency [µs], log"];
+  const chart = result.plot({ models: false });
+  const yaxis = { range: [0, 6] };
+  const linear = "mean commit latency [ms], linear";
+  const log = "mean commit latency [µs], log";
   const kept = [
     chart.withLayout({ xaxis: yaxis, annotations: [{ text: "a", x: 1, y: 0.5, yref: "paper" }] }),
     chart.withLayout({ yaxis: { ...yaxis, type: "log" } }),
@@ -65,7 +67,8 @@ test("a legend and overload leave a figure within 3 in, and its caption within 6
     .sweep({ bandwidth: ["50 Mbit/s", "100 Mbit/s", "200 Mbit/s"], rate: [100, 250, 1000] })
     .run({ ...RUN, operations: 300, warmUp: 100 });
   const figure = inColumn(result.plot());
-  const [{ width, height }, caption] = [viewOf(figure).layout, captionOf(figure)];
+  const { width, height } = viewOf(figure).layout;
+  const caption = captionOf(figure);
   assert.ok((3.5 * height) / width <= 3, `${height} px`);
   assert.equal(staticSvg(figure).match(/>bandwidth/g)?.length, 1);
   assert.deepEqual(textCollisions(figure), []);

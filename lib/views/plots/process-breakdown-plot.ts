@@ -22,7 +22,8 @@ export function groupsOfBreakdowns(
   return times.map((one, i) => {
     const mean = (name: string): number => one[name]?.mean ?? 0;
     const kept = names.filter((name) => !small.includes(name)).map((name) => [name, mean(name)]);
-    const [total, { halfWidth }] = [sum(names.map(mean)), breakdowns[i].total];
+    const total = sum(names.map(mean));
+    const { halfWidth } = breakdowns[i].total;
     return {
       label: labels[i],
       simulated: Object.fromEntries(small.length > 0 ? [...kept, ["the rest", sum(small.map(mean))]] : kept),

@@ -229,7 +229,8 @@ function curveOf(where: string, study: SimulatedRow["study"], metric: string, ru
   if (study.row.kept && !kept)
     throw new UsageError(`${where}: ${metric} must have samples, got none; choose another metric with y`);
   if (kept && runs === undefined) return { drawn: { steps: stepsOf(kept) }, count: kept.count, doubts: [] };
-  const [indexes, replayer] = [runsToReplay(where, study, runs), new Replayer(where, study)];
+  const indexes = runsToReplay(where, study, runs);
+  const replayer = new Replayer(where, study);
   const samples = indexes.flatMap((run) => samplesIn(replayer, run, metricBehind(study.row, metric)));
   return { drawn: { samples }, count: samples.length, doubts: replayer.doubts };
 }

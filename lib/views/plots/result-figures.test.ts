@@ -217,7 +217,8 @@ test("with one series and two models, the legend names each model", async () => 
     .compareWith(other, AS_FAST)
     .run(QUICK);
   const figure = both.plot(ALONG_RATE);
-  const [first, second] = [mm1.title, "Other metric"];
+  const first = mm1.title;
+  const second = "Other metric";
   assert.deepEqual(legendOf(figure), [first, second]);
   const dashOf = (name: string): unknown =>
     (figure.data.find((trace) => trace.name === name) as { line: { dash: string } }).line.dash;

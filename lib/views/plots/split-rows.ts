@@ -19,7 +19,8 @@ function splitRow(row: StudyRow): StudyRow[] {
     const { runRanges: _, ...shared } = row;
     const metrics = Object.fromEntries(LATENCY_NAMES.map((name) => [name, groupMetric(name, label)]));
     const drifting: Partial<StudyRow["measures"]> = row.transient ?? {};
-    const [commitLatency, clientLatency] = [drifting[metrics.commitLatency], drifting[metrics.clientLatency]];
+    const commitLatency = drifting[metrics.commitLatency];
+    const clientLatency = drifting[metrics.clientLatency];
     return {
       ...shared,
       partOf: { point: row.point, metrics },

@@ -157,7 +157,8 @@ function offeredAt(result: ResultData, point: PointShape): PlotEstimate | undefi
 export function studyMetric(where: string, name: string, rows: readonly StudyRow[]): PlotMetric {
   const reference = readMetric(where, name);
   const protocols = protocolsOf(rows);
-  const [{ statistic }, quantity] = [reference, metricTitle(reference.measure, protocols)];
+  const { statistic } = reference;
+  const quantity = metricTitle(reference.measure, protocols);
   const isPlain = statistic === "mean" && !hasQuantiles(reference.measure);
   return {
     key: referenceText(reference),

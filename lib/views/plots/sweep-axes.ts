@@ -125,7 +125,8 @@ export function plainForCoordinates(
   let isNoted = false;
   return {
     [FOR_COORDINATES](uses) {
-      const [usual, plain] = [axisFor(), axisFor(uses.filter(({ letter }) => letters.includes(letter)))];
+      const usual = axisFor();
+      const plain = axisFor(uses.filter(({ letter }) => letters.includes(letter)));
       if (plain.scale === usual.scale && plain.unit === usual.unit) return undefined;
       const [kind, option] =
         plain.scale === usual.scale ? ["in fractions", 'yUnit: "%"'] : ["linear", 'yScale: "log"'];

@@ -118,25 +118,33 @@ export interface PlotOptions
 }
 
 const KEYS = [
-  ...["x", "y", "quantiles", "series", "panels", "columns", "at", "xScale", "yScale", "knees", "target"],
-  ...[
-    "models",
-    "model",
-    "curves",
-    "along",
-    "transform",
-    "yDimension",
-    "transient",
-    "yUnit",
-    "bars",
-    "whisker",
-    "baseline",
-    "unequal",
-    "xRange",
-    "yRange",
-    "headings",
-    "order",
-  ],
+  "x",
+  "y",
+  "quantiles",
+  "series",
+  "panels",
+  "columns",
+  "at",
+  "xScale",
+  "yScale",
+  "knees",
+  "target",
+  "models",
+  "model",
+  "curves",
+  "along",
+  "transform",
+  "yDimension",
+  "transient",
+  "yUnit",
+  "bars",
+  "whisker",
+  "baseline",
+  "unequal",
+  "xRange",
+  "yRange",
+  "headings",
+  "order",
 ];
 
 /** The rows, parameters, and metrics of a chart. */
@@ -170,7 +178,8 @@ export function chooseSweep(where: string, source: PlotSource, options: SweepPlo
   const rows = inOrder(where, source, selectRows(where, source, options.at), options.order);
   const named = (names: string | readonly string[] = []): string[] =>
     [names].flat().map((name) => checkParameter(where, rows, name));
-  const [panels, given] = [named(options.panels), named(options.series)];
+  const panels = named(options.panels);
+  const given = named(options.series);
   const used = [...panels, ...given];
   const [x = defaultX(rows, used) ?? defaultX(source.rows, used)] = named(options.x);
   if (x === undefined) throw new UsageError(`${where} needs a swept parameter for the x axis, got none`);
@@ -221,7 +230,8 @@ function inOrder(
   if (!Array.isArray(order))
     throw new UsageError(`${where}: order must be a list of values, got ${show(order)}`);
   if (order.length === 0) return rows;
-  const [names, wanted] = [parameterNames(rows), order.map(String)];
+  const names = parameterNames(rows);
+  const wanted = order.map(String);
   const spellings = ({ point }: PlotRow, name: string): string[] => [
     `${point[name]}`,
     valueLabel(source, name, point[name]),

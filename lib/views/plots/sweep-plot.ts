@@ -206,11 +206,15 @@ export function wordsOf(
     isCircled: categories === null && context.warned.size > 0,
   };
   const heading = legendHeading(context);
+  const ofMarks = {
+    [MISSING_NOTE]: missingCause(context),
+    [OF_ANY_ORIGIN]: source.isOwn && !source.isMeasured,
+  };
   return {
     ...textOf(source, options, shown),
     ...stableColors(where, source, context.series, options),
     ...intervalWords(context, methodNotes(context)),
-    ...{ [MISSING_NOTE]: missingCause(context), [OF_ANY_ORIGIN]: source.isOwn && !source.isMeasured },
+    ...ofMarks,
     ...(heading && { seriesName: heading, [NAMES_SERIES]: needsName(context, context.series[0]) }),
   };
 }

@@ -56,7 +56,8 @@ export function gapsOf(context: SweepContext, group: readonly PlotRow[], metric:
       (row.isOverloaded || row.study?.row.state === "unstable") &&
       (categories === null || row.estimate(metric.key) === undefined),
   );
-  const [present, valued] = [positions(() => true), positions((row) => row.estimate(metric.key))];
+  const present = positions(() => true);
+  const valued = positions((row) => row.estimate(metric.key));
   const expected = categories && 2 * present.length > categories.length ? [...categories.keys()] : present;
   const isMarked =
     rows.some((row) => row.estimate(metric.key)) || (metric === metrics[0] && rows.every(lacksMeans));

@@ -113,7 +113,8 @@ test("a dot plot that cannot tell points apart does not suggest panels", () => {
 });
 
 test("a metric gives the same chart as a list that holds only that metric", () => {
-  const [alone, inList] = [grid.plot(LATENCY), grid.plot({ x: "rate", y: ["commitLatency"] })];
+  const alone = grid.plot(LATENCY);
+  const inList = grid.plot({ x: "rate", y: ["commitLatency"] });
   assert.equal(countPoints(alone), 8);
   assert.deepEqual([alone.data, alone.caption], [inList.data, inList.caption]);
   assert.match(alone.method ?? "", /runs of 200 operations after a warm-up of \d+/);
@@ -146,7 +147,8 @@ slow(
         )
         .run(SHORT);
     const countModels = ({ method = "" }: Chart): number => method.split("Lines show the model").length - 1;
-    const [two, nine] = [await withModels(2), await withModels(9)];
+    const two = await withModels(2);
+    const nine = await withModels(9);
     assert.equal(countModels(two.plot({ ...LATENCY, panels: "nodes" })), 2);
     assert.equal(countModels(two.plot({ ...LATENCY, curves: { SLO: () => 0.003 } })), 1);
     assert.equal(countModels(nine.plot(LATENCY)), 1);

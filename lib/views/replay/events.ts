@@ -46,7 +46,9 @@ export type ProcessEvents = ProcessEvent[] & {
 };
 
 export const RANGE_KEYS: readonly string[] = ["from", "to", "limit"];
-const [MAX_EVENTS, MAX_LANES, MAX_SHOWN] = [1e6, 30, 60];
+const MAX_EVENTS = 1e6;
+const MAX_LANES = 30;
+const MAX_SHOWN = 60;
 const FORMS: Readonly<Record<string, readonly [form: LaneBar["form"], words: string]>> = {
   hold: ["thick", "holds"],
   queue: ["medium", "waits for"],

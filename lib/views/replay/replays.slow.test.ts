@@ -95,7 +95,8 @@ test("an older file is replayed if its rows confirm that, refused if they refute
 
 test("a generator outside the simulation gets a warning and refutes nothing, but a cache gets none", async (t) => {
   t.mock.method(console, "error", () => {});
-  const [own, cache] = [{ state: 12_345 }, new Map<number, number>()];
+  const own = { state: 12_345 };
+  const cache = new Map<number, number>();
   const draw = (): number =>
     Object.assign(own, { state: (own.state * 16_807) % 2_147_483_647 }).state / 2_147_483_647;
   const race = await study(simulation("race", {}, () => ({ slowest: draw() })))
@@ -142,7 +143,8 @@ test("a saved simulation takes a formula without its code, and a formula changes
 
 test("the samples of a point have the mean and the interval of its row", () => {
   const where = { rate: 50, bandwidth: 1e8 };
-  const [samples, records] = [raft.samples("commitLatency", { where }), raft.records({ where })];
+  const samples = raft.samples("commitLatency", { where });
+  const records = raft.records({ where });
   assert.deepEqual(
     [samples.length, Object.keys(samples[0]).join()],
     [1000, "nodes,bandwidth,rate,run,metric,unit,value"],
@@ -209,13 +211,11 @@ test("a built system and a difference keep the values of their start", async () 
   const config = { size: 1 };
   const drawn = simulation("drawn", { times: 1 }, (sim) => ({ size: config.size * sim.settings.times }));
   const system = () => drawn({ network: network.lan({ nodes: 1, rtt: 0 }) });
-  const [swept, paired] = [
-    study({ system }).run(FIVE),
-    study(drawn).difference(
-      { a: { times: 1 }, b: { times: 3 } },
-      { seed: 1, workers: 1, progress: false, measure: "size" },
-    ),
-  ] as const;
+  const swept = study({ system }).run(FIVE);
+  const paired = study(drawn).difference(
+    { a: { times: 1 }, b: { times: 3 } },
+    { seed: 1, workers: 1, progress: false, measure: "size" },
+  );
   config.size = 5;
   assert.deepEqual([(await swept).record().estimate, (await paired).differences[0].difference?.mean], [1, 2]);
 });

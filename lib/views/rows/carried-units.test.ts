@@ -62,7 +62,8 @@ test("a row whose headings state its units is a plain object", () => {
 
 test("a copy keeps the unit of each cell that it has not changed, also if it joins two rows", (t) => {
   const { mock } = t.mock.method(console, "error", () => {});
-  const [y, yLabel] = ["commit latency", "latency (ms)"];
+  const y = "commit latency";
+  const yLabel = "latency (ms)";
   const copies = read(CELLS).map((row, i) => ({ ...row, rtt: i }));
   assert.deepEqual(drawn(plot(copies, { x: "rtt", y, yLabel })), [0.6, 2.1]);
   const sizes = read("size\n1 kB\n2 MB");
@@ -117,7 +118,8 @@ test("a count per second is a rate, and the defaults of a simulation may be a ro
 });
 
 test("a baseline may have a unit, and the label of transformed values replaces their column's unit", () => {
-  const [x, y] = ["rtt", "commit latency"];
+  const x = "rtt";
+  const y = "commit latency";
   assert.deepEqual(drawn(plot(read(CELLS), { x, y, baseline: { rtt: "500 us" } })), [1, 3.5]);
   const chart = plot(read(CELLS), { x, y, transform: (value) => value / 1000, yLabel: "Latency (ms)" });
   assert.deepEqual([chart.layout.yaxis?.title?.text, drawn(chart)], ["Latency (ms)", [0.6, 2.1]]);

@@ -92,7 +92,8 @@ export function numberIn(row: Row, name: string): number | undefined {
 
 /** Returns the number in a cell with its interval, which may be in the cell or in the columns beside it. */
 export function estimateIn(row: Row, name: string): PlotEstimate | undefined {
-  const [cell, mean] = [row[name], numberIn(row, name)];
+  const cell = row[name];
+  const mean = numberIn(row, name);
   if (mean === undefined) return undefined;
   const boundIn = (columns: readonly string[]): unknown => {
     const column = columns.find((one) => row[one] !== undefined);

@@ -18,7 +18,8 @@ export function isInUnit(record: Row, name: string): boolean {
 }
 
 function ofRecord(record: Row, name: string): Meaning {
-  const [text, dimension] = [String(record["unit"]), dimensionOfSiUnit(record["unit"])];
+  const text = String(record["unit"]);
+  const dimension = dimensionOfSiUnit(record["unit"]);
   if (!isInUnit(record, name)) return {};
   return text === SI_UNIT[dimension] ? { dimension } : { unit: writtenUnit(text) };
 }
@@ -27,7 +28,8 @@ function ofRecord(record: Row, name: string): Meaning {
 export function meaningAt(row: Row, name: string): Meaning {
   const cell = row[name];
   if (isFields(cell)) return areRecords([cell]) ? ofRecord(cell, "estimate") : {};
-  const [carried, origin] = [carriedBy(row, name), originOf(row)];
+  const carried = carriedBy(row, name);
+  const origin = originOf(row);
   if (carried !== undefined) return carried;
   // A column that repeats the estimate under another name still belongs to the result.
   const field = !origin?.has(name) && cell === row["estimate"] ? "estimate" : name;
@@ -58,7 +60,8 @@ export function meaningOf(rows: readonly Row[], name: string): Meaning {
 
 /** Describes the metric of records. */
 export function metricOfRecords(rows: readonly Row[]): PlotMetric {
-  const [name, dimension] = [String(rows[0]["metric"]), dimensionOfSiUnit(rows[0]["unit"])];
+  const name = String(rows[0]["metric"]);
+  const dimension = dimensionOfSiUnit(rows[0]["unit"]);
   const simulated = rows.flatMap((row) => originOf(row)?.point.row ?? []);
   const plain = plainMetric(name, parameterTitle(name.replace(".", " ")), dimension);
   return { ...orElse(REJECTIONS, plain, () => studyMetric("plot", name, simulated)), dimension };

@@ -149,7 +149,8 @@ export function plotOwn(
   });
   const source = rowSource(rows, {
     keys,
-    ...{ y, meanings: { ...meanings, ...elapsed } },
+    y,
+    meanings: { ...meanings, ...elapsed },
     others: roles.varying.filter((name) => name !== x),
     notes: [
       ...notes,

@@ -51,7 +51,8 @@ export function releasedDimension(
       `plot: Warning: estimate was changed, so it is drawn as it is; if it is still in ${SI_UNIT[dimension]}, pass yUnit: "${text}", and otherwise change the rows' unit`,
     );
   if (factor === 1 || !names.some(isConverted)) return undefined;
-  const [[name], base] = [names, SI_UNIT[dimension]];
+  const [name] = names;
+  const base = SI_UNIT[dimension];
   console.error(
     `plot: Warning: ${name} is converted from ${base} to ${text}, which is a guess; name the column "${name} (${base})" to confirm it, or "${name} (${text})" to draw it as it is`,
   );
@@ -63,7 +64,8 @@ export function releasedDimension(
  * nothing states that. It warns of that conversion.
  */
 export function isReleasedMultiple(columns: Readonly<Record<string, Meaning>>, label: string): boolean {
-  const [{ text = "", dimension, factor }, [name]] = [{ ...unitInLabel(label) }, Object.keys(columns)];
+  const { text = "", dimension, factor } = { ...unitInLabel(label) };
+  const [name] = Object.keys(columns);
   const isStated = (one: Meaning): boolean => one.dimension !== undefined || one.unit?.dimension === "one";
   // An axis does not know a spelling such as `percent`.
   const scales = dimension === "one" && factor !== 1 && dimensionOfText(`1 ${text}`) === "one";

@@ -60,7 +60,8 @@ test("over random sweeps, the figure has every value and prediction of the table
     const one = (await (pick([0, 1, 2]) ? own : own.compareWith(`${measure} = 2 * rtt`)).run(
       RUN,
     )) as StudyResult;
-    const [chart, label] = [one.plot(), JSON.stringify([systems, swept, measure])];
+    const chart = one.plot();
+    const label = JSON.stringify([systems, swept, measure]);
     const drawn = timesIn(chart);
     for (const { estimate, prediction, state: outcome } of withShownModels(one).records())
       for (const value of outcome === "steady" ? [estimate, prediction].filter(Number.isFinite) : [])
@@ -100,7 +101,8 @@ test("records stay a table and a chart after filtering, grouping, and a derived 
 test("a later model gets the verdicts that it would have had in the study, and one neutral line", async () => {
   for (const text of ["commitLatency = rtt", "commitLatency = rtt + k * nodes; k = ? us"]) {
     const model = formula("Naive", text);
-    const [later, before] = [result.compareWith(model), await grid.compareWith(model).run(RUN)];
+    const later = result.compareWith(model);
+    const before = await grid.compareWith(model).run(RUN);
     const judged = (one: typeof result): unknown[] =>
       one.records({ model: "naive" }).map(({ prediction, verdict }) => [prediction, verdict]);
     assert.deepEqual(judged(later), judged(before));

@@ -54,7 +54,8 @@ export function recordSource(rows: readonly Row[], used: readonly string[]): Plo
   const source = studySource(results[0], { everyModel: true });
   const kept = new Set(pointsBehind(rows, [source]).flat());
   if (kept.size * valuesIn(rows, "metric").length !== rows.length) return undefined;
-  const [keys, { measured: all = [] }] = [[...kept].map(({ point }) => pointKey(point)), source];
+  const keys = [...kept].map(({ point }) => pointKey(point));
+  const { measured: all = [] } = source;
   const measured = all.filter(
     ({ point }) => kept.size === source.rows.length || keys.includes(pointKey(point)),
   );
@@ -170,7 +171,12 @@ export function rowSource(
   const estimates = new Memo<[PlotEstimate | undefined]>(Number.POSITIVE_INFINITY);
   const areOwnBounds = groups.length === rows.length && !areRecords(rows) && namesOf(rows).some(isBound);
   return {
-    ...{ title: "", mainMetric: y[0], level: 0.95, isOwn: true, hasLegendHeading: true, labelsColumns: true },
+    title: "",
+    mainMetric: y[0],
+    level: 0.95,
+    isOwn: true,
+    hasLegendHeading: true,
+    labelsColumns: true,
     rows: located.map((group, i) => ({
       point: group[0].point,
       estimate: (name) => estimates.get(`${i} ${name}`, () => [estimateOf(groups[i], name)])[0],

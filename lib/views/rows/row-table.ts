@@ -42,7 +42,10 @@ function recordNames(rows: readonly Row[]): string[] {
     (row) => isNumber(row["low"]) === isNumber(estimateIn(row, "estimate")?.low),
   );
   const hidden = [
-    ...["unit", "model", "fitted", "state"],
+    "unit",
+    "model",
+    "fitted",
+    "state",
     ...(hasIntervals ? ["low", "high"] : []),
     ...("run" in rows[0] && "value" in rows[0] ? ["estimate", "prediction", "error", "verdict"] : []),
   ];

@@ -93,7 +93,10 @@ function breakdownTable(result: ResultData, rows: readonly StudyRow[]): TextTabl
   const columns: Column[] = [
     ...parameterColumns(result, lines),
     { heading: "place", align: "left", cells: lines.map(({ place }) => place) },
-    ...[column("waiting"), column("service"), column("visits", { unit: "", factor: 1 }), column("demand")],
+    column("waiting"),
+    column("service"),
+    column("visits", { unit: "", factor: 1 }),
+    column("demand"),
   ];
   const [{ metric }] = all;
   const notes = [

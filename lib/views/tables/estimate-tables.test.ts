@@ -8,8 +8,12 @@ import { columnUnit, intervalText } from "./text-table.ts";
 const PLAIN = columnUnit("one", []);
 
 const intervalOf = (mean: number, low: number, high: number): Interval => ({
-  ...{ mean, low, high },
-  ...{ halfWidth: (high - low) / 2, level: 0.95, n: 5 },
+  mean,
+  low,
+  high,
+  halfWidth: (high - low) / 2,
+  level: 0.95,
+  n: 5,
 });
 const quantileCell = (interval: Interval): string =>
   estimateCell(interval, { measure: "clientLatency", statistic: "p99" }, PLAIN, []);

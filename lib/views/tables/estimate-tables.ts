@@ -199,7 +199,8 @@ export function unitOfMeasure(
   references: readonly MeasureReference[],
   isForCsv = false,
 ): ColumnUnit {
-  const [[{ measure }], protocols] = [references, protocolsOf(result.rows)];
+  const [{ measure }] = references;
+  const protocols = protocolsOf(result.rows);
   if ((isForCsv ? isCountedShare : isInPercent)(measure, protocols)) return PERCENT;
   const texts = references.map(referenceText);
   const values = lines.flatMap(({ row, measured }) => [

@@ -213,14 +213,16 @@ function* tabulars(columns: readonly Column[], indexes: readonly number[]): Gene
     ...header(columns),
     "\\midrule",
   ];
-  let [rows, used] = [[] as string[], 0];
+  let rows = [] as string[];
+  let used = 0;
   const page = (): string => [...top, ...rows, "\\bottomrule", "\\end{tabular}"].join("\n");
   for (const i of indexes) {
     const cells = columns.map((column) => cellText(column, column.cells[i]));
     const height = largest(cells.map((cell) => cell.split("\\\\").length));
     if (used > 0 && used + height > PAGE_LINES) {
       yield page();
-      [rows, used] = [[], 0];
+      rows = [];
+      used = 0;
     }
     rows.push(row(cells));
     used += height;

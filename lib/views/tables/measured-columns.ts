@@ -106,7 +106,8 @@ export function missingPercentile(
   const p = quantileOfLabel(statistic);
   const estimates = result.rows.flatMap(({ measures }) => measures[measure] ?? []);
   if (p === undefined || estimates.some(({ quantiles }) => statistic in quantiles)) return undefined;
-  const [least, { operations }] = [operationsFor(p), result.facts.settings];
+  const least = operationsFor(p);
+  const { operations } = result.facts.settings;
   const raise = "raise the operations option of run";
   const add = `add ${digits(p, 12)} to the quantiles option`;
   if (hasQuantiles(measure) && operations !== null && operations < least)

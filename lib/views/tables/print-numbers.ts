@@ -92,13 +92,12 @@ export function intervalFormat(
   for (const value of values) hasBrackets ||= isSkewed(value);
   return (value, least = usual) => {
     const decimals = visibleDecimals(value.mean, least);
-    const [mean, step] = [fixed(value.mean, decimals), 10 ** -decimals];
+    const mean = fixed(value.mean, decimals);
+    const step = 10 ** -decimals;
     if (halfWidthOf(value) === 0) return mean;
     if (!hasBrackets) return covering(value as Bounded, decimals);
-    const [low, high] = [
-      Math.floor((value.low ?? 0) / step + 1e-9),
-      Math.ceil((value.high ?? 0) / step - 1e-9),
-    ];
+    const low = Math.floor((value.low ?? 0) / step + 1e-9);
+    const high = Math.ceil((value.high ?? 0) / step - 1e-9);
     return `${mean} [${fixed(low * step, decimals)}, ${fixed(high * step, decimals)}]`;
   };
 }

@@ -10,7 +10,8 @@ const record = (estimate: number, state = "steady") =>
     format.time,
   );
 const [fast, close, slow] = [10, 11.5, 13].map((estimate) => record(estimate));
-const [overloaded, missing] = [record(Number.NaN, "unstable"), record(Number.NaN)];
+const overloaded = record(Number.NaN, "unstable");
+const missing = record(Number.NaN);
 
 test("records are ordered only if their confidence intervals are", () => {
   for (const other of [slow, 11.1, overloaded]) assert.ok(fast.isBelow(other) && !fast.isAbove(other));

@@ -139,13 +139,11 @@ export function recordOf(
     Number.isNaN(mean) &&
     row.warnings.some(({ code, metrics }) => code === "unknown-time" && metrics?.includes(reference.measure));
   const fields = {
-    ...{
-      metric,
-      unit,
-      estimate: mean,
-      low,
-      high,
-    },
+    metric,
+    unit,
+    estimate: mean,
+    low,
+    high,
     model: compared?.model ?? null,
     prediction: compared?.prediction ?? Number.NaN,
     error: compared?.error ?? Number.NaN,

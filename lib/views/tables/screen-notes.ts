@@ -39,7 +39,9 @@ export function screenNotes(
   const warnings = [...problems, ...about(...ALARMING)];
   const rest = all.filter((text) => !warnings.includes(text));
   if (verbose) return { warnings, shown: rest, folded: [] };
-  const [runs, models, full] = [about("intervals"), about("tolerance", "solver"), setupNotes(setup)];
+  const runs = about("intervals");
+  const models = about("tolerance", "solver");
+  const full = setupNotes(setup);
   // A user's equation and its fitted constants are part of the answer, so each keeps its own line.
   // The name of a formula stands for its text.
   const isNamed = (id?: string): boolean =>

@@ -72,7 +72,8 @@ export function linesOf(result: ResultData): Line[] {
   ]);
   const comesAfter = (a: PointShape, b: PointShape): boolean => {
     const i = names.findIndex((name) => a[name] !== b[name]);
-    const [x, y] = [a[names[i]], b[names[i]]];
+    const x = a[names[i]];
+    const y = b[names[i]];
     return typeof x === "number" && typeof y === "number"
       ? x > y
       : orders[i].indexOf(x) > orders[i].indexOf(y);

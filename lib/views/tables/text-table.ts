@@ -351,7 +351,8 @@ export function covering(interval: Bounded, decimals: number): string {
 /** Formats an interval as `12.34 ± 0.56`. Its longer side determines the number of digits. */
 export function plusMinus({ mean, low, high }: Bounded, { factor }: ColumnUnit): string {
   const scaled = { mean: mean / factor, low: low / factor, high: high / factor };
-  const [size, half] = [Math.abs(scaled.mean), Number(reachOf(scaled).toPrecision(6))];
+  const size = Math.abs(scaled.mean);
+  const half = Number(reachOf(scaled).toPrecision(6));
   // Treat floating-point noise as zero width. For example, a saturated link is 100% busy in every run.
   if (half <= 1e-9 * size) return `${digits(scaled.mean, 5)} ± 0`;
   // Show two significant digits of the half-width, but at most six of the value.

@@ -33,7 +33,8 @@ export async function importFiles(
   )
     throw new UsageError(`import: --out must not be one of the input files, got ${show(out)}`);
   checkOutputFile(out);
-  const [seed, workers] = [readSeed("import", flags.seed) ?? undefined, readWorkers("import", flags.workers)];
+  const seed = readSeed("import", flags.seed) ?? undefined;
+  const workers = readWorkers("import", flags.workers);
   const result = await importTraces(paths, {
     ...defined({ facts, rate, seed, workers }),
     signal: terminal.signal,

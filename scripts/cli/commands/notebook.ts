@@ -350,7 +350,8 @@ function announce(terminal: Terminal, file: string, { metadata }: Notebook, coun
     readonly protolab?: { readonly expectedSeconds?: unknown };
     readonly papermill?: { readonly duration?: unknown; readonly exception?: unknown };
   };
-  const [stated, last] = [protolab?.expectedSeconds, papermill?.duration];
+  const stated = protolab?.expectedSeconds;
+  const last = papermill?.duration;
   const time =
     typeof stated === "number"
       ? `about ${Math.ceil(stated)} s on two idle cores`

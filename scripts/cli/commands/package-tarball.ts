@@ -21,7 +21,9 @@ interface Manifest {
 /** The files that npm packs even if `files` does not list them. */
 const ALWAYS_PACKED = ["package.json", "README.md", "LICENSE"];
 /** Sizes in the ustar format, in bytes: a block, and the two fields that hold a path. */
-const [BLOCK, NAME_BYTES, PREFIX_BYTES] = [512, 100, 155];
+const BLOCK = 512;
+const NAME_BYTES = 100;
+const PREFIX_BYTES = 155;
 
 /** Builds the package if `root` is a checkout. An installed package is already built. */
 function buildCheckout(root: string): void {

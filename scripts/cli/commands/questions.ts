@@ -108,10 +108,8 @@ export async function size(terminal: Terminal, given: string, flags: SizeFlags):
   const { survive, during, highest, machine } = flags;
   const meet = required("size", "--meet", flags.meet, 'the target, such as "clientLatency.p99 <= 100 ms"');
   const find = required("size", "--find", flags.find, "the setting to search, such as servers=1:200");
-  const [confidence, effort] = [
-    numberOf("size: --confidence", flags.confidence),
-    numberOf("size: --effort", flags.effort),
-  ];
+  const confidence = numberOf("size: --confidence", flags.confidence);
+  const effort = numberOf("size: --effort", flags.effort);
   const subject = readSettings("size", "--find", find);
   const twice = Object.keys(readSettings("size", "--set", flags.set)).find((key) =>
     Object.hasOwn(subject, key),
@@ -198,10 +196,8 @@ export interface DayFlags
 export async function day(terminal: Terminal, given: string, flags: DayFlags): Promise<number> {
   const name = await killable(terminal, () => protocolArgument(given));
   const { within, piece, before, survive } = flags;
-  const [requests, effort] = [
-    numberOf("day: --requests", flags.requests),
-    numberOf("day: --effort", flags.effort),
-  ];
+  const requests = numberOf("day: --requests", flags.requests);
+  const effort = numberOf("day: --effort", flags.effort);
   const options = {
     requests,
     effort,

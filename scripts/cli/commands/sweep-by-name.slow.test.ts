@@ -111,7 +111,8 @@ test("a printed sweep keeps its seed and options, and gives the same rows", asyn
     const file = join(folder, `printed-${i}.mts`);
     const library = JSON.stringify(codePath("lib/index.ts"));
     writeFileSync(file, (await run(...words, "--print-script")).out.replace('"protolab"', library));
-    const [direct, printed] = [await json(...words), await json("sweep", file, "--workers", "1")];
+    const direct = await json(...words);
+    const printed = await json("sweep", file, "--workers", "1");
     assert.deepEqual([printed["settings"], printed["rows"]], [direct["settings"], direct["rows"]]);
   }
 });

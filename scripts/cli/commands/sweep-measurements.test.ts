@@ -10,7 +10,8 @@ import { slow } from "../../../lib/slow.fixture.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 
-const [start, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), "protolab-measured-"))];
+const start = process.cwd();
+const folder = mkdtempSync(join(tmpdir(), "protolab-measured-"));
 process.chdir(folder);
 after(() => {
   process.chdir(start);

@@ -161,7 +161,8 @@ async function findOrSubmitJobs(
  * Initial and maximum `squeue` polling interval, in milliseconds. Frequent polling slows Slurm for all its
  * users.
  */
-const [MIN_POLL_MS, MAX_POLL_MS] = [500, 15_000];
+const MIN_POLL_MS = 500;
+const MAX_POLL_MS = 15_000;
 
 /** Shows the jobs' progress until they end or the command is interrupted. */
 async function follow(

@@ -153,10 +153,8 @@ async function namesSystems(
 
 function sweepFile(terminal: Terminal, file: string, flags: SweepFlags): Promise<number> {
   const { fault = [], printScript, on, part, out } = flags;
-  const [set, over] = [
-    readSettings("sweep", "--set", flags.set ?? []),
-    readSettings("sweep", "--over", flags.over ?? []),
-  ];
+  const set = readSettings("sweep", "--set", flags.set ?? []);
+  const over = readSettings("sweep", "--over", flags.over ?? []);
   if (fault.length > 0 || printScript)
     throw new UsageError("sweep: --fault and --print-script need the name of a system, got a study file");
   if (

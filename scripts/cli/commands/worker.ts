@@ -23,7 +23,8 @@ export async function worker(terminal: Terminal, flags: WorkerFlags): Promise<nu
   const threads = readWorkers("worker", flags.workers) ?? processors();
   const { interactive } = terminal;
   const say = (text: string): void => terminal.err(`${interactive ? "\r\x1b[2K" : ""}worker: ${text}`);
-  let [done, lastLogged] = [0, performance.now()];
+  let done = 0;
+  let lastLogged = performance.now();
   await serveRedis(flags.redis, {
     threads,
     modules: WORK_MODULES,

@@ -239,7 +239,8 @@ function scratch(t: Cleanup, prefix = "protolab-mcp-"): string {
 /** Writes a module that creates a marker file when it is imported. */
 function markerModule(t: Cleanup): { file: string; wasImported: () => boolean } {
   const folder = scratch(t);
-  const [file, marker] = [join(folder, "marker.mjs"), join(folder, "imported")];
+  const file = join(folder, "marker.mjs");
+  const marker = join(folder, "imported");
   writeFileSync(file, `import fs from "node:fs";\nfs.writeFileSync(${JSON.stringify(marker)}, "");\n`);
   return { file, wasImported: () => existsSync(marker) };
 }

@@ -107,7 +107,8 @@ export function changedMeanings(
       recorded[release]?.[chart]?.every(
         (axis) => !FAULTS[release]?.some((fault) => fault.test(`${sweep} | ${chart} | ${axis}`)),
       );
-    const [release, now = []] = [RELEASES.find(isCorrect), found[chart]];
+    const release = RELEASES.find(isCorrect);
+    const now = found[chart] ?? [];
     // Older releases did not name the mean, but a distribution shows single requests.
     const isKept = (axis: string): boolean =>
       now.includes(axis) || (!chart.includes("cdf") && now.includes(`mean ${axis}`));

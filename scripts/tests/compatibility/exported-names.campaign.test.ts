@@ -10,7 +10,8 @@ import { recordingTerminal } from "../../cli/commands/recording-terminal.ts";
 import { changedMeanings, meaningsIn } from "./chart-meanings.fixture.ts";
 import { commandOf, namesIn, recordedMeanings, recordedNames, SWEEPS } from "./exported-names.fixture.ts";
 
-const [recorded, meanings] = [recordedNames(), recordedMeanings()];
+const recorded = recordedNames();
+const meanings = recordedMeanings();
 
 for (const sweep of SWEEPS)
   test(`sweep ${sweep.join(" ")}`, async (t) => {

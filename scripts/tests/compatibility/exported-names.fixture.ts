@@ -54,8 +54,15 @@ export const SWEEPS: readonly (readonly string[])[] = [
 
 /** Returns the whole command line of a sweep, without the program. */
 export const commandOf = (sweep: readonly string[], folder: string): string[] => [
-  ...["sweep", ...sweep, "--seed", "1", "--workers", "1", "--quiet"],
-  ...["--out", folder],
+  "sweep",
+  ...sweep,
+  "--seed",
+  "1",
+  "--workers",
+  "1",
+  "--quiet",
+  "--out",
+  folder,
 ];
 
 /** Lists the names in an exported folder. */
@@ -101,7 +108,8 @@ function record(checkout: string): void {
     const words = ["scripts/protolab.mjs", ...commandOf(sweep, folder)];
     const { status, stderr } = spawnSync(process.execPath, words, there);
     if (status !== 0 && !stderr.startsWith("protolab: ")) throw new Error(stderr);
-    const [key, names] = [sweep.join(" "), namesIn(folder)];
+    const key = sweep.join(" ");
+    const names = namesIn(folder);
     add(RECORD, key, release, names);
     add(CHART_RECORD, key, release, JSON.parse(execFileSync(process.execPath, [...probe, folder], there)));
     fs.rmSync(folder, { recursive: true });

@@ -77,7 +77,8 @@ const isCompatible = (before: readonly string[], after: readonly string[]): bool
  * added as required.
  */
 export function lostCommands(known: readonly string[], now: readonly string[]): string[] {
-  const [before, after] = [new Map(known.map(parseLine)), new Map(now.map(parseLine))];
+  const before = new Map(known.map(parseLine));
+  const after = new Map(now.map(parseLine));
   const changed = [...before].flatMap(([name, words]) => {
     const present = after.get(name);
     if (present === undefined) return [`${name}: is gone`];

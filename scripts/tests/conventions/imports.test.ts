@@ -215,7 +215,8 @@ test("imports between modules follow the dependency table", () => {
       );
       // The sizes of tests belong to no module.
       if (source.path.endsWith(".fixture.ts") && target === "lib/cases.fixture.ts") continue;
-      const [from, to] = [moduleOf(source.path), moduleOf(target)];
+      const from = moduleOf(source.path);
+      const to = moduleOf(target);
       assert.ok(from in ALLOWED_IMPORTS, `${source.path}: module ${from} is not in the dependency table`);
       // A fixture builds its inputs with a whole study.
       const isStudyFixture =

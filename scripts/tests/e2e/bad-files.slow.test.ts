@@ -89,7 +89,8 @@ test("malformed data files are rejected", async () => {
 
 test("every reader names the actual format of a file of the wrong type", async () => {
   const parquet = packagePath("data/golden/stored/study/rows.parquet");
-  const [study, one] = [join(folder, "small.ts"), join(folder, "one-parameter.ipynb")];
+  const study = join(folder, "small.ts");
+  const one = join(folder, "one-parameter.ipynb");
   writeStudy(study, "[10, 20]", "seed: 1");
   writeFileSync(one, book(parameterCell("a", ["parameters"])));
   const table = `${parquet}: file must be text, got a Parquet file: save it as CSV`;
@@ -119,7 +120,8 @@ test("an unwritable output path is rejected before any work starts", async () =>
   writeStudy(study, "[10, 20]", "seed: 1");
   writeFileSync(good, book(parameterCell("a", ["parameters"])));
   writeFileSync(file, "");
-  const [inside, long] = [join(file, "x"), join(folder, "l".repeat(300))];
+  const inside = join(file, "x");
+  const long = join(folder, "l".repeat(300));
   const ways: readonly (readonly string[])[] = [
     ["sweep", study, "--out"],
     ["notebook", good, "--report"],

@@ -287,7 +287,8 @@ test("reproduce --update rewrites only the named table, and the summary names th
 });
 
 test("export regenerates the same files that sweep wrote", async () => {
-  const [first, second] = [join(folder, "first"), join(folder, "second")];
+  const first = join(folder, "first");
+  const second = join(folder, "second");
   const words = ["--seed", "7", "--out", first, "--quiet"];
   const swept = await run(
     "sweep",

@@ -68,7 +68,8 @@ function describedBy(definition: Parameters<typeof study>[0]): string {
 }
 
 test("every command and MCP tool builds the same system as the library, for every protocol and product", async () => {
-  const [settings, faults] = [{ cpuSend: "7 us" }, ["pause node=0 at=1s lasts=1ms"]];
+  const settings = { cpuSend: "7 us" };
+  const faults = ["pause node=0 at=1s lasts=1ms"];
   const given = {
     settings,
     faults,

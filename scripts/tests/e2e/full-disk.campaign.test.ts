@@ -28,7 +28,8 @@ test("a sweep prints its table, keeps the files that fit, and continues without 
   skip,
 }, async () => {
   const study = writeStudy(join(folder, "small.ts"), "[10, 20]", "seed: 1, operations: 100");
-  const [out, journal] = [join(folder, "swept"), join(folder, "a.journal")];
+  const out = join(folder, "swept");
+  const journal = join(folder, "a.journal");
   const { code, out: shown, err } = await limited("sweep", study, "--out", out, "--journal", journal);
   assert.equal(code, 1);
   assert.match(shown, /^ *20 .* 5$/m);

@@ -61,7 +61,8 @@ test("a killed sweep resumes from its journal and writes the same files as an un
   child.kill("SIGKILL");
   assert.equal(await endOf(child), null);
   assert.ok(!existsSync(at("never")));
-  const [killed, whole] = [at("killed"), at("whole")];
+  const killed = at("killed");
+  const whole = at("whole");
   assert.equal((await runToEnd(...words, "--journal", journal, "--out", killed)).code, 0);
   assert.equal((await runToEnd(...words, "--out", whole)).code, 0);
   for (const name of readdirSync(whole).filter((one) => /\.(csv|parquet)$/.test(one)))

@@ -45,7 +45,8 @@ function pressedAt(word: string): RecordingTerminal {
 
 test("an interrupted notebook writes its partial outputs to separate files and leaves the originals unchanged", async () => {
   const begun = join(folder, "begun");
-  const [copy, report] = [join(folder, "copy.ipynb"), join(folder, "report")];
+  const copy = join(folder, "copy.ipynb");
+  const report = join(folder, "report");
   mkdirSync(report);
   const whole = [copy, join(report, "slow.html")]; // Outputs of an earlier, complete run.
   for (const path of whole) writeFileSync(path, "whole");
@@ -129,7 +130,8 @@ test("an interrupted export reports the files written and leaves no browser runn
   skip: browser === undefined ? "no Chromium on this machine" : false,
 }, async () => {
   process.env["PROTOLAB_BROWSER"] = browser?.path;
-  const [figures, drawn] = [join(folder, "figures"), join(folder, "drawn")];
+  const figures = join(folder, "figures");
+  const drawn = join(folder, "drawn");
   mkdirSync(figures);
   const figure = JSON.stringify({ data: [{ x: [1, 2], y: [1, 3] }], layout: {}, config: {} });
   for (let i = 0; i < 300; i++) writeFileSync(join(figures, `f${i}.json`), figure);

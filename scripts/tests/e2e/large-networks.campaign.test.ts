@@ -17,7 +17,8 @@ const TOLERANCE = { coverage: 0.01, duplicates: 0.1 };
 function scaleFree(): { readonly peers: number[][]; readonly edges: number[][] } {
   const random = randomStreams(1).stream("graph");
   const points = Array.from({ length: NODES }, () => [random.uniform(), random.uniform()]);
-  const [peers, edges]: number[][][] = [points.map(() => []), []];
+  const peers: number[][] = points.map(() => []);
+  const edges: number[][] = [];
   const ends = Array.from({ length: LINKS_PER_NODE }, (_, node) => node);
   for (let node = LINKS_PER_NODE; node < NODES; node++) {
     const chosen = new Set<number>();

@@ -76,7 +76,9 @@ describe("sweeps on a Redis queue", { skip: NO_REDIS }, () => {
   }
 
   test("the results are unchanged when one of three workers dies", async () => {
-    const [first] = [startWorker(), startWorker(), startWorker()];
+    const first = startWorker();
+    startWorker();
+    startWorker();
     const child = sweep(1, "three", "--on", redis.url);
     while ((await results()).length < TASKS / 4 && child.exitCode === null) await wait(100);
     assert.equal(child.exitCode, null, "the sweep had ended before its worker was killed");

@@ -65,7 +65,8 @@ function assertDigest(name: string, text: string): void {
 
 for (const file of notebookFiles().filter((one) => !AT_FULL_SIZE.includes(one)))
   test(file, async () => {
-    const [name, shipped] = [basename(file, ".ipynb"), readNotebook(file)];
+    const name = basename(file, ".ipynb");
+    const shipped = readNotebook(file);
     const edits = Object.entries(SMALL_SIZES[name] ?? {});
     for (const [full] of edits)
       assert.ok(codeOf(shipped).join().includes(full), `SMALL_SIZES replaces "${full}", which no cell has`);

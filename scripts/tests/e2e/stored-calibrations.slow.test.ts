@@ -31,7 +31,8 @@ const digestsOf = (release: string): Record<string, Stored[]> =>
 
 function isRecognized(name: string, settings: object, stored: Stored): boolean {
   const made = study(scenario(name, settings as never));
-  const [system, workload] = [made.systemAt({}), made.workloadAt({})];
+  const system = made.systemAt({});
+  const workload = made.workloadAt({});
   const experiment =
     typeof stored === "number"
       ? { protocol: system.protocol, nodes: system.network.placement.length, digest: stored }

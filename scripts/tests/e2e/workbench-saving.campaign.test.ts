@@ -181,7 +181,8 @@ describe("saving in the workbench", { skip }, () => {
         const before = readFileSync(pathOf(name), "utf8");
         if (step === "leave") page = await leaveDuringRunAll(page, name);
         else await STEPS[step](page, picks[i] % ((await page.locator(".cell").count()) - 1), 7 + i);
-        const [cells, done] = [await onPage(page), steps.slice(0, i + 1).join(", ")];
+        const cells = await onPage(page);
+        const done = steps.slice(0, i + 1).join(", ");
         assertMarked(cells, done);
         if (step === "save") assertSaved(name, cells, done);
         else if (step !== "leave") assert.equal(readFileSync(pathOf(name), "utf8"), before, done);
@@ -267,10 +268,8 @@ describe("saving in the workbench", { skip }, () => {
   test("each tab keeps its own work, also from a run that outlasts it, and no save loses an outside edit", async () => {
     const waits = 'import { existsSync as has } from "node:fs"; while (!has("go")); 6 * 9';
     const file = pathOf("tabs.ipynb");
-    const [one, two] = [
-      await newEditor(lab, "tabs.ipynb", { a: "6 * 7" }),
-      await openEditor(lab, "tabs.ipynb"),
-    ];
+    const one = await newEditor(lab, "tabs.ipynb", { a: "6 * 7" });
+    const two = await openEditor(lab, "tabs.ipynb");
     await write(one, 0, waits);
     await one.keyboard.press("Control+Enter");
     await two.waitForSelector(".running");

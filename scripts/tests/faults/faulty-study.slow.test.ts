@@ -179,7 +179,8 @@ test("tables note unchecked histories, and the results are unchanged", async () 
       workers: 1,
       histories,
     });
-  const [judged, unjudged] = [await run(true), await run(false)];
+  const judged = await run(true);
+  const unjudged = await run(false);
   assert.match(unjudged.table().toString(), /client histories were not checked/);
   assert.doesNotMatch(judged.table().toString(), /not checked/);
   assert.deepEqual(unjudged.rows[0].measures, judged.rows[0].measures);

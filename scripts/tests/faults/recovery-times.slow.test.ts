@@ -129,7 +129,8 @@ test("elections() reports exactly the same times as the recovery metrics, with a
 test("recovery times do not depend on the number of workers, and appear in tables, charts, and files", async () => {
   const swept = study({ system: ({ timeout }) => crashed(timeout) }).sweep({ timeout: [0.1, 0.2] });
   const run = (workers: number) => swept.run({ ...quiet, measure: "leaderStandsAfterCrash", workers });
-  const [one, two] = [await run(1), await run(2)];
+  const one = await run(1);
+  const two = await run(2);
   assert.deepEqual(one.rows, two.rows);
   assert.match(String(one.table()), /time from crash until a leader is elected \[ms\]/);
   assert.match(JSON.stringify(one.plot({ x: "timeout" })), /time from crash until a leader is elected/);

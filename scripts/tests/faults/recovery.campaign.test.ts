@@ -17,7 +17,9 @@ import { simulateRun } from "../../../lib/simulation/timed/run.ts";
 /**
  * Times in seconds at which all faults have healed, a minority crashes, and a request must have been served.
  */
-const [HEALED, FAILED, SERVED] = [8, 12, 27];
+const HEALED = 8;
+const FAILED = 12;
+const SERVED = 27;
 const SEEDS = 20;
 
 /** Returns a minority of the nodes, which varies with the seed. */

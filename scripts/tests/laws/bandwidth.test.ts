@@ -20,7 +20,8 @@ const carriedBy = (time: number, spans: ReturnType<typeof transfer>["spans"], fa
 slow("the bytes that have crossed a link are at most its integral, and a backlog uses all of it", () => {
   for (let seed = 0; seed < cases(600); seed++) {
     const pick = choices(seed);
-    const [isOutgoing, factor] = [pick.of([true, false]), pick.of([0.1, 0.5, 3])];
+    const isOutgoing = pick.of([true, false]);
+    const factor = pick.of([0.1, 0.5, 3]);
     const when = pick.of(["at=1s", "at=0.5s lasts=2s", "at=1s lasts=1s every=2s", "mttf=1s mttr=1s"]);
     const linkSharing = pick.of(["fifo", "fair"]);
     const list = Array.from({ length: 1 + pick.below(6) }, (_, i) => [
@@ -45,10 +46,12 @@ slow("the bytes that have crossed a link are at most its integral, and a backlog
 test("an incoming link carries no byte before it arrives, and none later than its backlog requires", () => {
   for (let seed = 0; seed < cases(600); seed++) {
     const pick = choices(seed);
-    const [ingress, factor] = [SPEED * pick.of([0.5, 2, 10]), pick.of([0.02, 0.15, 0.5, 3])];
+    const ingress = SPEED * pick.of([0.5, 2, 10]);
+    const factor = pick.of([0.02, 0.15, 0.5, 3]);
     const when = pick.of(["at=4s", "at=0.5s lasts=2s", "at=1s lasts=1s every=2s", "mttf=1s mttr=1s"]);
     const linkSharing = pick.of(["fifo", "fair"]);
-    const [bytes, isTogether] = [pick.of([5e6, 20e6, 60e6]), pick.of([true, false])];
+    const bytes = pick.of([5e6, 20e6, 60e6]);
+    const isTogether = pick.of([true, false]);
     // Each sender has one message, so its bytes arrive at a known rate.
     const list = Array.from({ length: 1 + pick.below(3) }, (_, i) =>
       isTogether ? [i + 1, 0, 0, bytes] : [i + 1, 0, pick.of([0, 0.3, 3.5]), pick.of([1e5, 20e6, 40e6])],
@@ -87,10 +90,14 @@ const LIMITS: readonly [Record<string, string>, number][] = [
 slow("an outgoing link carries no byte before a window or a link between sites releases it", () => {
   for (let seed = 0; seed < cases(300); seed++) {
     const pick = choices(seed);
-    const [[limit, ahead], factor] = [pick.of(LIMITS), pick.of([0.01, 0.1, 0.3, 3])];
+    const [limit, ahead] = pick.of(LIMITS);
+    const factor = pick.of([0.01, 0.1, 0.3, 3]);
     const when = pick.of(["at=4s", "at=0s lasts=3s", "at=3s lasts=4s", "at=1s lasts=1s every=2s"]);
     const settings = { ...limit, linkSharing: pick.of(["fifo", "fair"]) };
-    const [peers, count, rate, bytes] = [1 + pick.below(2), pick.of([1, 7, 200]), 2.5e6, 20e6];
+    const peers = 1 + pick.below(2);
+    const count = pick.of([1, 7, 200]);
+    const rate = 2.5e6;
+    const bytes = 20e6;
     const list = Array.from({ length: peers * count }, (_, i) => [0, 1 + (i % peers), 0, bytes / count]);
     const fault = `bandwidth node=0 factor=${factor} ${when}`;
     const { ends, spans } = transfer(list, settings, [fault], seed);
@@ -190,7 +197,8 @@ slow(
   async () => {
     const under = (node: string) =>
       study(scenario(copy, {}, [`bandwidth node=${node} factor=0.1 at=1s`])).run({ ...QUIET, runs: 20 });
-    const [named, chosen] = [await under("0"), await under("random")];
+    const named = await under("0");
+    const chosen = await under("random");
     assert.ok(Math.abs(named.record().estimate - 71) < 0.01, String(named.record()));
     assert.deepEqual(
       [named, chosen].map(({ warnings }) => warnings.map(({ code }) => code)),

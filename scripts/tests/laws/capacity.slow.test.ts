@@ -18,7 +18,8 @@ const stages = simulation(
   { visit: 0.5, first: 0.1, slots: 1, varies: true, way: ["arrivals", "background", "channel"], pauses: 0 },
   (sim) => {
     const { visit, first, slots, varies, way, pauses } = sim.settings;
-    const [cache, db] = [sim.resource("cache"), sim.resource("db", slots)];
+    const cache = sim.resource("cache");
+    const db = sim.resource("db", slots);
     const work = (ms: number): number => (varies ? sim.random.exponential(ms) : ms) / 1000;
     const jobs = sim.channel("jobs");
     for (let i = 0; i < slots; i++)
@@ -91,7 +92,8 @@ const intake = simulation(
   (sim) => {
     const { way, size, most, busy } = sim.settings;
     const tokens = sim.stock("tokens", size, { limit: size, refill: most });
-    const [server, slots] = [sim.resource("server"), sim.resource("slots", size, { limit: 0 })];
+    const server = sim.resource("server");
+    const slots = sim.resource("slots", size, { limit: 0 });
     const jobs = sim.channel("jobs");
     sim.spawn(function* () {
       for (;;) {
@@ -121,7 +123,8 @@ for (const [way, sizes] of [
   for (const size of sizes)
     test(`${way} of ${size}: the capacity is the highest rate of successes that a long run sustains`, async () => {
       const pick = choices(size);
-      const [most, busy] = [pick.of([0.5, 100, 3000]), pick.of([0, 0.2, 0.7])];
+      const most = pick.of([0.5, 100, 3000]);
+      const busy = pick.of([0, 0.2, 0.7]);
       const at = (rate: number) =>
         (way === "station"
           ? scenario("station", { servers: size, places: size, serviceTime: size / most, rate })
@@ -155,7 +158,8 @@ const limiter = simulation(
   },
   (sim) => {
     const { way, quota, period, cores, busy, varies, late } = sim.settings;
-    const [cpu, work] = [sim.resource("cpu", cores), (busy * cores * period) / quota];
+    const cpu = sim.resource("cpu", cores);
+    const work = (busy * cores * period) / quota;
     const admitted: number[] = [];
     let resetAt = 0;
     sim.spawn(function* () {
@@ -185,9 +189,13 @@ const WINDOWS = [
 const randomWindow = (seed: number) => {
   const pick = choices(seed);
   return {
-    ...{ way: pick.of(["clock", "timer", "sliding"] as const), quota: pick.of([10, 100, 1200, 5000]) },
-    ...{ period: pick.of([1, 60, 3600]), busy: pick.of([0.001, 0.2, 0.7]) },
-    ...{ cores: pick.of([1, 2, 8]), varies: pick.of([true, false]), late: pick.of([true, false]) },
+    way: pick.of(["clock", "timer", "sliding"] as const),
+    quota: pick.of([10, 100, 1200, 5000]),
+    period: pick.of([1, 60, 3600]),
+    busy: pick.of([0.001, 0.2, 0.7]),
+    cores: pick.of([1, 2, 8]),
+    varies: pick.of([true, false]),
+    late: pick.of([true, false]),
   };
 };
 
@@ -208,7 +216,8 @@ for (const shape of [...WINDOWS, ...Array.from({ length: sized(0, 16) }, (_, see
  */
 const banning = simulation("banning", { size: 200, penalty: 10, fails: 0 }, (sim) => {
   const { size, penalty, fails } = sim.settings;
-  const [tokens, cpu] = [sim.stock("tokens", size, { limit: size, refill: 100 }), sim.resource("cpu", 4)];
+  const tokens = sim.stock("tokens", size, { limit: size, refill: 100 });
+  const cpu = sim.resource("cpu", 4);
   let bannedUntil = 0;
   sim.arrivals(function* () {
     if (sim.now >= bannedUntil && !tokens.tryTake()) bannedUntil = sim.now + penalty;
@@ -240,7 +249,8 @@ for (const size of sized([200], [100, 200, 1000]))
 
 /** A server that takes `work` seconds per request. It also does the work of requests that time out, or that then fail. */
 const wasteful = simulation("wasteful", { deadline: 0.1, tries: 1, fails: 0, work: 0.01 }, (sim) => {
-  const [{ deadline, tries, fails, work }, server] = [sim.settings, sim.resource("server")];
+  const { deadline, tries, fails, work } = sim.settings;
+  const server = sim.resource("server");
   sim.arrivals(function* () {
     for (let i = 0; i < tries; i++) {
       const reply = yield* sim.within(deadline, sim.spawn(server.use(sim.random.exponential(work))));
@@ -269,7 +279,8 @@ test("a capacity that only waiting users reach keeps its value and its loads, wi
   const links = { nodes: 3, payload: "8 kB", bandwidth: "77 Mbit/s", operations: 1000 };
   const run = (settings: object) =>
     study(scenario("dynamo-store", { ...links, ...settings })).run({ ...QUIET, seed: 1 });
-  const [found, loaded] = [await run({ measure: "capacity" }), await run({ load: 0.1 })];
+  const found = await run({ measure: "capacity" });
+  const loaded = await run({ load: 0.1 });
   const { estimate, verdict } = found.record({}, "capacity");
   assert.ok(Math.abs(estimate / 596 - 1) < 0.01 && verdict === "undecided", `${estimate}, ${verdict}`);
   assert.equal(loaded.rows[0].workload.load?.capacity.toPrecision(3), "596");
@@ -301,8 +312,10 @@ test("an overload in the background is not steady, even if a run visits it only 
 
 test("work that starts late limits the capacity, and a buffer that is flushed does not", async () => {
   const later = simulation("later", { rate: "5/s", after: "1 s", flushes: true }, (sim) => {
-    const [{ after, flushes }, buffer] = [sim.settings, sim.channel("buffer")];
-    const [front, back] = [sim.resource("front"), sim.resource("back")];
+    const { after, flushes } = sim.settings;
+    const buffer = sim.channel("buffer");
+    const front = sim.resource("front");
+    const back = sim.resource("back");
     sim.spawn(function* () {
       for (; flushes; buffer.drain()) yield* sim.sleep(after);
     });

@@ -148,7 +148,8 @@ test("slots and items are conserved under timeouts, exceptions, cancellations, a
 test("each measured request gives one outcome and one sample, however long it takes", () => {
   const flaky = simulation("flaky", { rate: "20/s" }, (sim) => {
     sim.arrivals(function* () {
-      const [start, fails] = [sim.now, sim.random.bernoulli(0.3)];
+      const start = sim.now;
+      const fails = sim.random.bernoulli(0.3);
       yield* sim.sleep(sim.random.pick([0.01, 3]));
       sim.record("failed", fails);
       if (fails) sim.fail();

@@ -185,10 +185,13 @@ const REFUSAL = /^[^\n]*(?:no longer repeats the runs|needs the code of)[^\n]*$/
 const worked = new Set<string>();
 
 for (let seed = 0; seed < sized(4, 40); seed++) {
-  const [metric, isCopied] = [seed % 2 === 0 ? "commitLatency" : "wait", seed % 4 < 2] as const;
+  const metric = seed % 2 === 0 ? "commitLatency" : "wait";
+  const isCopied = seed % 4 < 2;
   test(`the views of ${metric} stay fixed, with code that ${isCopied ? "is" : "cannot be"} copied, seed ${seed}`, async (t) => {
     t.mock.method(console, "error", () => {});
-    const [pick, folder, name] = [choices(seed), scratchFolder(t), `fixed${seed}`];
+    const pick = choices(seed);
+    const folder = scratchFolder(t);
+    const name = `fixed${seed}`;
     const { read, write } = (isCopied ? pick.of(COPIED) : uncopied)(0.002);
     const isProtocol = metric === "commitLatency";
     const machines = isProtocol && { nodes: 1, hardware: "ideal" };
@@ -214,7 +217,8 @@ for (let seed = 0; seed < sized(4, 40); seed++) {
       commonRandomNumbers: pick.of([true, false]),
     };
     // A second result shows that no view depends on having been called in time.
-    const [early, late] = [await subject.run(chosen), await subject.run(chosen)];
+    const early = await subject.run(chosen);
+    const late = await subject.run(chosen);
     const expected = await viewsOf(early, metric, folder);
     for (const [view, { error }] of Object.entries(expected)) if (error === undefined) worked.add(view);
     const check = async (stage: string, result: Result, mayRefuse: boolean): Promise<void> => {

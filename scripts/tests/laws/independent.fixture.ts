@@ -150,7 +150,8 @@ async function unrelated(pick: Choices, read: Parameters<Question>[0]): Promise<
   ];
   for (const text of pick.shuffled(files)) read(text);
   const names = pick.shuffled(["lag", "half", "depth", "twice", "leaderChanges"]).slice(pick.below(2));
-  const [units, isLevel] = [names.map(() => pick.of([" [B]", " [s]", ""])), pick.below(3) === 0];
+  const units = names.map(() => pick.of([" [B]", " [s]", ""]));
+  const isLevel = pick.below(3) === 0;
   const other = simulation(
     "other",
     { window: pick.of(["4 kB", 3]), ...pick.of([{}, { payload: 3, bandwidth: 10, rtt: 2 }]), rate: "100/s" },

@@ -59,12 +59,11 @@ const DIALECTS: Readonly<Record<string, (table: Table) => string>> = {
 };
 
 function tableOf(pick: Choices, x: string, y: string): Table {
-  const [xScale, yScale] = [pick.of([1000, 1, 1e-3, 1e-9]), pick.of([1e5, 1000, 1, 1e-3])];
-  const [form, repetition, runs] = [
-    pick.of(FORMS),
-    pick.of(["run", "iteration", "seed"]),
-    pick.of([1, 1, 3]),
-  ];
+  const xScale = pick.of([1000, 1, 1e-3, 1e-9]);
+  const yScale = pick.of([1e5, 1000, 1, 1e-3]);
+  const form = pick.of(FORMS);
+  const repetition = pick.of(["run", "iteration", "seed"]);
+  const runs = pick.of([1, 1, 3]);
   const others = pick.shuffled(Object.keys(BYSTANDERS)).slice(pick.below(7));
   const order = pick.shuffled(["system", x, repetition, y, ...others]);
   const points = pick
@@ -75,12 +74,10 @@ function tableOf(pick: Choices, x: string, y: string): Table {
   return points.map(({ system, at, run }, index) => {
     const value = Number(((1001 + pick.below(8000)) / yScale).toPrecision(4));
     const cells: Record<string, Cell> = {
-      ...{
-        system: plain(system),
-        [x]: plain(Number((at / xScale).toPrecision(1))),
-        [repetition]: plain(run),
-        [y]: [value, form(value, index)],
-      },
+      system: plain(system),
+      [x]: plain(Number((at / xScale).toPrecision(1))),
+      [repetition]: plain(run),
+      [y]: [value, form(value, index)],
       ...Object.fromEntries(others.map((name) => [name, BYSTANDERS[name](index, at)])),
     };
     return Object.fromEntries(order.map((name) => [name, cells[name]]));
@@ -105,8 +102,11 @@ test("a file's cells are the rows that are read and the points that are drawn", 
   const folder = scratchFolder(t);
   for (let seed = 0; seed < cases(200); seed++) {
     const pick = choices(seed);
-    const [x, y, dialect] = [pick.of(X_NAMES), pick.of(Y_NAMES), pick.of(Object.keys(DIALECTS))];
-    const [table, path] = [tableOf(pick, x, y), join(folder, `${seed}.${dialect}`)];
+    const x = pick.of(X_NAMES);
+    const y = pick.of(Y_NAMES);
+    const dialect = pick.of(Object.keys(DIALECTS));
+    const table = tableOf(pick, x, y);
+    const path = join(folder, `${seed}.${dialect}`);
     const text = DIALECTS[dialect](table);
     writeFileSync(path, text);
     const rows = readRows(path, { warn() {} });
@@ -150,7 +150,8 @@ function columnWithUnit(
     ...(NO_HEADING.includes(unit) ? [] : [`${words} (${unit})`, `${words} [${unit}]`]),
     ...(NO_CELL.includes(unit) ? [] : [words]),
   ];
-  const [heading, scale] = [pick.of(forms), pick.of([0.001, 1, 1000])];
+  const heading = pick.of(forms);
+  const scale = pick.of([0.001, 1, 1000]);
   const values = [1.5, 2.5, 4.5].map((value) => value * scale);
   const [shown, shownSize] = pick.of([
     ["", size],
@@ -260,7 +261,8 @@ test("every line of a file is a row, or is named as left out", (t) => {
   const { mock } = t.mock.method(console, "error", () => {});
   for (let seed = 0; seed < cases(200); seed++) {
     const pick = choices(seed);
-    const [top, first] = [pick.of([[], ["size,ms"]]), pick.of(["1,2.5", "52.5,"])];
+    const top = pick.of([[], ["size,ms"]]);
+    const first = pick.of(["1,2.5", "52.5,"]);
     const lines = [
       ...top,
       first,

@@ -69,7 +69,9 @@ test("work with a power law is covered or gets a warning, and a rare path gets n
 
 const FORMS = ["sleep", "jitter", "respawn", "take", "flag", "thirds"];
 const paused = simulation("paused", { rate: "20/s", form: FORMS, up: "110 s" }, (sim) => {
-  const [{ form, up }, server, urgent] = [sim.settings, sim.resource("server"), sim.channel("urgent")];
+  const { form, up } = sim.settings;
+  const server = sim.resource("server");
+  const urgent = sim.channel("urgent");
   let isPaused = false;
   function* pauses(): Process {
     do {
@@ -133,7 +135,8 @@ const classic = simulation(
   "classic",
   { duration: "120 s", warmUp: "20 s", people: 0, pause: "1 s", parts: 1, surge: 1 },
   function* (sim) {
-    const [{ people, pause, parts, surge }, desk] = [sim.settings, sim.resource("desk")];
+    const { people, pause, parts, surge } = sim.settings;
+    const desk = sim.resource("desk");
     function* request(): Process {
       const start = sim.now;
       yield* sim.all(Array.from({ length: parts }, () => desk.use(sim.random.exponential(0.05))));

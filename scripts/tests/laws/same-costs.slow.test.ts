@@ -158,7 +158,8 @@ const ROUNDING = 1e-6;
 function differenceOf(name: string, { sides, carry }: Law): string | null {
   const [first, second] = sides(nodesOf(name)).map((side) => build(name, side));
   const settings = carry?.(first.system) ?? second.system.settings;
-  const [one, other] = [observe(first), observe({ ...second, system: { ...second.system, settings } })];
+  const one = observe(first);
+  const other = observe({ ...second, system: { ...second.system, settings } });
   for (const [what, values] of Object.entries(one)) {
     if (values.length !== other[what].length) return `${values.length} and ${other[what].length} ${what}`;
     const at = values.findIndex((value, i) => !(Math.abs(value - other[what][i]) <= ROUNDING * value));

@@ -67,10 +67,8 @@ test("a model's values and units do not depend on how it is written", (t) => {
   t.mock.method(console, "error", () => {});
   for (let seed = 0; seed < cases(240); seed++) {
     const pick = choices(seed);
-    const [kind, steps] = [
-      pick.of(["arrivals", "loop", "nodes"] as const),
-      pick.shuffled(STEPS).slice(pick.below(4)),
-    ];
+    const kind = pick.of(["arrivals", "loop", "nodes"] as const);
+    const steps = pick.shuffled(STEPS).slice(pick.below(4));
     const machines = kind === "nodes" && { nodes: 3, rtt: "10 ms", cpuSend: "0 s", cpuReceive: "0 s" };
     const settings = {
       copies: 1,
@@ -82,7 +80,8 @@ test("a model's values and units do not depend on how it is written", (t) => {
       kind === "nodes" ? [...steps, REMOTE] : steps,
       kind === "loop" ? STARTS.loop : STARTS.arrivals,
     ] as const;
-    const [plain, other] = [spelled({ of: (items) => items[0] }, ...parts), spelled(pick, ...parts)];
+    const plain = spelled({ of: (items) => items[0] }, ...parts);
+    const other = spelled(pick, ...parts);
     const expected = outcomeOf(plain, settings);
     assertAlike(outcomeOf(other, settings), expected, other);
     assert.doesNotMatch(JSON.stringify(expected), /"tries",[\d.]+,"time"|"reply",[\d.]+,"one"/);

@@ -27,7 +27,8 @@ const BANDWIDTH = 1e9;
 
 /** Lists the sizes of the messages and requests that are on their way to a node, or wait for one of its cores. */
 function pendingIn(engine: TimedEngine): number[] {
-  const [slots, sizes] = [Reflect.get(engine, "slots") as EventSlots, [] as number[]];
+  const slots = Reflect.get(engine, "slots") as EventSlots;
+  const sizes = [] as number[];
   slots.count((type, slot) => {
     if ([MESSAGE, REQUEST, SENDING].includes(type) && slots.ints[slot * INTS + TO] < engine.nodes)
       sizes.push(slots.reals[slot * REALS + BYTES]);
@@ -38,13 +39,15 @@ function pendingIn(engine: TimedEngine): number[] {
 
 function check(definition: ReturnType<typeof scenario>, faults: SystemSpec["faults"] = []): void {
   const subject = study(definition);
-  const [usual, load] = [subject.systemAt({}), subject.workloadAt({})];
+  const usual = subject.systemAt({});
+  const load = subject.workloadAt({});
   const system = {
     ...usual,
     network: { ...usual.network, egress: BANDWIDTH, ingress: BANDWIDTH },
     ...(faults.length > 0 && { faults }),
   };
-  const [protocol, workload] = [protocolNamed(system.protocol), hasClients(load) ? load : null];
+  const protocol = protocolNamed(system.protocol);
+  const workload = hasClients(load) ? load : null;
   const options = { seed: 1, operations: 60, history: "off", maxSeconds: workload ? 600 : 20 } as const;
   const engines: TimedEngine[] = [];
   const run = simulateWith((engine) => engines.push(engine), protocol, system, workload, {

@@ -106,7 +106,8 @@ test(
       FRACTION,
     );
     await close(servers[0]);
-    const [real, { replies }] = [await send(port, 40), simulateRequests("haproxy", { config }, [KILLED], 40)];
+    const real = await send(port, 40);
+    const { replies } = simulateRequests("haproxy", { config }, [KILLED], 40);
     assertNear(t, "failed requests", failures(real), [failures(replies)], REQUESTS);
     const failed = (all: readonly Reply[]): Reply[] => all.filter(({ ok }) => !ok);
     assertNear(
@@ -164,10 +165,8 @@ for (const balance of ["roundrobin", "leastconn"])
       `server a ${HOST}:${a}`,
       `server b ${HOST}:${b}`,
     ]);
-    const [real, { replies }] = [
-      await send(port, 20),
-      simulateRequests("haproxy", { config }, ["crash node=1 at=0s"], 20),
-    ];
+    const real = await send(port, 20);
+    const { replies } = simulateRequests("haproxy", { config }, ["crash node=1 at=0s"], 20);
     assertNear(t, "failed requests", failures(real), [failures(replies)], NONE);
     const longest = (all: readonly Reply[]): number => Math.max(...all.map(({ seconds }) => seconds));
     assertNear(t, "longest delay in seconds", longest(real), [longest(replies)], [0.1, 1.9]);
@@ -218,10 +217,8 @@ test(
     );
     await close(servers[0]);
     // In 16 s, the server is tried at the start and once after the default fail_timeout of 10 s.
-    const [real, { replies, counts }] = [
-      await send(port, 160, 100),
-      simulateRequests("nginx", { config, rate: "10/s" }, [KILLED], 160),
-    ];
+    const real = await send(port, 160, 100);
+    const { replies, counts } = simulateRequests("nginx", { config, rate: "10/s" }, [KILLED], 160);
     assertNear(t, "failed requests", failures(real), [failures(replies)], NONE);
     const refused = readFileSync(join(box.folder, "error.log"), "utf8").match(/connect\(\) failed/g) ?? [];
     assertNear(

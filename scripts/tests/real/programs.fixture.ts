@@ -154,7 +154,8 @@ export function assertNear(
   simulated: readonly number[],
   [below, above]: readonly [number, number],
 ): void {
-  const [low, high] = [Math.min(...simulated), Math.max(...simulated)];
+  const low = Math.min(...simulated);
+  const high = Math.max(...simulated);
   const range = [...new Set([low, high])].map((value) => Number(value.toPrecision(3))).join(" to ");
   const message = `${what}: real ${Number(real.toPrecision(3))}, simulated ${range}`;
   t.diagnostic(message);

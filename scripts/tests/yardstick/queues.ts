@@ -4,19 +4,29 @@ import { type Distribution, deterministic, exponential, lognormal, pareto } from
 /** One M/M/1 queue, of which every situation changes a few numbers. Times are in seconds. */
 export const PLAIN = {
   /** The mean service time, its squared coefficient of variation, and a Pareto shape that replaces that. */
-  ...{ work: 0.01, scv: 1, shape: 0 },
+  work: 0.01,
+  scv: 1,
+  shape: 0,
   /** The servers of a queue, and the most requests that it holds. 0 means no limit. */
-  ...{ slots: 1, room: 0 },
+  slots: 1,
+  room: 0,
   /** Numbers of queues in series, and of those from which a request picks one at random. */
-  ...{ stages: 1, shards: 1 },
+  stages: 1,
+  shards: 1,
   /** A delay for all requests, and the fraction that then visits the queues. */
-  ...{ front: 0, visit: 1 },
+  front: 0,
+  visit: 1,
   /** The probability and the length of a further delay. */
-  ...{ late: 0, lateBy: 0 },
+  late: 0,
+  lateBy: 0,
   /** The times between outages and of each outage. With `random`, the first is exponential. */
-  ...{ up: 0, down: 0, random: 0 },
+  up: 0,
+  down: 0,
+  random: 0,
   /** The rate of Poisson arrivals, or else the number of users and their mean think time. */
-  ...{ arriving: 0, people: 0, thinking: 0 },
+  arriving: 0,
+  people: 0,
+  thinking: 0,
 };
 export type Queues = typeof PLAIN;
 
@@ -63,7 +73,8 @@ const behind = (weights: readonly number[], work: number): Time =>
   );
 
 function severalServers(queues: Queues): Time {
-  const [{ slots, work }, load] = [queues, loadOf(queues)];
+  const { slots, work } = queues;
+  const load = loadOf(queues);
   const states = products(slots + 1, (i) => (slots * load) / i);
   const wait = work / (slots * (1 - load));
   const tail = (time: number): number =>
@@ -82,9 +93,12 @@ export function serviceOf({ work, scv, shape }: Queues): Distribution {
 
 /** Solves M/G/1 on a grid. The wait is a geometric sum of residual service times (Pollaczek and Khinchine). */
 export function generalService(queues: Queues): Time {
-  const [{ work }, load, service] = [queues, loadOf(queues), serviceOf(queues)];
+  const { work } = queues;
+  const load = loadOf(queues);
+  const service = serviceOf(queues);
   const mean = work + (load * (service.variance + work ** 2)) / (2 * work * (1 - load));
-  const [cells, step] = [range(8000), (20 * mean) / 8000];
+  const cells = range(8000);
+  const step = (20 * mean) / 8000;
   const residual = cells.map((i) => {
     const times = range(50).map((k) => (i - 0.49 + k / 50) * step);
     return (total(times.map((time) => (time < 0 ? 0 : service.survival(time)))) * step) / (50 * work);
@@ -101,7 +115,8 @@ export function generalService(queues: Queues): Time {
 }
 
 function atQueues(queues: Queues): Time {
-  const [{ work, scv, shape, slots, room, stages, people, thinking }, load] = [queues, loadOf(queues)];
+  const { work, scv, shape, slots, room, stages, people, thinking } = queues;
+  const load = loadOf(queues);
   if (people > 0)
     return behind(
       products(people, (i) => ((people - i) * work) / thinking),
@@ -141,7 +156,8 @@ export function answerOf(queues: Queues, haltsWork = false): { mean: number; p99
             ),
           ],
         );
-  let [low, high] = [0, 100 * mean];
+  let low = 0;
+  let high = 100 * mean;
   while (high - low > 1e-7 * high)
     if (tail((low + high) / 2) > 0.01) low = (low + high) / 2;
     else high = (low + high) / 2;

@@ -7,9 +7,17 @@ import { metricOf, scenarioOf } from "./ways.ts";
 
 /** Numbers of studies, apart from `events`. A trusted one has a mean and a p99, and no warning. */
 export const NO_COUNTS = {
-  ...{ stable: 0, trusted: 0, meanCovered: 0, p99Covered: 0, farOff: 0 },
-  ...{ healthy: 0, falseAlarms: 0, calledUnstable: 0 },
-  ...{ overloaded: 0, calledSteady: 0, events: 0 },
+  stable: 0,
+  trusted: 0,
+  meanCovered: 0,
+  p99Covered: 0,
+  farOff: 0,
+  healthy: 0,
+  falseAlarms: 0,
+  calledUnstable: 0,
+  overloaded: 0,
+  calledSteady: 0,
+  events: 0,
 };
 export type Counts = typeof NO_COUNTS;
 
@@ -64,13 +72,16 @@ export function countsOf(situation: Situation, { state, warnings, measures }: St
   if (isWarned || !found?.quantiles.p99)
     return { stable: 1, healthy, falseAlarms: healthy, calledUnstable: Number(state === "unstable") };
   const covers = ({ low, high }: Interval, value: number): number => Number(low <= value && value <= high);
-  const [meanCovered, p99Covered] = [covers(found, mean), covers(found.quantiles.p99, p99)];
+  const meanCovered = covers(found, mean);
+  const p99Covered = covers(found.quantiles.p99, p99);
   const farOff = Number(Math.abs(found.mean - mean) > Math.max(2 * found.halfWidth, 0.1 * mean));
   return { stable: 1, healthy, trusted: 1, meanCovered, p99Covered, farOff };
 }
 
 /** Number of trusted studies that a regime needs, and the limits on the seeds of a stable and an overloaded situation. */
-const [TRUSTED, MAX_SEEDS, OVERLOAD_SEEDS] = [200, 20, 3];
+const TRUSTED = 200;
+const MAX_SEEDS = 20;
+const OVERLOAD_SEEDS = 3;
 
 /** Studies all situations of a regime with one seed after another, until enough results are trusted. */
 export async function scoreOf(regime: string, firstSeed: number): Promise<Counts> {

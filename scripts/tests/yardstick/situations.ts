@@ -18,7 +18,9 @@ type More = Pick<Situation, "faults" | "options" | "requests">;
 type Family = readonly [name: string, changes: Partial<Queues>, loads: number[], ways?: Way[], more?: More];
 
 export const WAYS: Way[] = ["shipped", "handlers", "arrivals", "loop"];
-const [WITH_ARRIVALS, OWN, ON_NODES] = [WAYS.slice(0, 3), WAYS.slice(1), WAYS.slice(0, 2)];
+const WITH_ARRIVALS = WAYS.slice(0, 3);
+const OWN = WAYS.slice(1);
+const ON_NODES = WAYS.slice(0, 2);
 /** So many servers that nothing queues. A load of 0.001 is then 100 requests per second. */
 const AMPLE = { slots: 1000 };
 const paused = (timing: string): More => ({ faults: [`pause node=0 ${timing}`] });

@@ -23,7 +23,8 @@ function drawUptime(random: Random, queues: Queues): number {
 
 /** Builds the queues and their outages, and returns the process of one request. */
 function requestOf(sim: Sim<Queues>): () => Process {
-  const [queues, { random }] = [{ ...sim.settings }, sim];
+  const queues = { ...sim.settings };
+  const { random } = sim;
   const { slots, room, stages, shards, visit, up, down } = queues;
   const options = room > 0 ? { limit: room - slots } : {};
   const all = Array.from({ length: stages }, (_, stage) =>
@@ -61,7 +62,8 @@ const loop = simulation(
   "as-loop",
   { ...PLAIN, arriving: 50, duration: "10 s", warmUp: "1 s" },
   function* (sim) {
-    const [request, { arriving, people, thinking }] = [requestOf(sim), sim.settings];
+    const request = requestOf(sim);
+    const { arriving, people, thinking } = sim.settings;
     for (let i = 0; i < people; i++)
       sim.spawn(function* () {
         for (;;) {
@@ -96,7 +98,8 @@ const handlers = defineProtocol({
     return { freeAt, repairedAt: 0, open: new Map<number, Operation>() };
   },
   request({ freeAt, repairedAt, open }, operation, context) {
-    const [{ settings, random }, now] = [context, context.localTime()];
+    const { settings, random } = context;
+    const now = context.localTime();
     const { room, visit, stages, shards } = settings;
     if (room > 0 && open.size >= room) return context.refuse(operation, null);
     let end = Math.max(now, repairedAt) + drawDelay(random, settings);

@@ -60,14 +60,20 @@ function eventsIn(input: Case, maxSeconds: number, limit: number): number {
  * Even a run that finishes needs a time limit, because it may never do so with another seed.
  */
 function runLength(input: Case, events: number): number {
-  let [length, handled] = [0, 0];
-  let [tooShort, tooLong, seconds] = [0, Number.POSITIVE_INFINITY, 0.01];
+  let length = 0;
+  let handled = 0;
+  let tooShort = 0;
+  let tooLong = Number.POSITIVE_INFINITY;
+  let seconds = 0.01;
   for (let attempt = 0; attempt < ATTEMPTS && handled < events && seconds < LONGEST_RUN; attempt++) {
     const count = eventsIn(input, seconds, 2 * events);
     if (!Number.isFinite(count)) tooLong = seconds;
     else tooShort = seconds;
     const growth = count > handled ? Math.min(4, (1.1 * events) / count) : 4;
-    if (count > handled && Number.isFinite(count)) [length, handled] = [seconds, count];
+    if (count > handled && Number.isFinite(count)) {
+      length = seconds;
+      handled = count;
+    }
     seconds = Number.isFinite(tooLong) ? (tooShort + tooLong) / 2 : growth * seconds;
   }
   return length;

@@ -50,7 +50,8 @@ const pairText = ({ ranked, pairs }: PairScore): string =>
 
 /** States how far simulations are from real systems, in the sentences that the README and the manual share. */
 export function accuracySummary(): string {
-  const [published, own] = [predictions(), ownMeasurements()];
+  const published = predictions();
+  const own = ownMeasurements();
   const apart = SCORED_APART.map(
     ({ name, agree, values, tolerance }) => `${name} has ${agree} of ${values} within ${tolerance}`,
   );

@@ -156,7 +156,8 @@ export function predictionAt(cells: Cells): { readonly model: string; readonly p
 
 /** Returns the error of the simulated mean relative to the prediction, or NaN if either is missing or both are 0. */
 function errorAt({ simulated, predicted }: Cells): number {
-  const [seen, expected] = [Number.parseFloat(simulated), Number.parseFloat(predicted)];
+  const seen = Number.parseFloat(simulated);
+  const expected = Number.parseFloat(predicted);
   return seen / expected - 1;
 }
 

@@ -65,7 +65,8 @@ test("the library reference lists every value that is used in the manual, a note
   const template = readdirSync(join(root, "scripts/cli/new-project")).map(
     (file) => `scripts/cli/new-project/${file}`,
   );
-  const [values, listed] = [new Set(Object.keys(library)), referenceEntries()];
+  const values = new Set(Object.keys(library));
+  const listed = referenceEntries();
   // The changes of early releases name values that have since been retired.
   const pages = manualPages().filter((path) => path !== "docs/earlier-changes.md");
   const used = [...pages, ...notebooks, ...template].flatMap((path) =>

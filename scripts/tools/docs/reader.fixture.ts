@@ -47,7 +47,8 @@ export function reader(): Reader {
         env: { ...process.env, PATH: `${join(folder, "bin")}:${process.env["PATH"]}` },
         stdio: ["ignore", "pipe", "pipe"],
       });
-      let [out, err] = ["", ""];
+      let out = "";
+      let err = "";
       child.stdout.setEncoding("utf8").on("data", (text: string) => {
         out += text;
       });

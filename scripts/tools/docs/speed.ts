@@ -28,7 +28,8 @@ const targetText = (workload: Workload): string =>
 
 /** Returns the results that miss a workload's target. */
 function missing(workload: Workload): Speed[] {
-  const [{ name, reading = "rate" }, target] = [workload, targetOf(workload)];
+  const { name, reading = "rate" } = workload;
+  const target = targetOf(workload);
   return speeds().filter(
     (row) => row.workload === name && (reading === "rate" ? row.rate < target : row.rate > target),
   );

@@ -84,16 +84,17 @@ async function judged(
       const { mean, low, high } = row.measures[metric] ?? {};
       const [simulated, ...bounds] = [mean, low, high].map((value) => value?.toPrecision(5) ?? "");
       return {
-        ...{
-          system,
-          testbed,
-          point: Object.entries(row.point)
-            .map((pair) => pair.join("="))
-            .join(" "),
-          metric,
-          state: row.state,
-        },
-        ...{ simulated, low: bounds[0], high: bounds[1], default: defaultAt(row, metric) },
+        system,
+        testbed,
+        point: Object.entries(row.point)
+          .map((pair) => pair.join("="))
+          .join(" "),
+        metric,
+        state: row.state,
+        simulated,
+        low: bounds[0],
+        high: bounds[1],
+        default: defaultAt(row, metric),
         derived: derived?.prediction?.toPrecision(5) ?? "",
         equations: model ? String(equationsFor(model as AnyModel, metric).length) : "",
       };
@@ -102,7 +103,8 @@ async function judged(
 }
 
 const recorded = (): Cells[] => (existsSync(CLOSED_FILE) ? readCells(CLOSED_FILE) : []);
-const [wanted, grid] = [process.argv.slice(2), closedGrid()];
+const wanted = process.argv.slice(2);
+const grid = closedGrid();
 for (const [name, axes] of grid) {
   if (wanted.length > 0 ? !wanted.includes(name) : recorded().some(({ system }) => system === name)) continue;
   const plain = await judged(name, "none", axes);

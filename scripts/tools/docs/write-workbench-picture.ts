@@ -17,7 +17,8 @@ const OUT = codePath(`${PICTURES}/workbench.png`);
 /** The width of each panel, in CSS pixels. It is narrow, so that the text is legible if the picture is 800 px wide. */
 const WIDTH = 432;
 /** Margins are multiples of 4 CSS pixels, which are whole device pixels, so that the panels are not resampled. */
-const [MARGIN, GAP] = [4, 12];
+const MARGIN = 4;
+const GAP = 12;
 const PIXEL_RATIO = 1.25;
 /** The position in the story's run, in thousandths, at which the old leader is down and a new one is elected. */
 const FRAME = "370";

@@ -103,8 +103,13 @@ export async function buildPackage(folder = join(ROOT, "build")): Promise<void> 
 function compile(folder: string): void {
   const config = join(folder, "tsconfig.json");
   const compilerOptions = {
-    ...{ noEmit: false, noCheck: true, declaration: true, rewriteRelativeImportExtensions: true },
-    ...{ rootDir: ROOT, outDir: folder, typeRoots: [join(ROOT, "node_modules", "@types")] },
+    noEmit: false,
+    noCheck: true,
+    declaration: true,
+    rewriteRelativeImportExtensions: true,
+    rootDir: ROOT,
+    outDir: folder,
+    typeRoots: [join(ROOT, "node_modules", "@types")],
   };
   const files = ENTRIES.map((entry) => join(ROOT, entry));
   mkdirSync(folder, { recursive: true });

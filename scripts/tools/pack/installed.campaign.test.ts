@@ -31,7 +31,8 @@ before(async () => {
 test("start-here draws its chart on the stock tslab kernel, as the first thing in a new installation", async (t) => {
   const installed = (): string[] =>
     readdirSync(join(app, "node_modules", "protolab"), { recursive: true, encoding: "utf8" });
-  const [files, cache] = [installed(), join(app, "node_modules", ".cache", "protolab")];
+  const files = installed();
+  const cache = join(app, "node_modules", ".cache", "protolab");
   assert.ok(!existsSync(cache));
   const run = await stockKernel(t, app);
   const outputs: CellOutput[] = [];
@@ -76,7 +77,8 @@ test("the package's declarations mark the deprecated names", () => {
 
 test("an archive of any folder stays the same after other commands, and reproduces its bytes elsewhere", () => {
   protolab("new", "50% load");
-  const [study, report] = ["50% load/store-study.ts", "50% load/report"];
+  const study = "50% load/store-study.ts";
+  const report = "50% load/report";
   const text = readFileSync(join(app, study), "utf8");
   writeFileSync(
     join(app, study),

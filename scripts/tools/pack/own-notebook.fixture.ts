@@ -109,11 +109,9 @@ export async function fromBlankPageToApp(t: TestContext, folder: string): Promis
   context.setDefaultTimeout(LONG);
   const errors: Error[] = [];
   context.on("weberror", (event) => errors.push(event.error()));
-  const [editor, address, rates] = [
-    await context.newPage(),
-    await startWorkbench(t, folder),
-    join(folder, "rates.csv"),
-  ];
+  const editor = await context.newPage();
+  const address = await startWorkbench(t, folder);
+  const rates = join(folder, "rates.csv");
   writeFileSync(rates, "rate\n100\n200\n300\n");
   await editor.goto(address);
   await editor.getByText("Blank notebook").click();

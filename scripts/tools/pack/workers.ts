@@ -18,7 +18,8 @@ export function writeWorkers(folder: string): string[] {
   const { contents, inputs } = bundle(SHARED, parts.join("\n"));
   writeFileSync(join(folder, SHARED), contents);
   for (const module of WORK_MODULES) {
-    const [entry, shared] = [join(folder, `${module}.cjs`), posix.relative(posix.dirname(module), SHARED)];
+    const entry = join(folder, `${module}.cjs`);
+    const shared = posix.relative(posix.dirname(module), SHARED);
     writeFileSync(entry, `module.exports = require("${shared}")["${module}"];\n`);
     // A checkout computes the same version, so the two can share journals and remote workers.
     writeFileSync(versionPath(entry), nameOf(bundle(modulePath(module)).contents));

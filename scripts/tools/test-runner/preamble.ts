@@ -19,7 +19,9 @@ export function restoreAfterEachFile(...more: readonly Map<unknown, unknown>[]):
 
 /** Saves the state that the files of a process share, and returns a function that restores it. */
 function saveState(): () => void {
-  const [folder, environment, entries] = [process.cwd(), { ...process.env }, maps.map((map) => [...map])];
+  const folder = process.cwd();
+  const environment = { ...process.env };
+  const entries = maps.map((map) => [...map]);
   return () => {
     mock.reset();
     process.chdir(folder);

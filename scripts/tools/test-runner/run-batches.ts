@@ -23,7 +23,9 @@ import {
  * and on one thread, saves CPU time. V8 12 no longer has `--interrupt-budget`.
  */
 const V8_FLAGS = [
-  ...["--min-semi-space-size=32", "--max-semi-space-size=32", "--single-threaded-gc"],
+  "--min-semi-space-size=32",
+  "--max-semi-space-size=32",
+  "--single-threaded-gc",
   ...(process.versions.v8.startsWith("11.") ? ["--interrupt-budget=600000"] : []),
 ];
 /** Flags that shorten the compilation of briefly used code, but slow down long simulations. */

@@ -32,7 +32,12 @@ const MAX_GROUPS = 12;
 const SEED = 1;
 
 const without = (cases: readonly Case[], reason: string): Group => ({
-  ...{ cases, model: null, text: "", latex: "", symbols: [], metrics: [] },
+  cases,
+  model: null,
+  text: "",
+  latex: "",
+  symbols: [],
+  metrics: [],
   missing: [`No closed form: ${reason}.`],
 });
 

@@ -19,13 +19,11 @@ function subjectWith(settings: Record<string, string | number>, name = "raft"): 
 function rewritten(texts: Record<string, string>, ...inputs: Values[]): InSettings {
   const subjects = ["2 ms", "4 ms"].map((rtt) => subjectWith({ rtt, rate: 100, bandwidth: "1 Mbit/s" }));
   const forms = {
-    ...{
-      system: mapValues(texts, termOf),
-      symbols: symbolsFor(subjects[0]),
-      capacityRatio: 1,
-      idleRatio: 1,
-      leftOut: [],
-    },
+    system: mapValues(texts, termOf),
+    symbols: symbolsFor(subjects[0]),
+    capacityRatio: 1,
+    idleRatio: 1,
+    leftOut: [],
     inputs: inputs.map((one) => ({ rate: 100, bandwidth: 1e6, ...one })),
   };
   const cases = subjects.map(({ system, workload }) => ({ system, workload, point: {} }));

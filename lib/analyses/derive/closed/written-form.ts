@@ -91,14 +91,17 @@ const notationOf = (model: EquationModel): Record<string, string> =>
 
 /** Gives names to the parts of each equation that is too wide for a column. */
 function narrowed(written: InSettings, known: Readonly<Record<string, string>>): InSettings {
-  const [notation, meanings, system] = [{ ...known }, { ...written.meanings }, {} as Record<string, Term>];
+  const notation = { ...known };
+  const meanings = { ...written.meanings };
+  const system = {} as Record<string, Term>;
   let count = 0;
   for (const [name, given] of Object.entries(written.system)) {
     let term = given;
     for (let part: Term | undefined; !fitsColumn(term, notation); ) {
       part = partToName(termsIn(term).find((one) => !fitsColumn(one, notation)) as Term, notation);
       if (part === undefined) break;
-      const [label, text] = [`A_${++count}`, textOf(part)];
+      const label = `A_${++count}`;
+      const text = textOf(part);
       [system[label], notation[label], meanings[label]] = [
         part,
         `A_{${count}}`,
@@ -192,7 +195,8 @@ export function writtenForm(
   }
   const model = modelOf(written, naming, protocol);
   const latex = latexOf(written, model);
-  const [ownLatex, dimensions] = [model.latex, vocabularyWith(written.settings).settings];
+  const ownLatex = model.latex;
+  const dimensions = vocabularyWith(written.settings).settings;
   const symbols = model.symbols().map(({ name, tex, meaning, role }) => ({
     name,
     tex,

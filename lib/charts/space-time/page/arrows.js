@@ -84,7 +84,8 @@ const LOST_AT = 0.6;
 /** Computes an arrow's strokes in pixels. Mirrors `charts/space-time/geometry.ts`, and a test compares the two. */
 export function strokesOf(arrow, { x, y }) {
   const [sent, left, end, last] = [arrow.sent, arrow.left, arrow.end, arrow.last].map(x);
-  const [y0, y1] = [y(arrow.from), y(arrow.to)];
+  const y0 = y(arrow.from);
+  const y1 = y(arrow.to);
   const fate = arrow.flags >> 3;
   const lost = fate !== 0 && fate !== 4;
   const arrived = (arrow.flags & ARRIVED) !== 0;

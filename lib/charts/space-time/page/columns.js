@@ -85,12 +85,19 @@ export function unpack(packed) {
     columns.reach[i] = reach;
   }
   const spans = Array.from({ length: spanCount }, () => {
-    const [process, kind, label, from, lasts] = [next(), next(), next(), next(), next()];
+    const process = next();
+    const kind = next();
+    const label = next();
+    const from = next();
+    const lasts = next();
     const word = packed.labels[label];
     return { process, kind: packed.spanKinds[kind], label: word, from: time(from), to: time(from + lasts) };
   });
   const marks = Array.from({ length: markCount }, () => {
-    const [process, kind, label, at] = [next(), next(), next(), next()];
+    const process = next();
+    const kind = next();
+    const label = next();
+    const at = next();
     return { process, kind: packed.markKinds[kind], label: packed.labels[label], time: time(at) };
   });
   return { columns, spans, marks };
@@ -101,7 +108,8 @@ export function unpack(packed) {
  * indexes.
  */
 export function firstWhere(count, holds) {
-  let [low, high] = [0, count];
+  let low = 0;
+  let high = count;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (holds(middle)) high = middle;

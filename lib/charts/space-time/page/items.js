@@ -21,7 +21,10 @@ export function itemAt(drawn, x, y) {
     if (item.what !== "arrow") continue;
     for (let i = 1; i < item.path.length; i++) {
       const far = distance(item.path[i - 1], item.path[i], x, y);
-      if (far < least) [best, least] = [item, far];
+      if (far < least) {
+        best = item;
+        least = far;
+      }
     }
   }
   if (best !== undefined) return best;

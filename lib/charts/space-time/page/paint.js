@@ -11,7 +11,8 @@ const MOST_NAMES = 80;
 /** Returns the plot's bounds and its mappings between times, processes, and pixels. */
 export function placeOf(model, view, width) {
   const { packed, nameWidth, gap } = model;
-  const [left, right] = [nameWidth + 24, width - 16];
+  const left = nameWidth + 24;
+  const right = width - 16;
   const top = 34 + 16 * packed.cuts.reduce((rows, cut) => Math.max(rows, cut.row + 1), 0);
   return {
     left,
@@ -261,7 +262,8 @@ function marksIn(model, view, place) {
 function paintMarks(context, model, view, place, items) {
   const found = marksIn(model, view, place);
   for (const mark of found) {
-    const [x, y] = [place.x(mark.time), place.y(mark.process)];
+    const x = place.x(mark.time);
+    const y = place.y(mark.process);
     shape(context, model.packed.look.marks[mark.kind], [x, y]);
     items.push({ what: "mark", thing: mark, left: x - 7, right: x + 7, y, half: 7 });
   }
@@ -308,6 +310,7 @@ export function outline(context, item) {
   context.strokeStyle = "#111111";
   context.lineWidth = 1.4;
   context.setLineDash([3, 2]);
-  const [width, height] = [item.right - item.left + 6, 2 * item.half + 6];
+  const width = item.right - item.left + 6;
+  const height = 2 * item.half + 6;
   context.strokeRect(item.left - 3, item.y - item.half - 3, width, height);
 }

@@ -38,7 +38,8 @@ export function timeAxis(from, to, most) {
   const grid = 10 ** Math.ceil(Math.log10(span));
   const base = from >= 10 * span ? Number((Math.floor(from / grid + 1e-9) * grid).toPrecision(12)) : 0;
   const [unit, factor] = unitFor(base === 0 ? Math.max(Math.abs(from), to) : to - base);
-  const [low, high] = [(from - base) / factor, (to - base) / factor];
+  const low = (from - base) / factor;
+  const high = (to - base) / factor;
   const power = 10 ** Math.floor(Math.log10((high - low) / most));
   const step = power * ([1, 2, 5].find((m) => m * power >= (high - low) / most) ?? 10);
   const ticks = [];

@@ -112,10 +112,12 @@ function nameOf({ key, altKey, ctrlKey, metaKey, shiftKey }: KeyboardEvent): str
 
 /** Handles the keys of a selected cell and of a field in a cell. The key that saves works everywhere. */
 export function listenForKeys(list: CellList, commands: Commands, save: () => void): void {
-  const [selected, everywhere] = [new Map(keysIn("selected")), new Map(keysIn("both"))];
+  const selected = new Map(keysIn("selected"));
+  const everywhere = new Map(keysIn("both"));
   let last: KeyboardEvent | undefined;
   document.addEventListener("keydown", (event) => {
-    const [name, before] = [nameOf(event), last];
+    const name = nameOf(event);
+    const before = last;
     last = undefined;
     if (event.defaultPrevented) return; // An editor has already handled the key.
     const target = event.target as HTMLElement;

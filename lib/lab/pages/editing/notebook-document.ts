@@ -281,7 +281,9 @@ export class NotebookDocument {
       this.#url("/api/notebook", this.page),
       body,
     );
-    [this.#seen, this.#head, this.#changes.saved] = [seen, head, made];
+    this.#seen = seen;
+    this.#head = head;
+    this.#changes.saved = made;
     this.#storeDraft();
     if (!this.#isUnsaved) this.status.textContent = "Saved";
     this.#notice.close();

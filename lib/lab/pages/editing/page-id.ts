@@ -38,7 +38,8 @@ export class PageId {
     const release = await lock(id);
     if (release === undefined) return false;
     this.#release?.();
-    [this.value, this.#release] = [id, release];
+    this.value = id;
+    this.#release = release;
     sessionStorage.setItem(STORAGE_KEY, id);
     return true;
   }

@@ -2,7 +2,8 @@
 import type { NodeSnapshot } from "../../messages.ts";
 import { COLORS, type Point, type Scene } from "./scene.ts";
 
-const [PADDING, ROW] = [7, 15.5];
+const PADDING = 7;
+const ROW = 15.5;
 const FONT = "12px system-ui, sans-serif";
 /** The width of a log entry, in pixels. */
 const CELL = 13;
@@ -107,7 +108,8 @@ export function drawCard(
   [foreground, background]: readonly [string, string],
 ): void {
   const state = scene.stateAt(process, time);
-  const [left, top] = [place.x - width / 2, place.y - height / 2];
+  const left = place.x - width / 2;
+  const top = place.y - height / 2;
   const rowAt = (i: number): Row => ({
     x: left + PADDING,
     y: top + PADDING + ROW * (i + 0.5),

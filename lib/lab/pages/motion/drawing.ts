@@ -141,20 +141,24 @@ function drawMessages(
       : Math.min(0.5, Math.abs(card[0] / 2 / dx), Math.abs(card[1] / 2 / dy));
   const waiting = places.map(() => 0);
   /** For each color, a flat array of x, y pairs. */
-  const [flying, lost] = [COLORS.map((): number[] => []), COLORS.map((): number[] => [])];
+  const flying = COLORS.map((): number[] => []);
+  const lost = COLORS.map((): number[] => []);
   let count = 0;
   scene.each(time, ({ from, to: receiver, left, arrived, handled }, colour) => {
     if (arrived !== null && handled !== null && time >= arrived) {
       waiting[receiver]++;
       return;
     }
-    const [a, b] = [places[from], places[receiver]];
+    const a = places[from];
+    const b = places[receiver];
     // A message that never arrives stops halfway.
     const fraction = Math.max(0, (time - left) / ((arrived ?? left + scene.flight) - left));
     const isLost = handled === null && fraction > (arrived === null ? 0.5 : 1);
-    const [dx, dy] = [b.x - a.x, b.y - a.y];
+    const dx = b.x - a.x;
+    const dy = b.y - a.y;
     const length = Math.sqrt(dx * dx + dy * dy) || 1;
-    const [start, end] = [hidden(from, dx, dy), 1 - hidden(receiver, dx, dy) - DOT_RADIUS / length];
+    const start = hidden(from, dx, dy);
+    const end = 1 - hidden(receiver, dx, dy) - DOT_RADIUS / length;
     const along = start + (end - start) * Math.min(fraction, handled === null && arrived === null ? 0.5 : 1);
     // Offset the message sideways, so that the two directions of a link do not overlap.
     const side = DOT_RADIUS / length;

@@ -6,7 +6,8 @@ import type { Scene } from "./scene.ts";
 
 const VIDEO_TYPE = "video/webm";
 /** The duration of a GIF in seconds, and its frame rate. */
-const [SECONDS, FRAME_RATE] = [6, 10];
+const SECONDS = 6;
+const FRAME_RATE = 10;
 const SIZE = [640, 420] as const;
 
 export const canRecordVideo = (): boolean =>

@@ -240,7 +240,8 @@ export class MotionView {
     const states = processes.map((_, i) => scene.stateAt(i, this.#time));
     const processesIn = (state: string): string[] =>
       processes.filter((_, i) => states[i] === state).map((name) => name.replace(/ \(.*/, ""));
-    const [leads, down] = [processesIn("leads"), processesIn("down")];
+    const leads = processesIn("leads");
+    const down = processesIn("down");
     const cut = scene.cutAt(this.#time).map((link) => link.map((i) => shortName(processes[i])).join(" – "));
     const parts = [
       leads.length > 0

@@ -181,7 +181,8 @@ export class Scene {
         const angle = (2 * Math.PI * i) / count - Math.PI / 2;
         return { x: width / 2 + across * Math.cos(angle), y: height / 2 + down * Math.sin(angle) };
       });
-    const [across, down] = [width / 2 - 2.4 * NODE_RADIUS, height / 2 - 2 * NODE_RADIUS];
+    const across = width / 2 - 2.4 * NODE_RADIUS;
+    const down = height / 2 - 2 * NODE_RADIUS;
     const radius = Math.min(NODE_RADIUS, (0.42 * Math.PI * (across + down)) / count);
     const withCards = (this.#nodes.length === 0 ? [] : CARD_SIZES)
       .map((card) => ({
@@ -215,7 +216,8 @@ export class Scene {
 
 /** Returns the index of the first item that `isLater`, in a list that is sorted by time. */
 function firstAfter<Item>(list: readonly Item[], isLater: (item: Item) => boolean): number {
-  let [low, high] = [0, list.length];
+  let low = 0;
+  let high = list.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (isLater(list[middle])) high = middle;
@@ -233,7 +235,8 @@ const overlap = (places: readonly Point[], [across, down]: readonly [number, num
 
 /** Returns the distance from a point to the line segment between `a` and `b`. */
 function distanceTo({ x, y }: Point, a: Point, b: Point): number {
-  const [dx, dy] = [b.x - a.x, b.y - a.y];
+  const dx = b.x - a.x;
+  const dy = b.y - a.y;
   const fraction = Math.max(0, Math.min(1, ((x - a.x) * dx + (y - a.y) * dy) / (dx * dx + dy * dy || 1)));
   return Math.hypot(a.x + fraction * dx - x, a.y + fraction * dy - y);
 }

@@ -23,7 +23,8 @@ import { GROWTH } from "../trend.ts";
 /** The tail consists of at most this fraction of the holds. */
 const TAIL = 0.01;
 /** Limits on the number of holds in the tail. With fewer, the shape is too noisy. More would reach into the body. */
-const [FEWEST, MOST] = [20, 200];
+const FEWEST = 20;
+const MOST = 200;
 /** Number of holds that each run adds to the tail. It is so low that no run has more of them than it keeps. */
 const PER_RUN = LONGEST_HOLDS / 5;
 /** Pareto shape below which a tail is heavy. The longest 1% of exponential times give about 5.4. */

@@ -57,7 +57,8 @@ export const unfinishedMeasurements: Rule = {
       const all = pending + sum(samples.map(({ count }) => count)) / summaries.length;
       // By Little's law, the mean number in progress is the rate of measurements times their mean duration.
       const usual = (all * mean * summaries.length) / wholes.length / seconds || 0;
-      const [excess, fraction] = [state === "unstable" ? pending : pending - 2 * usual - 1, pending / all];
+      const excess = state === "unstable" ? pending : pending - 2 * usual - 1;
+      const fraction = pending / all;
       const message = `${percent(fraction)} of the measurements of the ${title} never finished, and its mean leaves them out`;
       return isIncomplete(excess / all, { statistic: "mean" }) && { metrics: [name], fraction, message };
     }),

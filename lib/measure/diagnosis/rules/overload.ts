@@ -73,7 +73,8 @@ export const collapse: Rule = {
   regimes: STREAMS,
   check(e) {
     const silent = e.summaries.filter(({ halves }) => halves === null);
-    const [{ length: some }, { length: all }] = [silent, e.summaries];
+    const { length: some } = silent;
+    const { length: all } = e.summaries;
     if (some % all === 0 || !silent.every(({ load }) => Number(load?.resources[0]?.utilization) >= BUSY))
       return null;
     const [busiest] = measuredResources({ ...e, summaries: silent }, e);
@@ -152,7 +153,8 @@ export const growthOverSchedule: Rule = {
   ...UNSTABLE,
   regimes: ["changing"],
   check(e) {
-    const [{ latency }, periods] = [e, periodsOf(e)];
+    const { latency } = e;
+    const periods = periodsOf(e);
     const swing = periods % 2 ? latency.swing / periods : 0;
     const least = Math.max(swing, OVERLOAD * criticalRise(e));
     return (

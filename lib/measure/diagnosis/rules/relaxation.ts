@@ -42,7 +42,9 @@ export const coldQueue: Rule = {
   effect: "lengthen",
   check: (e) =>
     queuesIn(e).map((queue) => {
-      const [{ from, seconds, rate }, time, negligible] = [e, relaxationOf(queue), NEGLIGIBLE * e.precision];
+      const { from, seconds, rate } = e;
+      const time = relaxationOf(queue);
+      const negligible = NEGLIGIBLE * e.precision;
       const bias =
         (queue.wait * time * (Math.exp(-from / time) - Math.exp(-(from + seconds) / time))) / (2 * seconds);
       if (

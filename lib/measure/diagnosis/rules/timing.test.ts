@@ -9,7 +9,8 @@ import { RECOVERY, runs, SCHEDULED, withFaults } from "../runs.fixture.ts";
 import type { Runs } from "../state.ts";
 import * as timing from "./timing.ts";
 
-const [earlyFaults, lateFaults] = [findings(timing.earlyFault), findings(timing.lateFault)];
+const earlyFaults = findings(timing.earlyFault);
+const lateFaults = findings(timing.lateFault);
 const staysFaulty = (given: Runs): boolean => evidenceOf(given).regime === "degraded";
 
 const crash = (at: number) => fault.crash({ node: 1, at });

@@ -134,7 +134,8 @@ function outcomes(
   for (let i = 0; i < cells; i++) {
     const after = i === cells - 1 ? 0 : term.timers.survival(low + (i + 1) * step) ** eligible;
     const place = Math.min(knots - 1, Math.max(0, ((i + 0.5) / cells) * knots - 0.5));
-    const [left, rest] = [Math.floor(place), place - Math.floor(place)];
+    const left = Math.floor(place);
+    const rest = place - Math.floor(place);
     const win = (1 - rest) * wins[left] + rest * wins[Math.min(knots - 1, left + 1)];
     share.won[i] = (before - after) * win;
     share.lost[i] = (before - after) * (1 - win);
@@ -254,7 +255,8 @@ export function electionDuration(election: Election, splits: readonly [number, n
     return Math.min(1, Math.max(0, sum));
   };
   const quantile = (p: number): number => {
-    let [from, to] = [0, (won.length + 1) * step + votes[votes.length - 1].time];
+    let from = 0;
+    let to = (won.length + 1) * step + votes[votes.length - 1].time;
     for (let i = 0; i < 60; i++) {
       const middle = (from + to) / 2;
       if (cdf(middle) < p) from = middle;

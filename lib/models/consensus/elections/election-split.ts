@@ -64,7 +64,8 @@ function excessOver(delay: Distribution): (y: number) => number {
   const { nodes, weights } = gaussLegendre(12);
   const delays: number[] = [];
   // Prefix sums of the weights and of weight × delay.
-  const [mass, moment] = [[0], [0]];
+  const mass = [0];
+  const moment = [0];
   for (let i = 1; i < levels.length; i++) {
     const width = levels[i] - levels[i - 1];
     for (let k = 0; k < nodes.length; k++) {
@@ -75,7 +76,8 @@ function excessOver(delay: Distribution): (y: number) => number {
     }
   }
   return (y) => {
-    let [below, above] = [0, delays.length];
+    let below = 0;
+    let above = delays.length;
     while (below < above) {
       const middle = (below + above) >> 1;
       if (delays[middle] < y) below = middle + 1;
@@ -92,7 +94,8 @@ function excessOver(delay: Distribution): (y: number) => number {
  * F(t).
  */
 export function timersFromHeartbeat(range: number, heartbeat: Distribution): Timers {
-  const [first, last] = [heartbeat.minimum, lastHeartbeat(range, heartbeat)];
+  const first = heartbeat.minimum;
+  const last = lastHeartbeat(range, heartbeat);
   if (last - first <= 1e-12 * range) {
     const same = timersTogether(range);
     const shift = heartbeat.mean;
@@ -122,7 +125,8 @@ const NEGLIGIBLE = 1e-20;
 /** Returns a time by which the first of `several` timers has expired, except with negligible probability. */
 export function firstTimeoutBound({ low, high, survival }: Timers, several: number): number {
   if (several === 1) return high;
-  let [before, after] = [low, high];
+  let before = low;
+  let after = high;
   for (let i = 0; i < 50; i++) {
     const middle = (before + after) / 2;
     if (survival(middle) ** several > NEGLIGIBLE) before = middle;

@@ -201,7 +201,9 @@ slow("electionTime equals Ongaro's formula for fixed latency and simultaneous ti
 
 test("a candidate's disk write delays its requests and causes more split votes", () => {
   const group = { nodes: 5, available: 4, timeoutMin: 1, timeoutMax: 2, timers: "together" } as const;
-  const [latency, askWrite, voteWrite] = [0.03, 0.05, 0.02];
+  const latency = 0.03;
+  const askWrite = 0.05;
+  const voteWrite = 0.02;
   const { splitVote: p, expectedTerms } = splitVote({
     nodes: 5,
     available: 4,
@@ -241,7 +243,11 @@ test("electionTime matches AvailSim's means and tails over a WAN (Ongaro 2014, c
 });
 
 slow("electionTimeLaw matches the quantiles of simulated elections", () => {
-  const [nodes, available, least, range, beat] = [5, 4, 0.15, 0.05, 0.075];
+  const nodes = 5;
+  const available = 4;
+  const least = 0.15;
+  const range = 0.05;
+  const beat = 0.075;
   const latency = uniform(0.004, 0.012);
   const inputs = {
     nodes,

@@ -230,7 +230,8 @@ export function mixDelays(a: Atoms, b: Atoms, p: number): Atoms {
   if (p <= 0) return a;
   if (p >= 1) return b;
   const builder = new AtomsBuilder(false);
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   while (i < a.values.length || j < b.values.length) {
     const first = j === b.values.length || (i < a.values.length && a.values[i] <= b.values[j]);
     if (first) builder.take(a, i, a.weights[i++] * (1 - p));
@@ -368,7 +369,8 @@ export function withoutGaps(delay: Atoms): Atoms {
  * call stopped, so it must be called with nondecreasing probabilities.
  */
 function quantileCursor({ values, weights }: Atoms): (level: number) => number {
-  let [at, below] = [0, 0];
+  let at = 0;
+  let below = 0;
   return (level) => {
     while (at < values.length - 1 && below + weights[at] < level) below += weights[at++];
     return values[at];
@@ -377,7 +379,8 @@ function quantileCursor({ values, weights }: Atoms): (level: number) => number {
 
 /** Shifts each quantile of `delay` by the difference between the same quantiles of `to` and `from`. */
 export function shiftLevels(delay: Atoms, from: Atoms, to: Atoms): Atoms {
-  const [before, after] = [quantileCursor(from), quantileCursor(to)];
+  const before = quantileCursor(from);
+  const after = quantileCursor(to);
   let below = 0;
   const moved = Array.from(delay.values, (value, i) => {
     const level = below + delay.weights[i] / 2;

@@ -67,11 +67,13 @@ export function waitInStep(out: Atoms, { left }: DiskState, write: number): Atom
     // in (end − write, end], waits until `end`.
     let end = left + out.values[first];
     end -= write * Math.floor((end - out.values[0]) / write);
-    let [weight, trips] = [0, 0];
+    let weight = 0;
+    let trips = 0;
     for (let i = 0; i < out.values.length; i++) {
       if (out.values[i] > end) {
         if (weight > 0) list.push({ value: end, weight: weight * out.weights[first], trip: trips / weight });
-        [weight, trips] = [0, 0];
+        weight = 0;
+        trips = 0;
         end += write * Math.ceil((out.values[i] - end) / write);
       }
       weight += out.weights[i];

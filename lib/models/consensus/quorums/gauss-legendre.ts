@@ -22,7 +22,8 @@ export function gaussLegendre(n: number): Rule {
     let x = Math.cos((Math.PI * (i + 0.75)) / (n + 0.5));
     let slope = 1;
     for (let round = 0; round < 50; round++) {
-      let [before, value] = [1, x];
+      let before = 1;
+      let value = x;
       for (let k = 2; k <= n; k++)
         [before, value] = [value, ((2 * k - 1) * x * value - (k - 1) * before) / k];
       slope = n === 1 ? 1 : (n * (before - x * value)) / (1 - x * x);

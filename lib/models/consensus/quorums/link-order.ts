@@ -65,7 +65,9 @@ export function overtaken(delay: Atoms, rate: number): Atoms {
   const count = values.length;
   if (count === 1 || rate === 0) return delay;
   const result = new Float64Array(count);
-  let [below, area, left] = [0, 0, 1];
+  let below = 0;
+  let area = 0;
+  let left = 1;
   for (let i = 0; i < count; i++) {
     below += weights[i];
     // Evaluate the probability at the delay midway between this atom and the next.
@@ -81,7 +83,9 @@ export function overtaken(delay: Atoms, rate: number): Atoms {
 
 /** Returns the probability that a message on an in-order link is not blocked, for Poisson send times. */
 export function notHeldBack({ values, weights }: Atoms, rate: number): number {
-  let [sum, above, excess] = [0, 0, 0];
+  let sum = 0;
+  let above = 0;
+  let excess = 0;
   for (let i = values.length - 1; i >= 0; i--) {
     sum += weights[i] * Math.exp(-rate * excess);
     above += weights[i];

@@ -21,7 +21,10 @@ slow("in-order links in both directions match a message-by-message simulation", 
     [3000, 0.01],
   ]) {
     const leg = lognormal({ mean: 0.01, scv });
-    let [sent, arrived, back, sum] = [0, 0, 0, 0];
+    let sent = 0;
+    let arrived = 0;
+    let back = 0;
+    let sum = 0;
     const messages = 200_000;
     for (let i = 0; i < messages; i++) {
       sent -= Math.log(1 - draw.uniform()) / rate;

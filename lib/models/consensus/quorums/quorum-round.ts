@@ -151,7 +151,8 @@ type AtDisk = (out: Atoms) => Atoms;
  * write, return as one burst.
  */
 function voteDelay(link: Link, ordered: boolean, rate: number, batch: number, atDisk: AtDisk): Atoms {
-  const [out, back] = [cutDelay(link.out, "propagation"), cutDelay(link.back, "propagation")];
+  const out = cutDelay(link.out, "propagation");
+  const back = cutDelay(link.back, "propagation");
   if (!ordered) return addDelays(atDisk(out), back);
   const alone = Math.min(notHeldBack(out, rate), 1 / batch);
   return addDelays(atDisk(inOrder(out, rate)), inOrder(back, rate, alone));

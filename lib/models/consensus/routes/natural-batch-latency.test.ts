@@ -32,7 +32,8 @@ test("at an idle leader, a request waits for its batch only as long as it takes 
 
 test("a request that joins a batch finds one that stays open for longer than the mean", () => {
   // At ρ = 1/2, m/2 = exp(−0.39347(m − 1)) gives m = 1.5873, and X = (m − 1)/λ. Times are in ms.
-  const [batch, open] = [1.5873, 1.1746];
+  const batch = 1.5873;
+  const open = 1.1746;
   // A batch's other m − 1 requests see X + ρS/(1 − ρ²) = X + 2/3.
   const seen = open + ((batch - 1) / batch) * (2 / 3);
   // The first request waits X until the batch closes. Then come the arrivals since it opened, and a joiner's own S.

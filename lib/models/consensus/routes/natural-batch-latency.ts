@@ -58,12 +58,14 @@ function workOf(cluster: Cluster, { leader, commitMessages }: Own, batch: number
   const { costs, rate, clients, delays } = cluster;
   const followers = allBut(leader, delays.length);
   const links: Links = followers.map((node) => ({ out: delays[leader][node], back: delays[node][leader] }));
-  const [direct, remote] = [shareAt(cluster, leader), remoteShareOf(clients)];
+  const direct = shareAt(cluster, leader);
+  const remote = remoteShareOf(clients);
   const bytes = bytesOf({ operations: batch }, costs);
   const fromClient = receiveTime(remote * requestBytes(costs), costs) + (costs.requestMore ?? 0);
   const request = direct * fromClient + (1 - direct) * receiveTime(requestBytes(costs), costs);
   const reply = direct * replyTime(costs) + (1 - direct) * sendTime(replyBytes(costs), costs);
-  const [append, vote] = [sendTime(bytes, costs), receiveTime(costs.headerBytes, costs)];
+  const append = sendTime(bytes, costs);
+  const vote = receiveTime(costs.headerBytes, costs);
   const store = receiveTime(bytes, costs) + sendTime(costs.headerBytes, costs);
   const relay =
     fromClient +
@@ -159,7 +161,8 @@ function solve(stated: Cluster, own: Own): Terms {
   const cluster = withFastCore(stated, cores);
   const fast = onOneCore(cluster, own);
   const { request, reply, append, vote, store, relay } = workOf(cluster, own, fast.batch);
-  const [rest, copies] = [cores - 1, (own.quorum || majority(cluster.delays.length)) - 1];
+  const rest = cores - 1;
+  const copies = (own.quorum || majority(cluster.delays.length)) - 1;
   return {
     ...fast,
     forwarding: fast.forwarding + rest * (1 - shareAt(cluster, leader)) * relay,

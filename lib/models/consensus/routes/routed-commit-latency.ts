@@ -49,7 +49,8 @@ import type { ModelDisk } from "../group-commit.ts";
 
 const WHERE = "routedCommitLatency";
 /** Limits on the entries and bytes that a thrifty leader defers. */
-const [MAX_DEFERRED, MAX_DEFERRED_BYTES] = [64, 16_384];
+const MAX_DEFERRED = 64;
+const MAX_DEFERRED_BYTES = 16_384;
 /** Above this CPU utilization, most requests would find a queue and form batches. */
 const BATCHING_UTILIZATION = 0.5;
 const READ_PATHS = ["log", "lease", "readIndex"] as const;
@@ -118,7 +119,8 @@ function untilDurable(disk: ModelDisk | null, rate: number): number {
   const fsync = disk?.fsync.mean ?? 0;
   const arrivals = rate * fsync;
   if (arrivals === 0) return 0;
-  const [busy, hasNext] = [arrivals / (arrivals + Math.exp(-arrivals)), 1 + Math.expm1(-arrivals) / arrivals];
+  const busy = arrivals / (arrivals + Math.exp(-arrivals));
+  const hasNext = 1 + Math.expm1(-arrivals) / arrivals;
   return busy * fsync * ((1 + (disk?.fsync.scv ?? 0)) / 2 + hasNext);
 }
 

@@ -119,7 +119,9 @@ export class EPaxosPairs {
     const others = this.others[leader];
     // If the leader already knows of the other command, every reply includes that dependency.
     const known = after + delays[other][leader] < 0;
-    let [waits, alike, first] = [false, true, known];
+    let waits = false;
+    let alike = true;
+    let first = known;
     for (let k = 0; k < others.length; k++) {
       const replica = others[k];
       const heard =

@@ -42,7 +42,8 @@ test("with three replicas and a named quorum, commands are always fast but wait 
   // leader, so it depends on commands with s up to d. It learns of their commit at s + 3d, which is s + d
   // after its own commit, for s from −d to d. Replica 1 uses the reply of replica 2, which is equally far
   // from both, so there s ranges only from −d to 0.
-  const [delay, rate] = [0.05, 0.02];
+  const delay = 0.05;
+  const rate = 0.02;
   const given = {
     oneWay: equal(3, delay),
     clients: beside(0, 1),
@@ -65,7 +66,8 @@ test("with five replicas, a command is slow if its two peers disagree about the 
   // not. Replica 0 then needs a second round of 2d, by which time it knows of the other commit. Replica 2
   // contacts 3 and 4, which always agree. It depends on commands that 0 received up to d earlier, which are
   // slow and become known 5d after their request.
-  const [delay, rate] = [0.05, 0.02];
+  const delay = 0.05;
+  const rate = 0.02;
   const fastVotes = "named" as const;
   const given = { oneWay: equal(5, delay), clients: beside(0, 2), arrivalRate: 2 * rate, fastVotes };
   const { commitLatency, fastPathShare } = models.epaxosWanCommit(given);
@@ -78,7 +80,8 @@ test("with five replicas, a command is slow if its two peers disagree about the 
 
 test("a third command counts only if it adds more delay than the pair alone", () => {
   // The same setup, at 0.2 commands per one-way delay. Count the commands that push the latency past 2d + x.
-  const [delay, rate] = [0.05, 4];
+  const delay = 0.05;
+  const rate = 4;
   const late = (from: number, to: number): number => rate * Math.max(0, to - from);
   const ofZero = (x: number): number => late(x - delay, 0) + (x < 2 * delay ? late(0, delay) : 0);
   // Replica 2 also depends on commands that 0 received up to 3d earlier, if one of its own (λd of them) made
@@ -86,7 +89,8 @@ test("a third command counts only if it adds more delay than the pair alone", ()
   const ofTwo = (x: number): number =>
     late(Math.max(-delay, x - 3 * delay), 0) + rate * delay * late(x - 3 * delay, -delay);
   const lateness = (of: (x: number) => number): number => {
-    const [looks, end] = [30_000, 3 * delay];
+    const looks = 30_000;
+    const end = 3 * delay;
     let sum = 0;
     for (let i = 0; i < looks; i++) sum += (-Math.expm1(-of(((i + 0.5) * end) / looks)) * end) / looks;
     return sum;
@@ -104,7 +108,8 @@ slow("replicaLatency matches a direct sum over second and third commands", () =>
   const meeting = { share: 1, chance: 1, next: 0.6 };
   const { law } = replicaLatency(pairs, 3, rates, [meeting]);
   // Compute the definition directly, on an independent grid.
-  const [step, end] = [1e-3, 0.75];
+  const step = 1e-3;
+  const end = 0.75;
   const moments = Array.from({ length: Math.round((2 * end) / step) }, (_, i) => -end + (i + 0.31) * step);
   const slowBy = (leader: number): { committed: number; count: number }[] => {
     const counts: Record<string, number> = {};

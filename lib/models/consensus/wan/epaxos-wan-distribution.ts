@@ -107,7 +107,8 @@ export function replicaLatency(
   conflictClasses: readonly ConflictClass[],
 ): ReplicaLatency {
   const { byOther, byThird, slow } = latenessOf(pairs, leader, rates);
-  const [values, weights]: [number[], number[]] = [[], []];
+  const values: number[] = [];
+  const weights: number[] = [];
   let before = 0;
   for (let x = 0; x <= STEPS; x++) {
     let below = 1;

@@ -30,7 +30,8 @@ test("with two infrequent proposers, half of the proposals within one delay caus
   // The other's proposal at time u has an earlier slot half of the time. Its outcome is known at u + 3d,
   // which is u + d after 2d. The mean is 2d + ∫ (λ/2)(u + d) du from −d to d = 2d + λd², up to terms of order
   // λ²d³.
-  const [delay, rate] = [0.05, 0.02];
+  const delay = 0.05;
+  const rate = 0.02;
   const given = { oneWay: equal(3, delay), clients: beside(0, 1), arrivalRate: 2 * rate };
   close(
     models.menciusWanCommit(given).commitLatency,

@@ -262,7 +262,8 @@ export class MenciusWan {
     const rate = this.rates[server] + this.rates[other];
     return Array.from({ length: AGES }, (_, i) => {
       const older = 1 - (i + 0.5) / AGES;
-      let [low, high] = [0, this.skipDelay];
+      let low = 0;
+      let high = this.skipDelay;
       for (let halving = 0; halving < BISECTION_STEPS; halving++) {
         const age = (low + high) / 2;
         if (Math.exp(-rate * age) * (1 - age / this.skipDelay) > older) low = age;

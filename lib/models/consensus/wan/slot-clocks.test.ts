@@ -41,7 +41,8 @@ test("with one frequent proposer, each other clock lags by its delay from that p
 
 /** Samples one Poisson process and returns its counts at two times. */
 function drawn(random: RandomStream, rate: number, first: number, second: number): [number, number] {
-  let [a, b] = [0, 0];
+  let a = 0;
+  let b = 0;
   for (let time = random.exponential() / rate; time < Math.max(first, second); ) {
     if (time < first) a++;
     if (time < second) b++;
@@ -64,7 +65,8 @@ slow("the probability of a lower clock matches simulated proposals", () => {
   ] as const) {
     let lower = 0;
     for (let i = 0; i < draws; i++) {
-      let [its, theirs] = [0, 0];
+      let its = 0;
+      let theirs = 0;
       for (const [k, rate] of rates.entries()) {
         const there = Math.max(0, ago + later - DELAYS[k][server]);
         const here = Math.max(0, ago - DELAYS[k][than]);

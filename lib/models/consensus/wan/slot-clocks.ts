@@ -160,12 +160,16 @@ export class SlotClocks {
     );
     const theirs = this.known(near, than, 0, range);
     const its = this.known(near, server, later, range);
-    let [lower, equal] = [0, 0];
+    let lower = 0;
+    let equal = 0;
     for (let i = 0; i < range[1] - range[0]; i++) {
       // Proposers are independent, so multiply their probabilities. Each of the two servers has a count of
       // the proposals that it has received from a given proposer. These two counts are correlated, because
       // they count the same proposals up to different times.
-      let [both, less, more, neither] = [1, 1, 1, 1];
+      let both = 1;
+      let less = 1;
+      let more = 1;
+      let neither = 1;
       for (const [k, a] of theirs.entries()) {
         const b = its[k];
         const [long, short] = a.mean > b.mean ? [a, b] : [b, a];

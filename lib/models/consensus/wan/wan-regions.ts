@@ -23,7 +23,8 @@ export function sharesOf(where: string, nodes: number, places: readonly ClientPl
 
 /** Mixes the per-node latency distributions, weighted by each node's fraction of requests. */
 export function distributionOverRegions(shares: readonly number[], lawOf: (node: number) => Atoms): Atoms {
-  let [law, counted]: [Atoms | null, number] = [null, 0];
+  let law: Atoms | null = null;
+  let counted: number = 0;
   for (const [node, share] of shares.entries()) {
     if (share === 0) continue;
     counted += share;

@@ -84,7 +84,9 @@ slow("a node that recovers before it is declared dead triggers no re-replication
 slow(
   "a pipelined write takes one transfer plus one packet per extra replica; a read takes one transfer",
   () => {
-    const [nodes, rtt, bandwidth] = [8, 0.0005, 1e9];
+    const nodes = 8;
+    const rtt = 0.0005;
+    const bandwidth = 1e9;
     const network = networks.lan({ nodes, rtt, bandwidth });
     const transfer = (8 * (64e6 + 64 * 64)) / bandwidth;
     for (const copies of [2, 3, 5]) {

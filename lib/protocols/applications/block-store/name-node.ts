@@ -20,7 +20,9 @@ const NO_NODE = 0;
 const RANDOM_PICKS = 8;
 
 /** The administrative states of a data node: in service, decommissioning, and decommissioned. */
-const [IN_SERVICE, LEAVING, GONE] = [0, 1, 2] as const;
+const IN_SERVICE = 0;
+const LEAVING = 1;
+const GONE = 2;
 /**
  * A write is abandoned if it makes no progress for this many times the client's timeout (the `patience`
  * setting).
@@ -374,7 +376,8 @@ export class NameNode {
   private keepWritesAlive(node: NodeId, context: BlockContext): void {
     for (const [key, { chain, attempt }] of this.writing) {
       if (!chain.includes(node)) continue;
-      const [id, client] = [Math.floor(key / context.nodes), key % context.nodes];
+      const id = Math.floor(key / context.nodes);
+      const client = key % context.nodes;
       context.send(client, { kind: "progress", flow: { purpose: "write", id, attempt, client } });
     }
   }

@@ -96,7 +96,8 @@ test("a lost worker's tasks are rerun, and its outputs are recomputed if a later
   assert.ok(Math.abs(run(4, 1, given).jobTime - 30) < 0.1);
   // A crash in the first stage reruns one attempt. A crash in the second must recompute the lost output
   // first.
-  const [early, late] = [lost(5), lost(15)];
+  const early = lost(5);
+  const late = lost(15);
   assert.ok(Math.abs(early.jobTime - 36) < 0.1, `${early.jobTime}`);
   assert.ok(Math.abs(late.jobTime - 46) < 0.1, `${late.jobTime}`);
   assert.deepEqual([early.own.remadePerTask, late.own.remadePerTask], [0, 1 / 9]);

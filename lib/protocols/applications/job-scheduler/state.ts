@@ -77,7 +77,8 @@ export class Stage {
   }
 
   addTime(seconds: number): void {
-    let [low, high] = [0, this.times.length];
+    let low = 0;
+    let high = this.times.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (this.times[middle] < seconds) low = middle + 1;

@@ -367,7 +367,8 @@ function serveConsumer(partition: number, { stored, lead, high }: Replica, ctx: 
   if (lead === null || lead.consumer < 0) return;
   const from = Math.max(lead.wanted, stored.log.first);
   if (from >= high) return;
-  let [end, bytes] = [from, 0];
+  let end = from;
+  let bytes = 0;
   while (end < high) {
     bytes += stored.at(end).batch.bytes;
     if (bytes > ctx.settings.fetchBytes && end > from) break;

@@ -88,12 +88,14 @@ export function onPolled(
   const wasIdle = node.queue.length === 0;
   reader.isBuffering = true;
   reader.position = from + entries.length;
-  let [first, records] = [0, 0];
+  let first = 0;
+  let records = 0;
   for (const [index, { batch }] of entries.entries()) {
     const more = batch.operations.length * recordsPerRequest;
     if (index > first && records + more > pollRecords) {
       node.queue.push({ reader, end: from + index, entries: entries.slice(first, index), left: [] });
-      [first, records] = [index, 0];
+      first = index;
+      records = 0;
     }
     records += more;
   }

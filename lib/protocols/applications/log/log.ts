@@ -231,7 +231,8 @@ function derive(settings: Settings, { nodes }: SystemFacts): Settings {
  * producer and each consumer get their own node after the brokers.
  */
 function defaultLayout(given: Readonly<Record<string, unknown>>): UsualSettings {
-  const [brokers, consumers] = [Number(given["brokers"]) || 3, Number(given["consumers"] ?? 1) || 0];
+  const brokers = Number(given["brokers"]) || 3;
+  const consumers = Number(given["consumers"] ?? 1) || 0;
   if ((given["zones"] ?? "none") === "none" && Math.max(brokers, consumers) <= 5)
     return { nodes: 5, clients: `node ${Math.min(3, (Number(given["nodes"]) || 5) - 1)}` };
   const placed = [...String(given["place"]).matchAll(/=\s*(\d+)/g)].reduce(

@@ -110,7 +110,8 @@ function release({ requests }: LogNode, { request }: Unacknowledged): void {
 
 /** Builds a batch of at most `most` bytes from the outbox. It always takes at least one operation. */
 function nextBatch(node: LogNode, { operations }: Outbox, most: number): Batch {
-  let [bytes, count] = [0, 0];
+  let bytes = 0;
+  let count = 0;
   while (count < operations.length && (count === 0 || bytes + operations[count].bytes <= most))
     bytes += operations[count++].bytes;
   return { id: operations[0].id, operations: operations.slice(0, count), bytes, producer: node.id };

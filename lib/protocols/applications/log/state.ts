@@ -356,9 +356,13 @@ export function oracleOf({ oracle }: Ctx): Oracle {
 export function controllerOf(ctx: Ctx): NodeId {
   const oracle = oracleOf(ctx);
   const reach = oracle.reach();
-  let [host, most] = [ctx.settings.brokers - 1, 0];
+  let host = ctx.settings.brokers - 1;
+  let most = 0;
   for (let id = host; id >= 0; id--)
-    if (reach[id] > most && oracle.status(id) === "running") [host, most] = [id, reach[id]];
+    if (reach[id] > most && oracle.status(id) === "running") {
+      host = id;
+      most = reach[id];
+    }
   return host;
 }
 

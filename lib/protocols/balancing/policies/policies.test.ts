@@ -84,7 +84,8 @@ test("two choices with replacement picks the most loaded server with probability
 test("round robin is exactly even, and weighted round robin stays within one turn of the speed ratio", () => {
   assert.deepEqual(counts(knowing(6, { policy: "round-robin" }), 600), [100, 100, 100, 100, 100, 100]);
   const know = knowing(3, { policy: "weighted-round-robin", fastServers: 1, fastSpeed: 3 });
-  let [fast, all] = [0, 0];
+  let fast = 0;
+  let all = 0;
   counts(know, 5000, (server) => {
     all++;
     if (server === 0) fast++;
@@ -173,7 +174,8 @@ test("requests sent since the last load report count only with countOwn", () => 
 
 test("Fifo behaves like a plain array under random operations", () => {
   const random = randomStreams(2).stream("test");
-  const [queue, plain]: [Fifo<number>, number[]] = [new Fifo(), []];
+  const queue: Fifo<number> = new Fifo();
+  const plain: number[] = [];
   for (let i = 0; i < 20_000; i++) {
     if (plain.length === 0 || random.uniform() < 0.52) {
       const end = i % 7 === 0 ? "unshift" : "push";

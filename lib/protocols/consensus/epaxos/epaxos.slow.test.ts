@@ -296,7 +296,8 @@ test("the invariant compares recently written keys, regardless of the total numb
     }
     return node;
   };
-  const [a, b] = [replica(0), replica(1)];
+  const a = replica(0);
+  const b = replica(1);
   assert.ok(sameValues(a, b) && sameValues(b, a));
   for (const key of [3, 50, 99, 3]) {
     const written = a.store.get(key) as KeyState;

@@ -73,7 +73,9 @@ test("the same holds for commands with several keys", () => checkOrders(drawBatc
 
 function checkOrders(drawCommand: typeof drawOperation): void {
   const draw = new RandomStream(1, 2, 3, 4);
-  let [waited, mutual, freed] = [0, 0, 0];
+  let waited = 0;
+  let mutual = 0;
+  let freed = 0;
   for (let seed = 0; seed < 400; seed++) {
     draw.restart(seed);
     const node = newNode(REPLICAS, REPLICAS + 1); // A fourth replica, which leads none of the commands.
@@ -135,7 +137,8 @@ function checkOrders(drawCommand: typeof drawOperation): void {
         // number.
         if (!after[b].has(a)) continue;
         assert.ok(after[a].has(b), `seed ${seed}: ${nameOf(b)} before ${nameOf(a)}`);
-        const [[ra, ia], [rb, ib]] = [nameOf(a), nameOf(b)];
+        const [ra, ia] = nameOf(a);
+        const [rb, ib] = nameOf(b);
         assert.ok((seqs[a] - seqs[b] || ra - rb || ia - ib) > 0, `seed ${seed}: ${nameOf(b)}, ${nameOf(a)}`);
         mutual++;
       }

@@ -227,7 +227,8 @@ function enter(found: Search, instance: Instance, list: readonly Instance[] | nu
  * Returns the position in `list` of the last instance whose index is at most `index`, or -1 if there is none.
  */
 function lastUpTo(list: readonly Instance[], index: number): number {
-  let [low, high] = [0, list.length];
+  let low = 0;
+  let high = list.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (list[middle].index <= index) low = middle + 1;

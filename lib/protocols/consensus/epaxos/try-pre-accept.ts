@@ -188,7 +188,8 @@ function interferingIn(
   command: Operation | null,
   r: NodeId,
 ): { last: number; gone: number } {
-  let [last, gone] = [-1, -1];
+  let last = -1;
+  let gone = -1;
   for (const access of keyAccesses(command)) {
     const known = node.conflicts.get(access.key);
     if (known === undefined) continue;

@@ -208,7 +208,9 @@ test("the fast quorum defaults to ceil(3n/4), and quorums that do not intersect 
 test("a fast commit is counted once, even if more votes arrive before the coordinator has the value", () => {
   // Only the link from the proposer to the coordinator is slow, so seven of nine votes arrive long before the
   // value.
-  const [near0, proposer, others] = ["coordinator", "proposer", "others"];
+  const near0 = "coordinator";
+  const proposer = "proposer";
+  const others = "others";
   const network = networks.fromMatrix({
     sites: [near0, proposer, others],
     rtt: [

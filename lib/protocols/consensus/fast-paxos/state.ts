@@ -162,9 +162,13 @@ export interface OwnProposal {
  * Bit flags for `FastPaxosNode.happened`, which records notable events. The protocol's coverage conditions
  * (`sometimes`) read them.
  */
-export const [CHOSE_FAST, COLLIDED, RETRIED, TOOK_OVER, FILLED_GAP, CAUGHT_UP, REPEATED] = [
-  1, 2, 4, 8, 16, 32, 64,
-];
+export const CHOSE_FAST = 1;
+export const COLLIDED = 2;
+export const RETRIED = 4;
+export const TOOK_OVER = 8;
+export const FILLED_GAP = 16;
+export const CAUGHT_UP = 32;
+export const REPEATED = 64;
 
 export interface FastPaxosNode {
   readonly id: NodeId;

@@ -208,8 +208,14 @@ export interface Configuration {
  * Bit flags for `MultiPaxosNode.happened`, which records notable events. The protocol's coverage conditions
  * (`sometimes`) read these flags to confirm that tests reach each event.
  */
-export const [TOOK_OVER, FILLED_GAP, ADOPTED, CAUGHT_UP, REPEATED, RESENT, SNAPSHOT_INSTALLED, RECONFIGURED] =
-  [1, 2, 4, 8, 16, 32, 64, 128];
+export const TOOK_OVER = 1;
+export const FILLED_GAP = 2;
+export const ADOPTED = 4;
+export const CAUGHT_UP = 8;
+export const REPEATED = 16;
+export const RESENT = 32;
+export const SNAPSHOT_INSTALLED = 64;
+export const RECONFIGURED = 128;
 
 export interface MultiPaxosNode {
   readonly id: NodeId;

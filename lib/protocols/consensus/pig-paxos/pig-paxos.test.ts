@@ -128,7 +128,8 @@ test("with relaySlack, a relay replies without its slowest member and sends that
     const taken = history.slice(20).map((row) => row.completed - row.invoked);
     return { median: quantile(taken, 0.5), votes: messages.byKind.votes / history.length };
   };
-  const [all, some] = [latency(0), latency(1)];
+  const all = latency(0);
+  const some = latency(1);
   assert.ok(some.median < ms(5) && all.median > ms(30), `${some.median} s, ${all.median} s`);
   assert.ok(Math.abs(all.votes - 1) < 0.1 && Math.abs(some.votes - 2) < 0.1, `${some.votes}, ${all.votes}`);
 });

@@ -66,7 +66,9 @@ export interface PigPaxosNode extends MultiPaxosNode {
  * Bit flags for `PigPaxosNode.relayHappened`, which records notable events. The protocol's coverage
  * conditions (`sometimes`) read these flags to confirm that tests reach each event.
  */
-export const [WHOLE_GROUP, TIMED_OUT, LATE_VOTE] = [1, 2, 4];
+export const WHOLE_GROUP = 1;
+export const TIMED_OUT = 2;
+export const LATE_VOTE = 4;
 
 /**
  * Splits a leader's followers into groups of consecutive IDs and nearly equal size. With leader 0, seven

@@ -246,7 +246,8 @@ slow("a restarted follower catches up under load and returns to pipelined replic
   };
   // An operation takes four messages, or two during the sixth of the run when the node is down. Staying in
   // probing mode would average 2.4.
-  const [before, after] = [messages([]), messages([away])];
+  const before = messages([]);
+  const after = messages([away]);
   assert.ok(before > 3.98, `${before}`);
   assert.ok(after > before - 2 / 6 - 0.05, `${after}`);
 });

@@ -18,7 +18,8 @@ test("with ticks, about 10% of failovers need a second term, as in etcd; with co
     const system = raft({ network, ...etcd, tick });
     return elections({ system, elections: 1000, seed: 3 }).terms().mean - 1;
   };
-  const [ticks, time] = [again(0.1), again(0)];
+  const ticks = again(0.1);
+  const time = again(0);
   assert.ok(ticks > 0.07 && ticks < 0.16, `${ticks}`);
   assert.ok(time < 0.02, `${time}`);
 });

@@ -130,7 +130,8 @@ test("zab: failover starts immediately if the leader is killed, and after a time
   };
   // Establishing a new leader takes a few one-way delays. The last ping arrived between 0 and 1 s before the
   // crash.
-  const [killed, silent] = [outage(true), outage(false)];
+  const killed = outage(true);
+  const silent = outage(false);
   assert.ok(killed > 0.5 && killed < 0.55, `${killed} s`);
   assert.ok(silent > 9.5 && silent < 10.55, `${silent} s`);
 });

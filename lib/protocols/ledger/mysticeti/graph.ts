@@ -333,7 +333,8 @@ export class Graph {
    */
   private decide(number: number): Decision {
     const { leaders, rules } = this.group;
-    const [round, index] = [Math.floor(number / leaders), number % leaders];
+    const round = Math.floor(number / leaders);
+    const index = number % leaders;
     const slot = this.round(round)?.slots[index];
     if (slot === undefined || slot.decision !== undefined) return slot?.decision;
     let anchor: Decision = null;
@@ -390,7 +391,9 @@ export class Graph {
   /** Returns an independent copy. */
   copy(): Graph {
     const copy = new Graph(this.group);
-    [copy.floor, copy.top, copy.next] = [this.floor, this.top, this.next];
+    copy.floor = this.floor;
+    copy.top = this.top;
+    copy.next = this.next;
     copy.rounds = this.rounds.map(({ blocks, refs, isOrdered, present, authors, slots }) => ({
       blocks: blocks.slice(),
       refs: refs.slice(),

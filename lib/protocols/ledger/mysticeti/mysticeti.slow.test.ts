@@ -46,7 +46,8 @@ test("nodes wait for an unresponsive leader in each of its rounds, but not for a
     const faults = [fault.crash({ node: 1, at: 0, killed })];
     return runOf(build({ network: lan, faults, leaders: 1, leaderTimeout: 1, ...FREE }), [0, 2, 3], 3000);
   };
-  const [silent, killed] = [withDead(false), withDead(true)];
+  const silent = withDead(false);
+  const killed = withDead(true);
   for (const { own } of [silent, killed]) assert.ok(Math.abs(own["skippedLeaderShare"] - 1 / 4) < 0.02);
   // Four rounds take 1.15 s, of which 1 s is the timeout. A transaction waits half of that on average, plus
   // two or three rounds.

@@ -102,7 +102,8 @@ function propose(node: Replica, context: Ctx): void {
   chargeSignatures(context, 1);
   const record: MysticetiRecord = { adopted: node.adopted, blocks: node.unsaved, own: block };
   context.persist(record);
-  [node.adopted, node.unsaved] = [null, []];
+  node.adopted = null;
+  node.unsaved = [];
   if (context.lies) equivocate(graph, block, context);
   else {
     context.broadcast({ kind: "block", block });
@@ -206,7 +207,8 @@ function installSnapshot(node: Replica, snapshot: Snapshot, context: Ctx): void 
   const known = [...node.graph.after(0), ...[...node.waiting.values()].flatMap((blocks) => [...blocks])];
   node.graph = snapshot.graph.copy();
   node.ledger.adopt(snapshot.machine, context);
-  [node.adopted, node.unsaved] = [snapshot, []];
+  node.adopted = snapshot;
+  node.unsaved = [];
   node.waiting.clear();
   accept(node, known, context.self, context);
 }

@@ -280,7 +280,9 @@ export const headerOn = (
  * Field sizes in bytes, as the authors' implementation serializes them (`primary/src/messages.rs`, with keys
  * as text). The sizes determine which messages share a packet.
  */
-const [KEY, SIGNATURE, COUNT] = [52, 64, 8];
+const KEY = 52;
+const SIGNATURE = 64;
+const COUNT = 8;
 const VOTE = KEY + SIGNATURE;
 const headerBytes = ({ batches, parents }: Header): number =>
   VOTE + DIGEST_BYTES + 3 * COUNT + 4 + (DIGEST_BYTES + 4) * batches.length + DIGEST_BYTES * parents;

@@ -105,9 +105,12 @@ test("GHOST can choose a shorter chain than the longest one", () => {
     tree.add(block);
     return block;
   };
-  const [secret, bushy] = [add(GENESIS), add(GENESIS)];
+  const secret = add(GENESIS);
+  const bushy = add(GENESIS);
   const longest = add(add(secret));
-  const [first] = [add(bushy), add(bushy), add(bushy)];
+  const first = add(bushy);
+  add(bushy);
+  add(bushy);
   assert.deepEqual([tree.weight(secret), tree.weight(bushy)], [3, 4]);
   assert.equal(longest.height, 3);
   assert.equal(tree.heaviestTip(GENESIS), first);

@@ -31,9 +31,11 @@ import {
  * `INVENTORY_BYTES` is the size of a block announcement or request, which consists of a message header, a
  * count, and one hash. `HEADER_BYTES` is the size of a block header.
  */
-const [INVENTORY_BYTES, HEADER_BYTES] = [61, 80];
+const INVENTORY_BYTES = 61;
+const HEADER_BYTES = 80;
 /** Sizes in bytes of a transaction and of its ID in a compact block (Gervais et al., bitcoin-node.cc). */
-const [TRANSACTION_BYTES, SHORT_ID_BYTES] = [522.4, 2];
+const TRANSACTION_BYTES = 522.4;
+const SHORT_ID_BYTES = 2;
 
 /** Chooses the peers that a node opens connections to. */
 function drawPeers(context: ChainContext): number[] {

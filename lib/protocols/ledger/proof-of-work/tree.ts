@@ -28,11 +28,18 @@ export interface Fork {
 }
 
 export function forkOf(one: Block, other: Block): Fork {
-  let [a, b] = [one, other];
-  let [rootA, rootB]: [Block | null, Block | null] = [null, null];
+  let a = one;
+  let b = other;
+  let rootA: Block | null = null;
+  let rootB: Block | null = null;
   while (a !== b)
-    if (a.height >= b.height) [rootA, a] = [a, a.parent as Block];
-    else [rootB, b] = [b, b.parent as Block];
+    if (a.height >= b.height) {
+      rootA = a;
+      a = a.parent as Block;
+    } else {
+      rootB = b;
+      b = b.parent as Block;
+    }
   return { common: a, roots: [rootA, rootB] };
 }
 

@@ -13,7 +13,9 @@ import { protocolNamed } from "../../index.ts";
 
 type Given = Omit<Parameters<typeof lockService>[0], "network">;
 
-const [ONE_WAY, HOLD, DELAY] = [ms(1), ms(50), ms(20)];
+const ONE_WAY = ms(1);
+const HOLD = ms(50);
+const DELAY = ms(20);
 
 /** Runs one visit per second from a single client, on the last node before the resource. */
 function run(given: Given, nodes = 6, options: Partial<SimulateOptions> = {}): RunResult {

@@ -17,7 +17,8 @@ import { ALGORITHMS, type Settings } from "./state.ts";
 
 type Algorithm = Settings["algorithm"];
 
-const [ONE_WAY, HOLD] = [ms(1), ms(5)];
+const ONE_WAY = ms(1);
+const HOLD = ms(5);
 const everybody = (nodes: number) => Array.from({ length: nodes }, (_, node) => `node ${node}`);
 
 function run(

@@ -13,7 +13,9 @@ import { redlockMutants } from "./redlock.mutants.ts";
 
 type Given = Partial<Parameters<typeof redlock>[0]>;
 
-const [ONE_WAY, HOLD, DELAY] = [ms(1), ms(50), ms(20)];
+const ONE_WAY = ms(1);
+const HOLD = ms(50);
+const DELAY = ms(20);
 
 test("a visit takes three round trips plus the work, and the expected number of messages", () => {
   const network = networks.lan({ nodes: 8, oneWay: ONE_WAY });

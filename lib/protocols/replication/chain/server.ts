@@ -244,7 +244,8 @@ export function installSnapshot(
 
 /** Syncs with each successor that has stopped making progress or whose state is unknown. */
 export function checkProgress(node: ChainNode, ctx: Ctx): void {
-  const [backlog, interval] = [ctx.backlog(), ctx.settings.heartbeatInterval];
+  const backlog = ctx.backlog();
+  const interval = ctx.settings.heartbeatInterval;
   for (const copy of node.copies.values()) {
     copy.missing = UNSET;
     if (copy.next === NO_NODE) continue;

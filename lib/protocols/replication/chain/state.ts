@@ -244,7 +244,8 @@ export function positionIn(
   { members, joining }: Chain,
   self: NodeId,
 ): Pick<Copy, "previous" | "next" | "isTail"> {
-  const [at, last] = [members.indexOf(self), members.length - 1];
+  const at = members.indexOf(self);
+  const last = members.length - 1;
   if (at < 0) return { previous: members[last], next: NO_NODE, isTail: false };
   return { previous: members[at - 1] ?? NO_NODE, next: members[at + 1] ?? joining, isTail: at === last };
 }
@@ -351,7 +352,8 @@ export function busiestServer(
   onlyTails: boolean,
 ): number {
   const rate = rates.reduce((sum, one) => sum + one, 0) / Math.min(chains, servers, keys);
-  const [updates, queries] = [(1 - reads) * rate, onlyTails || replicas === 1 ? reads * rate : 0];
+  const updates = (1 - reads) * rate;
+  const queries = onlyTails || replicas === 1 ? reads * rate : 0;
   if (replicas === 1) return updates * updateTime + queries * queryTime;
   return Math.max(updates * updateTime, updates * applyTime + queries * queryTime);
 }

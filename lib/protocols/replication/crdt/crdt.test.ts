@@ -71,7 +71,8 @@ test("a concurrent add beats a remove in an OR-set; the later one wins in an LWW
   });
   const members = (type: TypeName): unknown => {
     const both = after(initialState(type), tag(0, 1, 1, true));
-    const [added, removed] = [after(both, tag(0, 2, 2, true)), after(both, tag(1, 1, 3, false))];
+    const added = after(both, tag(0, 2, 2, true));
+    const removed = after(both, tag(1, 1, 3, false));
     return dataTypes[type].read(merged(added, removed, crdtRules));
   };
   assert.deepEqual([members("OR-set"), members("LWW-set")], [[7], []]);
@@ -118,7 +119,8 @@ test("deltas use much less bandwidth than full states when there are many keys",
     const { own } = counted(given, 200);
     return own.gossipTraffic;
   };
-  const [states, deltas] = [bytesOf({}), bytesOf({ deltas: true })];
+  const states = bytesOf({});
+  const deltas = bytesOf({ deltas: true });
   assert.ok(deltas < states / 3, `${deltas} and ${states} bit/s`);
 });
 

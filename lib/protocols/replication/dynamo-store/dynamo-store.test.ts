@@ -72,7 +72,8 @@ slow(
       const load = workload.poisson(200, { clients: "node 0", keys: 1, timeout: 0.3 });
       return run({ sloppy: false, faults }, load, operations).messages.sent;
     };
-    const [short, long] = [sentIn(2, 400), sentIn(8, 1600)];
+    const short = sentIn(2, 400);
+    const long = sentIn(8, 1600);
     assert.ok(long < 6 * short, `${long} after ${short}`);
   },
 );
@@ -99,7 +100,8 @@ const parted = (given: Given) =>
   );
 
 test("a sloppy quorum serves both sides of a partition and hands off hints afterward; a strict one does not", () => {
-  const [sloppy, strict] = [parted({}), parted({ sloppy: false })];
+  const sloppy = parted({});
+  const strict = parted({ sloppy: false });
   const answered = ({ history }: typeof sloppy): number =>
     history.filter(({ outcome }) => outcome === "ok").length / history.length;
   assert.equal(answered(sloppy), 1);
@@ -113,7 +115,8 @@ test("a sloppy quorum serves both sides of a partition and hands off hints after
 
 slow("siblings lose no updates, while last-writer-wins loses one in three", () => {
   const load = workload.poisson(100, { reads: 0.5, keys: 10, clients: ["node 0", "node 4"] });
-  const [kept, last] = [run({}, load, 8000), run({ conflicts: "last writer wins" }, load, 8000)];
+  const kept = run({}, load, 8000);
+  const last = run({ conflicts: "last writer wins" }, load, 8000);
   assert.equal(kept.own.lostUpdates, 0);
   assert.ok(kept.own.siblingsPerRead > 1.3, `${kept.own.siblingsPerRead}`);
   assert.ok(last.own.siblingsPerRead <= 1);
@@ -124,11 +127,14 @@ slow("siblings lose no updates, while last-writer-wins loses one in three", () =
 
 test("a version supersedes those that its writer had seen, and becomes a sibling of the rest", () => {
   const version = (origin: number, number: number): Version => ({ origin, number, value: number, bytes: 8 });
-  const [a, b, c] = [version(1, 10), version(2, 11), version(3, 12)];
+  const a = version(1, 10);
+  const b = version(2, 11);
+  const c = version(3, 12);
   const cell = (versions: Version[], seen: number[], lastWins = false): Siblings =>
     siblings(0, versions, { seen, lastWins });
   const of = (one: Siblings, other: Siblings) => (joined(one, other) as Siblings).versions;
-  const [first, second] = [cell([a], [1, 10]), cell([b], [2, 11])];
+  const first = cell([a], [1, 10]);
+  const second = cell([b], [2, 11]);
   assert.deepEqual(of(first, second), [a, b]);
   assert.deepEqual(of(second, first), [a, b]);
   const after = cell([c], [1, 10, 3, 12]);
@@ -146,8 +152,10 @@ test("merging random cells in either order leaves exactly the versions that no w
   const join = (given: readonly (Siblings | undefined)[]) =>
     given.reduce((one, other) => (other === undefined ? one : (joined(other, one) as Siblings)), undefined);
   for (let round = 0; round < 200; round++) {
-    const [all, replaced] = [[] as Version[], new Set<Version>()];
-    const [cells, own] = [[] as Siblings[], new Map<number, Siblings>()];
+    const all = [] as Version[];
+    const replaced = new Set<Version>();
+    const cells = [] as Siblings[];
+    const own = new Map<number, Siblings>();
     for (let number = 1; number <= 12; number++) {
       // Each writer knows its own last cell and one random other. It supersedes the versions of one random
       // origin.

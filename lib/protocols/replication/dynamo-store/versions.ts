@@ -87,7 +87,8 @@ export function siblings(
     const { number, value, bytes } = versions[0];
     return { key, versions, seen, lastWins, version: number, value, bytes: bytes + overhead };
   }
-  let [version, bytes] = [0, overhead];
+  let version = 0;
+  let bytes = overhead;
   for (const sibling of versions) {
     version += sibling.number;
     bytes += sibling.bytes;
@@ -100,7 +101,8 @@ export function siblings(
  * thousands of siblings.
  */
 export function isAmong(versions: readonly Version[], version: Version): boolean {
-  let [from, to] = [0, versions.length];
+  let from = 0;
+  let to = versions.length;
   while (from < to) {
     const middle = (from + to) >> 1;
     if (versions[middle].number < version.number) from = middle + 1;
@@ -128,8 +130,9 @@ export function missingFrom(others: readonly Version[], versions: readonly Versi
 /** Returns the versions that neither cell has superseded, sorted by number and without duplicates. */
 function concurrent(a: Siblings, b: Siblings): readonly Version[] {
   const left: Version[] = [];
-  for (let [i, j] = [0, 0]; i < a.versions.length || j < b.versions.length; ) {
-    const [ours, theirs] = [a.versions[i], b.versions[j]];
+  for (let i = 0, j = 0; i < a.versions.length || j < b.versions.length; ) {
+    const ours = a.versions[i];
+    const theirs = b.versions[j];
     if (ours === theirs) {
       left.push(ours);
       i++;

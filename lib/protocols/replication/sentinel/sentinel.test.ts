@@ -29,7 +29,8 @@ function outages(killed: boolean, runs: number): number[] {
 slow(
   "failover takes downAfter plus six ticks for a killed primary, plus the wait for a ping for a silent one",
   () => {
-    const [killed, silent] = [outages(true, 24), outages(false, 24)];
+    const killed = outages(true, 24);
+    const silent = outages(false, 24);
     // A tick takes 1/19 s to 1/10 s. Two of the six ticks are partial: the one that notices the crash, and the
     // first after downAfter.
     for (const seconds of killed)

@@ -98,7 +98,8 @@ function store(disk: Durable, record: SentinelRecord): void {
 /** Checks that two servers with the same history and offset have the same values. */
 function isSameCopy(a: ServerNode, b: ServerNode): boolean {
   if (a.history < 0 || a.history !== b.history || a.offset !== b.offset) return true;
-  const [values, others] = [a.machine.values.entries(), b.machine.values.entries()];
+  const values = a.machine.values.entries();
+  const others = b.machine.values.entries();
   return (
     values.length === others.length &&
     values.every(([key, value], i) => key === others[i][0] && value === others[i][1])

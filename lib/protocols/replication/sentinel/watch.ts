@@ -12,13 +12,17 @@ import type { Ctx, Durable, MonitoredServer, Opinion, SentinelMessage, WatcherNo
  * Three intervals, in seconds. `PING` is the maximum time between pings, `DOWN_QUERY_INTERVAL` is the time
  * between is-master-down queries, and `HELLO` is the time between hello messages.
  */
-const [PING, DOWN_QUERY_INTERVAL, HELLO] = [1, 1, 2];
+const PING = 1;
+const DOWN_QUERY_INTERVAL = 1;
+const HELLO = 2;
 /** Seconds between INFO requests, normally and during a failover. */
-const [INFO, INFO_IN_FAILOVER] = [10, 1];
+const INFO = 10;
+const INFO_IN_FAILOVER = 1;
 /** Seconds for which a reply from a replica or another sentinel remains valid. */
 const REPLY_VALIDITY = 5;
 /** The election timeout, and the maximum random delay that desynchronizes sentinels, both in seconds. */
-const [ELECTION, DESYNC] = [10, 1];
+const ELECTION = 10;
+const DESYNC = 1;
 /** Seconds for which a server may report an unexpected role before a sentinel reconfigures it. */
 const WRONG_ROLE_GRACE = 4 * HELLO;
 

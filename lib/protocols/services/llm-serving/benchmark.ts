@@ -40,12 +40,16 @@ function arrivalsOf({ requests, rate }: BenchmarkLoad): number[] {
 /** @param delay seconds from sending a request until the scheduler has it */
 export function replayBenchmark(settings: LlmSettings, load: BenchmarkLoad, delay: number): BenchmarkTimes {
   const { requests } = load;
-  const [prompt, answer] = [Math.max(1, Math.round(load.prompt)), Math.round(load.answer)];
+  const prompt = Math.max(1, Math.round(load.prompt));
+  const answer = Math.round(load.answer);
   const arrivals = arrivalsOf(load);
   /** The times at which a client became free, in order. */
   const free = new Array<number>(Math.min(load.clients ?? requests, requests)).fill(0);
   const sent: number[] = [];
-  let [now, stepEnd, firstTokens, betweenTokens] = [0, Number.POSITIVE_INFINITY, 0, 0];
+  let now = 0;
+  let stepEnd = Number.POSITIVE_INFINITY;
+  let firstTokens = 0;
+  let betweenTokens = 0;
   const server = new LlmServer();
   const context: ServerContext = {
     settings,

@@ -23,7 +23,8 @@ export function gpuDemand(settings: LlmSettings, { rate }: OfferedLoad): Demand[
     requests.length === 0
       ? meanOf(settings[part])
       : requests.reduce((sum, row) => sum + row[part], 0) / requests.length;
-  const [prompt, answer] = [tokens("prompt"), tokens("answer")];
+  const prompt = tokens("prompt");
+  const answer = tokens("answer");
   if (settings.prefixTokens + prompt + answer > MAX_LENGTH_FRACTION * memory) return [];
   const prefill = questions > 0 && prefixCaching ? 0 : Math.max(0, prompt - 1) * promptToken;
   const seconds = prefill + answer * (request + base / mostRunning);

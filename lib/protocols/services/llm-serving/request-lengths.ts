@@ -6,14 +6,38 @@ import type { LlmSettings } from "./llm-serving.ts";
 /** Column names in the traces of Azure, BurstGPT, Mooncake, Vidur, and vLLM, and in API usage logs. */
 export const TRACE_COLUMNS: Readonly<Record<"prompt" | "answer", readonly string[]>> = {
   prompt: [
-    ...["input_tokens", "input_length", "input_len", "input_lens", "input", "isl", "num_input_tokens"],
-    ...["prompt_tokens", "prompt_length", "prompt_len", "num_prompt_tokens"],
-    ...["context_tokens", "request_tokens", "prefill_tokens", "num_prefill_tokens"],
+    "input_tokens",
+    "input_length",
+    "input_len",
+    "input_lens",
+    "input",
+    "isl",
+    "num_input_tokens",
+    "prompt_tokens",
+    "prompt_length",
+    "prompt_len",
+    "num_prompt_tokens",
+    "context_tokens",
+    "request_tokens",
+    "prefill_tokens",
+    "num_prefill_tokens",
   ],
   answer: [
-    ...["output_tokens", "output_length", "output_len", "output_lens", "output", "osl", "num_output_tokens"],
-    ...["answer_tokens", "completion_tokens", "completion_length", "response_length"],
-    ...["generated_tokens", "response_tokens", "decode_tokens", "num_decode_tokens"],
+    "output_tokens",
+    "output_length",
+    "output_len",
+    "output_lens",
+    "output",
+    "osl",
+    "num_output_tokens",
+    "answer_tokens",
+    "completion_tokens",
+    "completion_length",
+    "response_length",
+    "generated_tokens",
+    "response_tokens",
+    "decode_tokens",
+    "num_decode_tokens",
   ],
 };
 
@@ -39,7 +63,8 @@ const STEPS = 1000;
 /** Returns the fraction of randomly drawn requests that exceed the KV cache and are therefore truncated. */
 export function truncatedFraction(settings: LlmSettings): number {
   if (settings.requests.length > 0) return 0;
-  const [prompt, answer] = [distributionFrom(settings.prompt), distributionFrom(settings.answer)];
+  const prompt = distributionFrom(settings.prompt);
+  const answer = distributionFrom(settings.answer);
   const free = settings.memory - sharedTokens(settings);
   if (prompt.quantile(1 - 0.1 / STEPS) + answer.quantile(1 - 0.1 / STEPS) <= free) return 0;
   let sum = 0;

@@ -26,7 +26,10 @@ const saturate = (prompt: number, answer: number, prefixCaching = true): Served 
 function serve(requests: readonly Lengths[], given: Partial<LlmSettings>): Served {
   const { settings } = systemBuilder(llmServing)({ network: networks.lan({ nodes: 2, rtt: 0 }), ...given });
   const server = new LlmServer();
-  let [now, step, done, peak] = [0, 0, 0, 0];
+  let now = 0;
+  let step = 0;
+  let done = 0;
+  let peak = 0;
   const context = {
     settings,
     localTime: () => now,

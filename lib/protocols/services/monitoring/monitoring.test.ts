@@ -16,7 +16,8 @@ import { monitoring } from "./monitoring.ts";
 
 const build = systemBuilder(monitoring);
 type Given = Omit<Parameters<typeof build>[0], "network">;
-const [HOUR, RTT] = [3600, 0.001];
+const HOUR = 3600;
+const RTT = 0.001;
 
 /** Runs a simulation and adds the alert delays to its result. */
 function run(

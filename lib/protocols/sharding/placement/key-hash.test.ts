@@ -19,7 +19,11 @@ function sanityBuffer(): Uint8Array {
 
 /** An independent BigInt implementation of xxHash32, written from the specification. */
 function reference(bytes: Uint8Array, seed: number): number {
-  const [p1, p2, p3, p4, p5] = [0x9e3779b1n, 0x85ebca77n, 0xc2b2ae3dn, 0x27d4eb2fn, 0x165667b1n];
+  const p1 = 0x9e3779b1n;
+  const p2 = 0x85ebca77n;
+  const p3 = 0xc2b2ae3dn;
+  const p4 = 0x27d4eb2fn;
+  const p5 = 0x165667b1n;
   const word = (x: bigint): bigint => x & 0xffffffffn;
   const turn = (x: bigint, by: bigint): bigint => word((x << by) | (x >> (32n - by)));
   const read = (at: number): bigint =>

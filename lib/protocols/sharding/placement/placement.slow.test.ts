@@ -32,7 +32,8 @@ function countsOf(placement: Placement, held: Int32Array): number[] {
  * `changed` node.
  */
 function moves(before: Int32Array, after: Int32Array, changed: NodeId): { share: number; stray: number } {
-  let [moved, stray] = [0, 0];
+  let moved = 0;
+  let stray = 0;
   for (let key = 0; key < KEYS; key++) {
     if (before[key] === after[key]) continue;
     moved++;
@@ -124,7 +125,8 @@ const LEAST_ERROR = 0.003 * COARSER;
 for (const { name, build, builds, spread: own, moved, stray } of CASES) {
   test(`${name}: balance and key movement match theory when going from 4 to 5 nodes and back`, () => {
     const sums = [new Float64Array(4), new Float64Array(5)];
-    let [share, theory] = [0, 0];
+    let share = 0;
+    let theory = 0;
     for (let seed = 0; seed < builds; seed++) {
       const four = build(nodesUpTo(4), seed);
       const five = four.with(99);
@@ -182,7 +184,8 @@ test("removing a middle node moves only its keys, and spreads them evenly over t
     const five = build(nodesUpTo(5), 0);
     const gone = five.nodes[1];
     const four = five.without(gone);
-    const [before, after] = [owners(five), owners(four)];
+    const before = owners(five);
+    const after = owners(four);
     const down = moves(before, after, gone);
     within(down.share, 1 / 5, TOLERANCE + 5 * stray, `${name}: moved`);
     assert.ok(down.stray <= stray * KEYS, `${name}: ${down.stray} strays`);
@@ -201,7 +204,8 @@ test("removing a middle node moves only its keys, and spreads them evenly over t
 });
 
 test("modulo moves too many keys, and a ring without virtual nodes is unbalanced", () => {
-  const [four, five] = [nodesUpTo(4), nodesUpTo(5)];
+  const four = nodesUpTo(4);
+  const five = nodesUpTo(5);
   const mod = moves(
     owners(placements.modulo({ nodes: four })),
     owners(placements.modulo({ nodes: five })),
@@ -228,7 +232,9 @@ test("ring: the relative standard deviation of shares is √((n − 1)/(kn + 1))
 });
 
 test("ring: every key belongs to the first point clockwise, as found by a linear scan", () => {
-  const [n, points, seed] = [7, 13, 5];
+  const n = 7;
+  const points = 13;
+  const seed = 5;
   const ring = placements.ring({ nodes: nodesUpTo(n), points, seed });
   const all = ring.nodes
     .flatMap((node) => Array.from({ length: points }, (_, i) => ({ node, at: hashNode(node, i, seed) })))
@@ -306,7 +312,9 @@ test("jump: matches published test vectors and a BigInt implementation", () => {
   assert.equal((key * 2862933555777941757n + 1n) & 0xffffffffn, 0n);
   for (let i = 0; i < 3000; i++, key = generated(key)) {
     const buckets = i === 0 ? 2 ** 30 : 1 + (i % 2000);
-    let [k, b, j] = [key, -1, 0];
+    let k = key;
+    let b = -1;
+    let j = 0;
     while (j < buckets) {
       b = j;
       k = (k * 2862933555777941757n + 1n) & 0xffffffffffffffffn;
@@ -326,7 +334,8 @@ test("maglev: entry counts differ by at most one, and disruption matches §5.3 o
       .maglev({ nodes: nodesUpTo(n), size })
       .shares()
       .map((share) => Math.round(share * size));
-    const [least, most] = [Math.min(...entries), Math.max(...entries)];
+    const least = Math.min(...entries);
+    const most = Math.max(...entries);
     assert.equal(least, Math.floor(size / n));
     assert.ok(most === least + 1, `${least} … ${most}`);
   }

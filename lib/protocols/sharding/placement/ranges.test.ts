@@ -36,7 +36,8 @@ test("any sequence of splits, merges, moves, and membership changes keeps one ow
         const held = byWalking(map);
         held.forEach((owner, key) => {
           assert.equal(map.owner(key), owner);
-          const [old, now] = [before.map.ranges[before.map.rangeOf(key)], map.ranges[map.rangeOf(key)]];
+          const old = before.map.ranges[before.map.rangeOf(key)];
+          const now = map.ranges[map.rangeOf(key)];
           if (old.owner !== owner) assert.ok(now.epoch > old.epoch, "a change of owner must raise the epoch");
         });
         if (what === "split" || what === "merge") assert.deepEqual(held, before.held);

@@ -81,7 +81,8 @@ export class RangeMap implements Placement {
    */
   merge(at: number): RangeMap {
     const i = this.rangeOf(at);
-    const [left, right] = [this.ranges[i], this.ranges[i + 1]];
+    const left = this.ranges[i];
+    const right = this.ranges[i + 1];
     if (right === undefined || right.owner !== left.owner)
       throw new DomainError(
         `ranges: merge needs a next range with the same owner, ${left.owner}, got ${right === undefined ? "none" : right.owner}`,

@@ -45,7 +45,9 @@ const sumOf = (hits: Hits): number => hits.reduce((sum, [, count]) => sum + coun
 /** Finds the split point that divides the requests most evenly. */
 function bestSplit(hits: Hits, first: number): Pick<PieceLoad, "count" | "left" | "middle"> {
   const count = sumOf(hits);
-  let [left, middle, sum] = [0, first, 0];
+  let left = 0;
+  let middle = first;
+  let sum = 0;
   for (const [position, hit] of hits) {
     if (position > first && Math.abs(2 * sum - count) < Math.abs(2 * left - count)) {
       left = sum;
@@ -79,7 +81,8 @@ export function planMove(
   }));
   const mean = totals.reduce((sum, { load }) => sum + load, 0) / totals.length;
   const byLoad = totals.sort((a, b) => b.load - a.load || a.node - b.node);
-  const [hot, cold] = [byLoad[0], byLoad[byLoad.length - 1]];
+  const hot = byLoad[0];
+  const cold = byLoad[byLoad.length - 1];
   if (totals.length < 2 || hot.load <= (1 + imbalance) * mean) return null;
   const gap = hot.load - cold.load;
   let best: PlannedMove | null = null;

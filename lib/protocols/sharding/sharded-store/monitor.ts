@@ -81,7 +81,8 @@ export class MonitorNode {
     const wanted = new ShardMap(this.layout.pieces(servers));
     let first = 0;
     while (first < this.layout.positions) {
-      const [has, want] = [this.map.at(first), wanted.at(first)];
+      const has = this.map.at(first);
+      const want = wanted.at(first);
       const end = Math.min(has.end, want.end);
       if (has.owner !== want.owner) this.order(first, end, want.owner, context);
       first = end;

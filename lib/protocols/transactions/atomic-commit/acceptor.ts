@@ -77,10 +77,8 @@ export function recordVote(
  * Empty collections that all transactions share in ballot 0. That ballot has no phase 1, and no participant
  * has inquired about its outcome yet.
  */
-const [NO_PROMISES, NO_INQUIRERS]: [BallotTally["promises"], BallotTally["inquirers"]] = [
-  new Map(),
-  new Set(),
-];
+const NO_PROMISES: BallotTally["promises"] = new Map();
+const NO_INQUIRERS: BallotTally["inquirers"] = new Set();
 
 export function phase2b(node: CommitNode, m: MessageOf<"phase2b">, from: NodeId, ctx: Ctx): void {
   const { transaction, ballot, commits } = m;

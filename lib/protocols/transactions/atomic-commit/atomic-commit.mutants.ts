@@ -34,7 +34,8 @@ const lazy = (one: Parameters<CommitRules["isForced"]>[1]): Partial<CommitRules>
   isForced: (variant, what) => what !== one && commitRules.isForced(variant, what),
 });
 
-const [SOME_NO, SOME_READ] = [{ noVotes: 0.3 }, { readOnly: 0.5 }] as const;
+const SOME_NO = { noVotes: 0.3 } as const;
+const SOME_READ = { readOnly: 0.5 } as const;
 /** Settings for Paxos Commit. On five nodes, these settings give two participants and three acceptors. */
 const ACCEPTORS = { variant: "paxos", toleratedFaults: 1 } as const;
 

@@ -31,7 +31,8 @@ export function askState(
   if (doubt === undefined && !isSettled(node, transaction)) settleAlone(node, transaction, false, ctx);
   const settled: ParticipantState = node.log.committed.has(transaction) ? "committed" : "aborted";
   ctx.barrier();
-  const [state, recovered] = [doubt?.status ?? settled, doubt?.recovered ?? false];
+  const state = doubt?.status ?? settled;
+  const recovered = doubt?.recovered ?? false;
   ctx.send(from, { kind: "state", transaction, state, recovered });
 }
 

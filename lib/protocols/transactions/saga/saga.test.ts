@@ -42,7 +42,9 @@ const timesOf = ({ history }: RunResult, outcome: string): number[] =>
   ].sort((a, b) => a - b);
 
 test("each step and each compensation takes a round trip, its work time, and a disk write", () => {
-  const [step, undo, write] = [10 + 20 + 1, 10 + 30 + 1, 1];
+  const step = 10 + 20 + 1;
+  const undo = 10 + 30 + 1;
+  const write = 1;
   assert.deepEqual(timesOf(run(0), "ok"), [3 * step + 2 * write]);
   const some = run(0.4);
   assert.deepEqual(timesOf(some, "ok"), [3 * step + 2 * write]);

@@ -28,14 +28,17 @@ import {
  * decision. If a participant must read its vote from the log before logging the decision, that read also uses
  * the decision's ID.
  */
-const [PREPARE, DECIDE, STEPS] = [0, 1, 2];
+const PREPARE = 0;
+const DECIDE = 1;
+const STEPS = 2;
 /** Number of registers. Transaction IDs map to registers modulo this number. */
 const REGISTERS = 1 << 10;
 /**
  * The values that a participant reports to the checker for its vote. `YES` means that the participant voted
  * yes, and `LOST` means that the participant's log has no record of that vote.
  */
-const [YES, LOST] = [1, 0];
+const YES = 1;
+const LOST = 0;
 
 /** The template for log entries that no client has requested. */
 const NO_CLIENT: Operation = { id: 0, kind: "write", key: 0, bytes: 0, client: 0, handle: -1 };
@@ -49,7 +52,8 @@ function submitToLog(
   ctx: Ctx,
   of?: Operation,
 ): void {
-  const [id, key] = [transaction * STEPS + step, transaction % REGISTERS];
+  const id = transaction * STEPS + step;
+  const key = transaction % REGISTERS;
   parts[0].request({ ...(of ?? NO_CLIENT), kind, id, key }, ctx);
 }
 
@@ -135,7 +139,8 @@ export function askVote(
   from: NodeId,
   ctx: Ctx,
 ): void {
-  const [transaction, participant] = [operation.id, node.parts[0].group];
+  const transaction = operation.id;
+  const participant = node.parts[0].group;
   if (isBySite(ctx.settings)) node.coordinators.set(transaction, from);
   if (votesNo(node, transaction, ctx))
     ctx.send(from, { kind: "castVote", transaction, participant, commits: false });

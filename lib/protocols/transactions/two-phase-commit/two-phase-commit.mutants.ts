@@ -31,7 +31,8 @@ function mutant(
 function inLog(id: string, bug: string): Mutant {
   const found = raftMutants.find(({ name }) => name === bug) as Mutant;
   const protocol = erased(twoPhaseCommitOver([found.protocol]));
-  const [name, settings] = [`log-${bug}`, { ...found.settings, replicas: 3 }];
+  const name = `log-${bug}`;
+  const settings = { ...found.settings, replicas: 3 };
   return { id, name, source: found.source, kind: "safety", nodes: 7, settings, protocol };
 }
 

@@ -45,7 +45,8 @@ import {
 
 function boot(ctx: Ctx, disk: Decisions | null, parts: readonly Part[]): TwoPhaseNode {
   const { settings, nodes } = ctx;
-  const [isLast, bySite] = [parts.length === 0, isBySite(settings)];
+  const isLast = parts.length === 0;
+  const bySite = isBySite(settings);
   const coordinates = isLast || bySite;
   const node: TwoPhaseNode = {
     parts,

@@ -46,7 +46,8 @@ export class MeasuredParts {
       const [from, to] = [part, part + 1].map((edge) =>
         Math.round(((batch * PARTS + edge) * used) / (batches * PARTS)),
       );
-      const [count, size] = [sum(this.counts.subarray(from, to)), firstOf(to) - firstOf(from)];
+      const count = sum(this.counts.subarray(from, to));
+      const size = firstOf(to) - firstOf(from);
       const latency = count === 0 ? 0 : sum(this.seconds.subarray(from, to)) / count;
       return { latency, lost: size === 0 ? 0 : 1 - count / size };
     });

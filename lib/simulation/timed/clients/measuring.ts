@@ -170,8 +170,10 @@ export abstract class Measuring {
       return;
     }
     if (Number.isNaN(this.measuredFrom)) this.beginMeasuring(time);
-    if (this.samplesTaken === this.sampledAt.length && this.measuredLeft > 0 && this.isStarved(time))
-      [this.hasGivenUp, this.measuredLeft] = [true, 0];
+    if (this.samplesTaken === this.sampledAt.length && this.measuredLeft > 0 && this.isStarved(time)) {
+      this.hasGivenUp = true;
+      this.measuredLeft = 0;
+    }
     while (this.nextSampleId() === id) this.takeSample(time, id);
     this.nextMilestone = this.nextSampleId();
     if (this.samplesTaken === this.sampledAt.length) this.planStarvationCheck(id);
@@ -205,7 +207,8 @@ export abstract class Measuring {
   /** Starts a timed window, unless a request at the same instant has done so. */
   openWindow(time: number): void {
     if (!Number.isNaN(this.measuredFrom)) return;
-    [this.warmUp, this.nextMilestone] = [this.issued, -1];
+    this.warmUp = this.issued;
+    this.nextMilestone = -1;
     this.beginMeasuring(time);
   }
 

@@ -59,7 +59,8 @@ export class RoleSource implements OperationSource {
   private readonly roleOf: readonly Role[];
 
   constructor(roles: readonly RoleSpec[], streams: RandomStreams, wanted: number) {
-    let [firstPlace, firstUser] = [0, 0];
+    let firstPlace = 0;
+    let firstUser = 0;
     this.roles = roles.map(({ name, load }, i) => {
       // The first role uses the same random streams as a workload without roles.
       const source = new PlainSource(load, streams, wanted, i === 0 ? "" : ` of role ${i}`);

@@ -104,7 +104,8 @@ export class ClientWaits {
    * requests it loses. So a user counts even if it was served earlier in the measured window.
    */
   unserved(pending: readonly PendingRequest[], from: number, to: number): Unserved[] {
-    const [brief, overdue] = [BRIEF * (to - from), OVERDUE * this.longest];
+    const brief = BRIEF * (to - from);
+    const overdue = OVERDUE * this.longest;
     const isServed = (client: number): boolean => this.servedAt[client] >= from + brief;
     const served = new Set(this.place.filter((_, client) => isServed(client)));
     if (served.size === 0) return [];
@@ -128,7 +129,8 @@ export class ClientWaits {
   private waitsByPlace(pending: readonly PendingRequest[], to: number): Wait[][] {
     const waits = new Map<number, Wait>();
     this.failures.forEach((failures, client) => {
-      const [since, waited] = [this.failingSince[client], this.waited[client]];
+      const since = this.failingSince[client];
+      const waited = this.waited[client];
       if (failures > 0) waits.set(client, { client, since, failures, waited, fromWarmUp: 0 });
     });
     for (const { client, place, invoked, isWarmUp } of pending) {

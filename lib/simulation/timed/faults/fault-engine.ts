@@ -183,7 +183,8 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
       return;
     }
     const { ints } = this.slots;
-    const [type, to] = [ints[slot * INTS + TYPE], ints[slot * INTS + TO]];
+    const type = ints[slot * INTS + TYPE];
+    const to = ints[slot * INTS + TO];
     if (type === FAULT) {
       this.slots.release(slot);
       this.nemesis.due(to, this.now);

@@ -102,7 +102,8 @@ function* switchTimes({ when }: FaultSpec, random: RandomStream): Generator<numb
       yield* [start, Math.min(last, start + (when.lasts ?? Number.POSITIVE_INFINITY))];
     return;
   }
-  const [toBegin, toEnd] = [distributionFrom(when.mttf), distributionFrom(when.mttr)];
+  const toBegin = distributionFrom(when.mttf);
+  const toEnd = distributionFrom(when.mttr);
   for (let time = toBegin.sample(random); time < last; time += toBegin.sample(random)) {
     yield time;
     time = Math.min(last, time + toEnd.sample(random));
@@ -111,7 +112,8 @@ function* switchTimes({ when }: FaultSpec, random: RandomStream): Generator<numb
 }
 
 /** Bit flags for the directions in which a node is isolated. */
-const [IN, OUT] = [1, 2];
+const IN = 1;
+const OUT = 2;
 const DIRECTIONS = { in: IN, out: OUT, both: IN | OUT } as const;
 
 /** Schedules faults and holds their current effects. */
@@ -166,7 +168,8 @@ export class Nemesis {
         const isForeseen = spec.fault === "bandwidth" && fixed >= 0;
         const copy = (): Generator<number> =>
           switchTimes(spec, isForeseen ? streams.child(index).stream("bandwidth") : random);
-        const [times, foreseen] = [copy(), isForeseen ? copy() : null];
+        const times = copy();
+        const foreseen = isForeseen ? copy() : null;
         this.instances.push({ stated, index, fixed, times, foreseen, node: -1, active: false, span: null });
       }
     }

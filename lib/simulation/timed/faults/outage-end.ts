@@ -95,7 +95,8 @@ function outageLength(
   tolerated: number,
   { begun, changes, pending }: OutageFacts,
 ): number {
-  let [failures, change] = [0, 0];
+  let failures = 0;
+  let change = 0;
   let outage = { length: 0, failures: 0, excess: 0 };
   // This is the negative logarithm of the probability that the outage would have let so many requests pass.
   const quietAt = (index: number): number =>

@@ -103,7 +103,9 @@ slow("replicas agree once the isolated one has caught up", () => {
 });
 
 test("rebalancing time equals the data moved divided by the copy rate, within 5%", () => {
-  const [keySpace, valueBytes, copyRate] = [1000, 10_000, 2e7];
+  const keySpace = 1000;
+  const valueBytes = 10_000;
+  const copyRate = 2e7;
   const system = shardedStore({
     network,
     keySpace,

@@ -93,7 +93,8 @@ export class RecoveryTimes {
       this.notStarted.some(({ until }) => until === "someoneServed" || until === "everyoneServed")
     )
       this.requests = recordRequests(clients);
-    const [note, noteEnd] = [engine.note.bind(engine), engine.noteEnd.bind(engine)];
+    const note = engine.note.bind(engine);
+    const noteEnd = engine.noteEnd.bind(engine);
     engine.note = (spec, node) => {
       this.onFault(spec.fault, false);
       return note(spec, node);

@@ -11,7 +11,9 @@ import { slow } from "../../../slow.fixture.ts";
 import { simulateRun } from "../run.ts";
 
 const network = networks.lan({ nodes: 2, rtt: 0 });
-const [service, at, stop] = [0.01, 20, 4];
+const service = 0.01;
+const at = 20;
+const stop = 4;
 type Given = Omit<Parameters<typeof balancer>[0], "network">;
 
 /** Returns the recovery time of one server that takes 10 ms per request and is paused from 20 to 24 s. */

@@ -127,7 +127,8 @@ export class Recovery {
   }
 
   private highestBaselineSum(): number {
-    let [sum, highest] = [0, 0];
+    let sum = 0;
+    let highest = 0;
     for (let i = Math.max(0, this.count - MAX_BASELINE); i < this.count; i++) {
       sum += this.isGood(this.baseline[i % MAX_BASELINE]) ? -this.allowed : 1 - this.allowed;
       sum = Math.max(0, sum);
@@ -171,6 +172,8 @@ export class Recovery {
     // Correct for coordinated omission: a blocked closed-loop client would have sent more requests.
     this.sum += (1 - allowed) * Math.max(1, this.pace * request.latency);
     if (this.sum < Math.max(this.peak, bound)) return;
-    [this.inOutage, this.lastWasPeak, this.peak] = [true, true, this.sum];
+    this.inOutage = true;
+    this.lastWasPeak = true;
+    this.peak = this.sum;
   }
 }

@@ -18,7 +18,8 @@ class Change {
   switchesBy(time: number): number {
     const { times } = this;
     while ((times.at(-1) ?? time) <= time) times.push(this.later.next().value ?? Number.POSITIVE_INFINITY);
-    let [low, high] = [0, times.length - 1];
+    let low = 0;
+    let high = times.length - 1;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (times[middle] <= time) low = middle + 1;
@@ -72,8 +73,9 @@ export class BandwidthChanges {
 
   /** Returns the duration of a transmission that begins at `start` and would normally take `seconds`. */
   stretch(start: number, seconds: number): number {
-    for (let [time, left] = [start, seconds]; ; ) {
-      const [speed, until] = [this.speedAt(time), this.steadyUntil(time)];
+    for (let time = start, left = seconds; ; ) {
+      const speed = this.speedAt(time);
+      const until = this.steadyUntil(time);
       if (left <= speed * (until - time)) return time - start + left / speed;
       left -= speed * (until - time);
       time = until;

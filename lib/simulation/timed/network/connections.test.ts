@@ -38,7 +38,8 @@ test("a shared link divides its time equally among the connections that have dat
   const link = new SharedLink();
   const long = link.start(1, 4, 0);
   assert.equal(link.finishOf(long, 0), 4);
-  const [short, behind] = [link.start(2, 1, 1), link.start(2, 3, 1)];
+  const short = link.start(2, 1, 1);
+  const behind = link.start(2, 3, 1);
   assert.deepEqual(
     [short, long, behind].map((one) => link.finishOf(one, 1)),
     [3, 7, 8],
@@ -50,7 +51,8 @@ test("a shared link divides its time equally among the connections that have dat
 });
 
 test("on a shared link, a quorum waits for both copies of a large write instead of the first", () => {
-  const [egress, payload] = ["80 Mbit/s", 100_000];
+  const egress = "80 Mbit/s";
+  const payload = 100_000;
   assert.equal(alone({ egress }, { payload }), 20);
   assert.equal(alone({ egress, linkSharing: "fair" }, { payload }), 30);
 });

@@ -7,10 +7,12 @@ import { LinkOrder } from "./link-order.ts";
 slow("the hash table delays messages exactly as the dense table does, despite evictions", () => {
   const random = randomStreams(1).stream("test");
   const endpoints = 300;
-  const [table, hashed] = [new LinkOrder(endpoints), new LinkOrder(endpoints, 0)];
+  const table = new LinkOrder(endpoints);
+  const hashed = new LinkOrder(endpoints, 0);
   let held = 0;
   for (let now = 0; now < 200_000; now++) {
-    const [from, to] = [random.integer(endpoints), random.integer(endpoints)];
+    const from = random.integer(endpoints);
+    const to = random.integer(endpoints);
     const arrival = now + 60_000 * random.uniform() ** 8;
     const expected = table.keep(from, to, arrival);
     assert.equal(hashed.keep(from, to, arrival), expected);

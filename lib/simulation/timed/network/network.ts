@@ -359,7 +359,8 @@ export class Network {
   sentUntil(time: number, node: number, cpuFree: number, cpuBusy: number): number {
     const use = this.paths.joint.useAt(node, time);
     if (use) return use.busy;
-    const [free, busy] = [this.egressFree[node], this.egressBusy[node]];
+    const free = this.egressFree[node];
+    const busy = this.egressBusy[node];
     if (free <= time) return busy;
     const ahead = Math.max(0, Math.min(free, cpuFree) - time);
     const idle = ahead > 0 ? ahead * Math.max(0, 1 - busy / cpuBusy) : 0;

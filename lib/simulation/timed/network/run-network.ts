@@ -40,7 +40,8 @@ export function networkOf(
   streams: RandomStreams,
   options: EngineOptions,
 ): Network {
-  const [{ network }, places] = [system, clients?.places ?? []];
+  const { network } = system;
+  const places = clients?.places ?? [];
   const given: ConstructorParameters<typeof Network> = [
     network,
     places.map((place) => place.site),

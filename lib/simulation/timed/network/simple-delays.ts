@@ -5,7 +5,8 @@ import type { NetworkSpec } from "../../../core/spec/system.ts";
 
 /** Returns the constant and the mean jitter of each link. Both are NaN unless all links have that form. */
 export function simpleDelays(oneWay: NetworkSpec["oneWay"]): [Float64Array, Float64Array] {
-  const [constant, jitter] = [meanDelays(oneWay).slice(), new Float64Array(oneWay.length ** 2)];
+  const constant = meanDelays(oneWay).slice();
+  const jitter = new Float64Array(oneWay.length ** 2);
   let at = 0;
   for (const row of oneWay)
     for (const link of row) {

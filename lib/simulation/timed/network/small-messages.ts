@@ -146,8 +146,11 @@ export class SmallMessages {
     }
     if (slots.type(slot) !== MESSAGE) return;
     const at = slot * INTS;
-    const [to, from, trace] = [slots.ints[at + TO], slots.ints[at + FROM], slots.ints[at + TRACE]];
-    const [bytes, firstBit] = [slots.reals[slot * REALS + BYTES], slots.reals[slot * REALS + FIRST_BIT]];
+    const to = slots.ints[at + TO];
+    const from = slots.ints[at + FROM];
+    const trace = slots.ints[at + TRACE];
+    const bytes = slots.reals[slot * REALS + BYTES];
+    const firstBit = slots.reals[slot * REALS + FIRST_BIT];
     const moved = slots.take(MESSAGE, to, from, slots.body[slot], bytes, firstBit - seconds);
     slots.body[slot] = null;
     slots.setType(slot, DEAD);

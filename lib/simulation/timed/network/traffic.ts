@@ -45,7 +45,8 @@ export class Traffic {
    * @param pairs the number of pairs of sites to count separately, or 0
    */
   constructor(nodes: number, siteOf: Int32Array, pairs: number) {
-    [this.nodes, this.siteOf] = [nodes, siteOf];
+    this.nodes = nodes;
+    this.siteOf = siteOf;
     this.bySites = pairs === 0 ? null : new Float64Array(pairs);
     const zeros = (): Amounts<Float64Array> => amountsOf(() => new Float64Array(siteOf.length));
     this.counts = { sent: zeros(), received: zeros(), crossed: zeros() };
@@ -99,7 +100,11 @@ export class Traffic {
         ),
       );
     return {
-      ...{ seconds, requests, sent: of("sent"), received: of("received"), crossed: of("crossed") },
+      seconds,
+      requests,
+      sent: of("sent"),
+      received: of("received"),
+      crossed: of("crossed"),
       offered: amountsOf((unit) => [...this.counts.sent[unit]]),
       local: { requests: [...this.local.requests], replies: [...this.local.replies] },
     };
@@ -112,11 +117,16 @@ export function trafficBetween(before: TrafficCounts, after: TrafficCounts): Tra
     amountsOf((unit) =>
       after[direction][unit].map((value, at) => Math.max(0, value - before[direction][unit][at])),
     );
-  const [seconds, requests] = [after.seconds - before.seconds, after.requests - before.requests];
+  const seconds = after.seconds - before.seconds;
+  const requests = after.requests - before.requests;
   const local = (kind: LocalKind): number[] =>
     after.local[kind].map((all, at) => all - before.local[kind][at]);
   return {
-    ...{ seconds, requests, sent: of("sent"), received: of("received"), crossed: of("crossed") },
+    seconds,
+    requests,
+    sent: of("sent"),
+    received: of("received"),
+    crossed: of("crossed"),
     offered: of("offered"),
     local: { requests: local("requests"), replies: local("replies") },
   };

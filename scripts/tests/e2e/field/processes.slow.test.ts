@@ -77,7 +77,8 @@ test("threads give the same bytes, also for names and labels that only some runs
     study(rare)
       .sweep({ chance: [0.1, 0.5] })
       .run({ seed: 1, runs: 400, workers });
-  const [one, two] = [await run(1), await run(2)];
+  const one = await run(1);
+  const two = await run(2);
   assert.equal(JSON.stringify(one), JSON.stringify(two));
   assert.equal(one.record({ chance: 0.1 }).estimate, -0.5);
   for (const { chance, low, high } of one.by("side").records())
@@ -179,13 +180,15 @@ test("under overload, a time without a label is unknown if it stays level, and i
   const classes = simulation("classes", { rate: "120/s" }, (sim) => {
     const core = sim.resource("core", 1, { preempt: true });
     sim.arrivals(function* () {
-      const [start, priority] = [sim.now, sim.random.integer(2)];
+      const start = sim.now;
+      const priority = sim.random.integer(2);
       yield* core.use("exponential(mean=10 ms)", { priority });
       sim.record(priority === 0 ? "urgent" : "other", sim.now - start);
     });
   });
   const result = await study(classes).run(ONE_THREAD);
-  const [urgent, other] = [result.record({}, "urgent"), result.record({}, "other")];
+  const urgent = result.record({}, "urgent");
+  const other = result.record({}, "other");
   assert.deepEqual([`${urgent}`, `${other}`], ["unknown (overloaded)", "∞ (overloaded)"]);
   assert.deepEqual([urgent.isAbove("1 s"), other.isAbove("1 s")], [false, true]);
   const advised = result.rows[0].warnings.filter(({ code }) => code === "unknown-time");
@@ -230,7 +233,8 @@ test("a growing quantity is named, and leaves the others their means", async () 
 
 test("a simulation that writes to the script's variables gets a note, and one that only reads them does not", (context) => {
   const printed = context.mock.method(console, "error", () => {});
-  const [waits, sizes] = [[] as number[], weibull({ shape: 2, scale: 1 })];
+  const waits = [] as number[];
+  const sizes = weibull({ shape: 2, scale: 1 });
   simulation("reading", { machines: 3 }, (sim) =>
     sim.record("size", waits.length + sim.settings.machines * sim.draw(sizes)),
   );

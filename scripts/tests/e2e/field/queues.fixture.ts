@@ -8,7 +8,8 @@ export const pool = simulation(
   (sim) => {
     const servers = sim.resource("servers", sim.settings.servers, { limit: sim.settings.limit });
     sim.arrivals(function* () {
-      const [start, priority] = [sim.now, Number(!sim.random.bernoulli(sim.settings.urgent))];
+      const start = sim.now;
+      const priority = Number(!sim.random.bernoulli(sim.settings.urgent));
       if (yield* servers.use(sim.settings.service, { priority }))
         sim.record("response", sim.now - start, { priority });
     });

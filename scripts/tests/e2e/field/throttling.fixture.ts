@@ -7,7 +7,8 @@ const settings = { policy: ["backoff", "gradual", "proportional", "remaining"], 
 
 export const throttling = simulation("throttling", settings, (sim) => {
   const { policy } = sim.settings;
-  let [tokens, refilledAt] = [0, 0];
+  let tokens = 0;
+  let refilledAt = 0;
   function isAdmitted(): boolean {
     tokens = Math.min(QUOTA, tokens + REFILL * (sim.now - refilledAt));
     refilledAt = sim.now;

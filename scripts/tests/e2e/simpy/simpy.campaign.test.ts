@@ -21,12 +21,12 @@ function* causeOf(work: Iterable<unknown, unknown>): Process<unknown> {
 
 /** The counterparts of the methods in `programs.py`. */
 function stepsIn(sim: Sim<object>): Steps {
-  const [pool, machines] = [sim.resource("pool", 2), sim.resource("machines", 2, { preempt: "interrupt" })];
-  const [memory, cpu] = [
-    sim.resource("memory", 5, { amount: Number }),
-    sim.resource("cpu", 2, { order: "shared" }),
-  ];
-  const [tank, shelf] = [sim.stock("tank", 3, { limit: 6 }), sim.channel<number>("shelf")];
+  const pool = sim.resource("pool", 2);
+  const machines = sim.resource("machines", 2, { preempt: "interrupt" });
+  const memory = sim.resource("memory", 5, { amount: Number });
+  const cpu = sim.resource("cpu", 2, { order: "shared" });
+  const tank = sim.stock("tank", 3, { limit: 6 });
+  const shelf = sim.channel<number>("shelf");
   const ranked = sim.channel<number>("ranked", { limit: 3, priority: Number });
   function* failing(time: number, priority: number): Process {
     yield* pool.acquire({ priority });

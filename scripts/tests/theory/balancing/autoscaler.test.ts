@@ -16,7 +16,9 @@ const protocol = protocolNamed("balancer");
 slow(
   "the autoscaler counts a retry storm as load, and service recovers within two minutes of a 4 s pause",
   () => {
-    const [serviceTime, at, length] = [0.1, 60, 300];
+    const serviceTime = 0.1;
+    const at = 60;
+    const length = 300;
     const rate = (0.6 * 5) / serviceTime;
     for (const [policy, scaleDelay] of [
       ["random", 0],

@@ -61,7 +61,8 @@ test("canceling the slower copy saves work, and tied requests cut the tail for u
     return { p99: quantile(times, 0.99), work };
   };
   const plain = run({});
-  const [hedged, calledOff] = [run({ hedgeDelay: 2 }), run({ hedgeDelay: 2, cancel: true })];
+  const hedged = run({ hedgeDelay: 2 });
+  const calledOff = run({ hedgeDelay: 2, cancel: true });
   const tied = run({ tied: true });
   assert.ok(
     calledOff.work < hedged.work - 0.02 && calledOff.p99 < hedged.p99,
@@ -126,7 +127,8 @@ function afterStop(retryBudget: number): { readonly answered: number; readonly a
     fault.slowNode({ node: i + 1, factor: 30, at: 100, lasts: 60 }),
   );
   const system = balanced(10, { ...RETRIES, retryBudget, faults: stop });
-  let [ok, late] = [0, 0];
+  let ok = 0;
+  let late = 0;
   const run = simulateRun(protocol, system, workload.poisson(5), {
     seed: 4,
     warmUp: 2500, // Ends 340 s after the slowdown.
@@ -142,7 +144,8 @@ test("a retry storm outlasts its trigger, and a 10% retry budget ends it", () =>
   const load = { arrivalRate: 0.5, serviceTime: 1, timeout: 6, retries: 3 };
   assert.ok(models.retryAmplification(load).stormUtilisation > 1, "a retry storm sustains itself");
   assert.ok(models.retryAmplification(load).success > 0.95, "the system is healthy if it starts empty");
-  const [storm, calm] = [afterStop(1e9), afterStop(0.1)];
+  const storm = afterStop(1e9);
+  const calm = afterStop(0.1);
   assert.ok(storm.answered < 0.5 && storm.attempts > 2, `without a budget ${JSON.stringify(storm)}`);
   assert.ok(calm.answered > 0.9 && calm.attempts < 1.2, `with one ${JSON.stringify(calm)}`);
 });
@@ -160,10 +163,15 @@ function recoveryAfter(given: Parameters<typeof balanced>[1], rate: number, seed
     history: "keep",
   });
   const rows = [...history].sort((a, b) => a.invoked - b.invoked);
-  let [sum, least, when] = [0, 0, 200];
+  let sum = 0;
+  let least = 0;
+  let when = 200;
   for (const { invoked, completed, outcome } of rows.filter((row) => row.invoked >= 200)) {
     sum += outcome === "ok" && completed - invoked <= 10 + 1e-9 ? 1 : -1;
-    if (sum < least) [least, when] = [sum, invoked];
+    if (sum < least) {
+      least = sum;
+      when = invoked;
+    }
   }
   return when - 200;
 }

@@ -38,7 +38,8 @@ export function measure(system: SystemSpec, rate: number, length: Length): Measu
   const times: number[] = [];
   const means: number[] = [];
   const runs = Array.from({ length: length.replications ?? 10 }, (_, seed) => {
-    let [sum, count] = [0, 0];
+    let sum = 0;
+    let count = 0;
     const run = simulateRun(
       length.protocol ?? protocolNamed("balancer"),
       system,

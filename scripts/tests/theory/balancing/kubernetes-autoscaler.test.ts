@@ -51,7 +51,8 @@ slow(
 test("a 5-minute stabilization window delays scaling down", () => {
   const load = workload.deterministic(5);
   const used = (scaleWindow: number) => scaled(20, { scaleFrom: 20, scaleWindow }, load, 5000);
-  const [late, soon] = [used(300), used(0)];
+  const late = used(300);
+  const soon = used(0);
   assert.ok(late.servers > soon.servers, `${late.servers}, ${soon.servers}`);
   assert.equal(late.scalingReversals, 0);
 });

@@ -43,7 +43,8 @@ const within = (what: string, { low, high, mean }: Interval, truth: number): voi
 
 test("with nodes down 1% of the time, unavailability and failover rate match the Markov model for 3 and 5 nodes", () => {
   for (const nodes of [3, 5]) {
-    const [mttf, mttr] = [400, 4];
+    const mttf = 400;
+    const mttr = 4;
     const result = crashing(nodes, mttf, mttr, false, nodes === 3 ? 40_000 : 16_000);
     const model = models.clusterAvailability({ nodes, mttf, mttr, failover: failoverOf(nodes) });
     within(`${nodes} nodes, unavailability`, result.unavailability(0.99), model.unavailability);
@@ -51,7 +52,8 @@ test("with nodes down 1% of the time, unavailability and failover rate match the
   }
 });
 
-const [MTTF, MTTR] = [20, 3];
+const MTTF = 20;
+const MTTR = 3;
 const staying = crashing(3, MTTF, MTTR);
 
 test("with frequent quorum loss, the model overestimates failover downtime without CheckQuorum and underestimates it with it", () => {

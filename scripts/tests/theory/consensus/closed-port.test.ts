@@ -12,7 +12,8 @@ import { protocolNamed } from "../../../../lib/protocols/index.ts";
 import { simulateRun } from "../../../../lib/simulation/timed/run.ts";
 
 test("one client that writes 100 kB to four followers over 50 Mbit/s gets 15.3 writes per second, not 11.7", () => {
-  const [payload, rtt] = [102_400, 0.02];
+  const payload = 102_400;
+  const rtt = 0.02;
   const network = networks.lan({ nodes: 5, rtt, egress: "50 Mbit/s" });
   const load = workload.closed(1, { payload });
   const run = simulateRun(protocolNamed("raft"), raft({ network }), load, { seed: 1, operations: 500 });

@@ -109,12 +109,14 @@ function countedMean(min: number, max: number, whenStanding: boolean): { mean: n
   const latency = (): number => between(0.03, 0.04);
   const timer = (): number => between(min, max);
   const count = 200_000;
-  let [sum, squares] = [0, 0];
+  let sum = 0;
+  let squares = 0;
   for (let i = 0; i < count; i++) {
     const lastHeartbeat = -between(0, min / 2);
     let timers = [lastHeartbeat + latency() + timer(), lastHeartbeat + latency() + timer()];
     for (;;) {
-      const [first, second] = [Math.min(...timers), Math.max(...timers)];
+      const first = Math.min(...timers);
+      const second = Math.max(...timers);
       const asked = first + latency();
       if (asked < second) {
         const time = asked + latency();
@@ -136,7 +138,8 @@ test("the model's overestimate is fully explained by its restarting all timers t
   ] as const) {
     const inputs = electionInputs(group(REGIMES[1], 3, [1e3 * min, 1e3 * max]));
     const formula = models.electionTime(inputs).electionTime;
-    const [together, apart] = [countedMean(min, max, false), countedMean(min, max, true)];
+    const together = countedMean(min, max, false);
+    const apart = countedMean(min, max, true);
     assert.ok(
       Math.abs(formula - together.mean) < 4 * together.error,
       `${formula}, Monte Carlo ${together.mean}`,

@@ -14,7 +14,8 @@ import { protocolNamed } from "../../../../lib/protocols/index.ts";
 import { RENEWALS_PER_LEASE } from "../../../../lib/protocols/locks/lock-service/state.ts";
 import { simulateRun } from "../../../../lib/simulation/timed/run.ts";
 
-const [ONE_WAY, PHASES] = [ms(1), 6];
+const ONE_WAY = ms(1);
+const PHASES = 6;
 /** Clients start after four one-way delays, and renewals are timed from then. */
 const BEGUN = 4 * ONE_WAY;
 /**

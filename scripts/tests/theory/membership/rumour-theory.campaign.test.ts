@@ -20,7 +20,9 @@ for (const [nodes, runs] of [
   test(`with ${nodes} nodes, spreading time and messages are within 10% of the model, plus sampling noise`, (t) => {
     const system = gossip({ network: networks.lan({ nodes, rtt: 1e-3 }) });
     const before = process.cpuUsage();
-    let [time, messages, sent] = [0, 0, 0];
+    let time = 0;
+    let messages = 0;
+    let sent = 0;
     for (let seed = 0; seed < runs; seed++) {
       const run = simulateRun(protocolNamed("gossip"), system, null, { seed });
       time += run.own.untilAllKnow / runs;

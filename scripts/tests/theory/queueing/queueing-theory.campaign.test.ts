@@ -79,7 +79,8 @@ for (const { name, time, cores, model, inputs } of cases) {
 test("95% confidence intervals cover the true mean in 92.5% to 97.5% of 1,000 experiments, and naive i.i.d. intervals in under half", () => {
   const rho = 0.7;
   const truth = models.mm1({ arrivalRate: rho / SERVICE, serviceTime: SERVICE }).responseTime;
-  const [system, arrivals] = [served(exponential(SERVICE)), load()({ rho })];
+  const system = served(exponential(SERVICE));
+  const arrivals = load()({ rho });
   const protocol = protocolNamed("station");
   let covered = 0;
   let naive = 0;

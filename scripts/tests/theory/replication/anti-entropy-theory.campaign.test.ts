@@ -76,7 +76,9 @@ test("convergence time matches the Markov model for push and push-pull exchanges
 });
 
 test("anti-entropy traffic is one message with all keys per replica per interval", () => {
-  const [replicas, keys, payload] = [3, 20, 100];
+  const replicas = 3;
+  const keys = 20;
+  const payload = 100;
   const load = workload.poisson(200, { reads: 0.5, keys, payload, clients: ["node 0", "node 1", "node 2"] });
   const traffic = (store: string, measure: string): number =>
     simulateRun(protocolNamed(store), storeOf(store, replicas), load, {

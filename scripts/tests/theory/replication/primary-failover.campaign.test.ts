@@ -16,7 +16,8 @@ after(closeWorkers);
 
 /** Fixed in advance. */
 const TOLERANCE = 0.1;
-const [interval, oneWay] = [0.1, 0.001];
+const interval = 0.1;
+const oneWay = 0.001;
 
 /** Each detector's settings, and how long it trusts the primary after a heartbeat. */
 const DETECTORS = {

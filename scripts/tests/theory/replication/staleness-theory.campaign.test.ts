@@ -121,7 +121,8 @@ function drawnShare(n: number, r: number, w: number, writeRate: number, reads: n
     begun.push(time);
     writes.push({ reached, ended: reached.map((at) => at + way()).sort((a, b) => a - b)[w - 1] });
   }
-  let [stale, next] = [0, 0];
+  let stale = 0;
+  let next = 0;
   for (let i = 1; i <= reads; i++) {
     const time = i / READ_RATE;
     const asked = replicas.map(() => time + way());

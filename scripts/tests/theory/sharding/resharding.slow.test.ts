@@ -129,7 +129,8 @@ test("a copy takes only its configured fraction of a saturated link from the req
   // Read only keys that do not move, so that the copy affects them only through the link.
   const load = workload.closed(60, { keys: 250, reads: 1, payload: VALUE });
   const run = runStore(3, wide, load, { operations: 5000, bandwidth, order: ["move", 250, 1] });
-  const [from, to] = [numberOf(run.outcome.firstPlan), numberOf(run.outcome.lastDone)];
+  const from = numberOf(run.outcome.firstPlan);
+  const to = numberOf(run.outcome.lastDone);
   const before = rateBetween(run.history, 0.2, from);
   const kept = rateBetween(run.history, from + 0.05, to - 0.05) / before;
   const model = resharding({

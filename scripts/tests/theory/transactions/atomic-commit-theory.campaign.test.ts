@@ -89,7 +89,11 @@ test("latency of every variant matches the model across one to five regions with
 });
 
 test("the number and duration of transactions blocked by coordinator crashes match the model for 2 to 50 participants", () => {
-  const [oneWay, write, timeToFailure, timeToRepair, arrivalRate] = [ms(5), ms(1), 1, 0.5, 50];
+  const oneWay = ms(5);
+  const write = ms(1);
+  const timeToFailure = 1;
+  const timeToRepair = 0.5;
+  const arrivalRate = 50;
   const uncertaintyWindow = 2 * oneWay + 2 * write;
   const expected = models.commitBlocking({ uncertaintyWindow, timeToFailure, timeToRepair, arrivalRate });
   for (const [participants, operations] of few([

@@ -57,7 +57,12 @@ interface Counted {
 function count(given: Case, operations: number): Counted {
   const nodes: CommitNode[] = [];
   const votes = new Map<number, { noVoters: number; readers: number }>();
-  let [requests, invoked, lastKnown, delays, forced, lazy] = [0, 0, 0, 0, 0, 0];
+  let requests = 0;
+  let invoked = 0;
+  let lastKnown = 0;
+  let delays = 0;
+  let forced = 0;
+  let lazy = 0;
   const { boot, request, messages } = atomicCommit;
   const noting =
     <Message>(handle: (node: CommitNode, m: Message, from: number, ctx: Ctx) => void) =>

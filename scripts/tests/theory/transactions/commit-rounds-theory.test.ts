@@ -47,7 +47,8 @@ test("Spanner's multi-group commit matches the model's latency and number of wri
 });
 
 test("Percolator's commit latency matches the model with sequential and parallel prewrites", () => {
-  const [roundTrip, writeTime] = [ms(10), ms(1)];
+  const roundTrip = ms(10);
+  const writeTime = ms(1);
   for (const prewrites of ["sequential", "parallel"] as const)
     for (const writes of [1, 3, 4]) {
       const system = percolator({

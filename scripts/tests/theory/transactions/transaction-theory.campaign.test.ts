@@ -94,8 +94,11 @@ test("with deterministic ordering, peak throughput is within 1% of the hot key's
 });
 
 test("the saga model is within 2% on duration, compensated fraction, and time partially applied", () => {
-  const [services, failureShare, roundTrip] = [4, 0.2, ms(2)];
-  const [stepTime, compensationTime] = [ms(8), ms(18)];
+  const services = 4;
+  const failureShare = 0.2;
+  const roundTrip = ms(2);
+  const stepTime = ms(8);
+  const compensationTime = ms(18);
   const network = networks.lan({ nodes: services + 1, rtt: roundTrip });
   const system = saga({ network, services, failureShare, stepTime, compensationTime });
   const load = workload.poisson(100, { clients: "node 4", reads: 0 });

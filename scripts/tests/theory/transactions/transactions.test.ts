@@ -29,10 +29,8 @@ test("the anomaly rate is zero under serializability and positive under weaker i
     return rows[0].measures.anomalyShare?.mean ?? Number.NaN;
   };
   assert.equal(await shareOf(transactionStore({ network })), 0);
-  const [dirty, snapshots] = [
-    await shareOf(transactionStore({ network, isolation: "read-uncommitted" })),
-    await shareOf(percolator({ network })),
-  ];
+  const dirty = await shareOf(transactionStore({ network, isolation: "read-uncommitted" }));
+  const snapshots = await shareOf(percolator({ network }));
   assert.ok(dirty > 0.001 && dirty < 0.5, `${dirty}`);
   assert.ok(snapshots > 0.001 && snapshots < 0.5, `${snapshots}`);
 });

@@ -68,7 +68,8 @@ const rates = linspace(100, 500, answers);
 
 function simulatedAlone(): number {
   const protocol = protocolNamed("station");
-  let [sum, count] = [0, 0];
+  let sum = 0;
+  let count = 0;
   for (const [i, rate] of rates.entries())
     for (let replication = 0; replication < REPLICATIONS; replication++)
       simulateOneOfMany(protocol, queue, workload.poisson(rate), {

@@ -15,7 +15,10 @@ import { childArguments, report } from "../child.ts";
 const { size, operations, seed } = childArguments();
 const before = process.memoryUsage().rss;
 const system = gossip({ network: networks.lan({ nodes: size, rtt: 0.01 }), mode: "push-pull" });
-let [messages, rounds, seconds, peakMemory] = [0, 0, 0, 0];
+let messages = 0;
+let rounds = 0;
+let seconds = 0;
+let peakMemory = 0;
 for (let run = 0; run < operations; run++) {
   const begun = process.cpuUsage().user;
   const { messages: sent, own } = simulateRun(protocolNamed("gossip"), system, null, { seed: seed + run });

@@ -56,13 +56,15 @@ const sleepers = () =>
   });
 
 if (variant === "sleepers") {
-  const [defined, begun] = [sleepers(), performance.now()];
+  const defined = sleepers();
+  const begun = performance.now();
   const { own } = runOnce(defined, { seed, maxSeconds: 1e6 });
   report("sleepers", "protolab", operations, (performance.now() - begun) / 1000, own.sleep);
 } else {
   const defined =
     variant === "processes" ? processes() : scenario(handlers(), { nodes: 1, rate, hardware: "ideal" });
-  const [begun, each] = [performance.now(), Math.ceil(operations / RUNS)];
+  const begun = performance.now();
+  const each = Math.ceil(operations / RUNS);
   const result = await study(defined).run({
     seed,
     runs: RUNS,

@@ -17,7 +17,8 @@ async function meanLatency(rate: readonly number[], sweepSeed: number): Promise<
   return rows.reduce((sum, row) => sum + latencyOf(row), 0) / rows.length;
 }
 
-const [home, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), "protolab-reuse-"))];
+const home = process.cwd();
+const folder = mkdtempSync(join(tmpdir(), "protolab-reuse-"));
 process.chdir(folder);
 process.env["PROTOLAB_REUSE"] = "on";
 try {

@@ -31,7 +31,9 @@ const load = workload.poisson(RATE, {
   payload: 512_000,
 });
 
-let [done, submitted, completed] = [0, 0, 0];
+let done = 0;
+let submitted = 0;
+let completed = 0;
 const begun = performance.now();
 for (let run = seed; done < operations; run++) {
   const batches = (group === undefined ? 60 : 10) * RATE;
