@@ -18,6 +18,7 @@ import type { SimulateInput } from "../../scenario/input.ts";
 import { readSystem } from "../../scenario/systems.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import { productKnobs, protocolKnobs, sharedKnobs, usersKnob } from "./derived-knobs.ts";
+import type { ListedSystem } from "./knobs.ts";
 import { capitalized, choiceKnob, type ExploredModel, type ExploredSystem, type Knob } from "./knobs.ts";
 import { PRESETS, type Preset } from "./presets.ts";
 
@@ -107,8 +108,11 @@ function withPreset(derived: readonly Knob[], { main, hasMore }: Preset): Knob[]
   return [...first, ...others.map((knob): Knob => ({ ...knob, folded: true }))];
 }
 
+/** Returns a shipped system's entry in the list of systems, without the costly search for its model. */
+export const listedSystem = (id: string): ListedSystem => describeSystem(id, () => null);
+
 /** Describes a protocol or product from its tables of settings. A user's protocol must be registered first. */
-export function describeSystem(id: string): ExploredSystem {
+export function describeSystem(id: string, modelFor: typeof defaultModel = defaultModel): ExploredSystem {
   const preset: Preset | undefined = Object.hasOwn(PRESETS, id) ? PRESETS[id] : undefined;
   const scenario = preset?.scenario ?? id;
   const input = readSystem("explore", scenario, []);
@@ -142,7 +146,7 @@ export function describeSystem(id: string): ExploredSystem {
     knobs: preset === undefined ? derived : withPreset(derived, preset),
     axis,
     measure,
-    model: axis === "rate" ? defaultModel(input) : null,
+    model: axis === "rate" ? modelFor(input) : null,
     crashes: axis === "rate" && hasNodes && protocol.durable !== undefined ? { what: "node", node: 0 } : null,
     ...stated,
   };

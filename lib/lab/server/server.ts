@@ -25,7 +25,7 @@ import { appBody } from "../app/app-page.ts";
 import { manualFiles } from "../manual/manual.ts";
 import type { ExploredStudy, OpenedNotebook, WrittenNotebook } from "../messages.ts";
 import type { Pages } from "../site/pages.ts";
-import { systemScripts } from "../site/system-scripts.ts";
+import { LIST_SCRIPT, systemScripts } from "../site/system-scripts.ts";
 import { chartPdf } from "./chart-pdf.ts";
 import { Folder, notebookFileName } from "./folder.ts";
 import { Guard, securityHeaders } from "./guard.ts";
@@ -288,7 +288,8 @@ class Routes {
     if (request.method === "GET" && Object.hasOwn(PAGES, pathname)) return shell(PAGES[pathname]);
     const name = pathname.slice(1);
     const isOfSystem = name.startsWith("systems/");
-    const assets = request.method === "GET" ? await this.#pages(isOfSystem ? "systems.json" : name) : {};
+    const source = isOfSystem && name !== LIST_SCRIPT ? "systems.json" : name;
+    const assets = request.method === "GET" ? await this.#pages(source) : {};
     const pages = isOfSystem && "systems.json" in assets ? systemScripts(assets) : assets;
     if (!Object.hasOwn(pages, name)) throw new HttpError(404, "no such page");
     return { type: TYPES[extname(name).slice(1) as keyof typeof TYPES], content: pages[name] };

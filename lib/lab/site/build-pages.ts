@@ -2,11 +2,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { keepBundle } from "../../runs/code/worker-bundle.ts";
-import { SHIPPED, systemNamed } from "../explore/catalog.ts";
+import { listedSystem, SHIPPED, systemNamed } from "../explore/catalog.ts";
 import { buildWorker, REPLACED } from "./build-worker.ts";
 import { bundleForPage, cannotBundle, libraryFile, ROOT } from "./page-bundler.ts";
 import { PAGES_FOLDER, PAGES_SOURCE, type Pages } from "./pages.ts";
 import { storyCards } from "./story-cards.ts";
+import { LIST_SCRIPT, listScript } from "./system-scripts.ts";
 
 const ENTRIES = ["home", "explore", "notebook", "app", "manual"];
 const STYLES = ["lab.css", "manual.css"];
@@ -69,6 +70,7 @@ export class PageBuilder {
 
   /** Returns the stylesheets, and the asset of this name if there is one. */
   async only(name: string): Promise<Pages> {
+    if (name === LIST_SCRIPT) return { ...styles(), ...listScript(SHIPPED.map(listedSystem)) };
     return { ...styles(), ...(await this.#part(name))?.pages };
   }
 
