@@ -136,6 +136,8 @@ function waitsForConflicts({ system, workload }: Case): boolean {
 /** Lists the models of a metric, starting with the one that ignores the fewest features of the cases. */
 function candidatesFor(metric: string, cases: readonly Case[]): ComparableModel[] {
   const main = cases.some(waitsForConflicts) ? ["interfering commands" as const] : MAIN_COSTS;
+  // A product's commit notices must not change the model of the plain protocol that it is compared with.
+  const hasPlainCommits = cases.some(({ system }) => system.settings.commitMessages !== "acknowledged");
   const scored = formulasReading(cases[0].system.protocol)
     .filter((model) => metric in withImpliedMetrics(model))
     // By an output `utilization`, some models mean one lock or one server.
@@ -150,6 +152,7 @@ function candidatesFor(metric: string, cases: readonly Case[]): ComparableModel[
       const others = ignored.filter(
         (name) =>
           name !== "a short pipeline behind a disk" &&
+          !(name === "acknowledged commits" && hasPlainCommits) &&
           (approximated === 0 || name !== "non-Poisson arrivals"),
       );
       const score = others.length + approximated;
