@@ -19,7 +19,9 @@ test("primary-backup: stays safe and recovers in random walks and fault schedule
     assertSafe(protocol, { walks: 2000, schedules: 50, settings: { mode: "semi-synchronous", detector } });
   const loose = { mode: "asynchronous", reads: "nearest" };
   assertSafe(protocol, { walks: 2000, schedules: 50, settings: loose });
-  assertSafe(protocol, { walks: 2000, schedules: 200, settings: { failover: false, idleInterval: 10 } });
+  // Without failover, no backup is promoted, and none diverges so that it needs a full copy.
+  const idle = { failover: false, idleInterval: 10 };
+  assertSafe({ ...protocol, sometimes: {} }, { walks: 2000, schedules: 200, settings: idle });
 });
 
 test("primary-backup: every mutant is caught", () => {
