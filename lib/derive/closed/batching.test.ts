@@ -20,7 +20,7 @@ function formsAt(batching: Partial<Batching>, inputs: Values): { sizes: number[]
   return { sizes, waits: forms.map(({ wait }, i) => valueAt(wait, { ...values, batchRequests: sizes[i] })) };
 }
 
-test("without a timer, a batch holds the requests of one round, up to its limit, and nobody waits", () => {
+test("without a timer, a batch holds the requests of one round, up to its limit, and adds no wait", () => {
   const { sizes, waits } = formsAt({ limit: "batch" }, { keepUp: 0.5, batch: 3.5 });
   assert.deepEqual(sizes, [1, 0.5 + Math.exp(-0.5), 1.5, 3, 3 + Math.exp(-3), 3.5]);
   assert.deepEqual(waits, [0, 0, 0, 0, 0, 0]);

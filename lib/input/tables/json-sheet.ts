@@ -47,7 +47,8 @@ export function sheetIn(source: TextSource, isLiteral = false): Sheet {
     const { list, others } = chosen;
     const sheet = listSheet(path, list.name, () => recordsOf(list.items), isLiteral);
     if (others.length === 0) return { ...sheet, comments };
-    const [read, ...unread] = [list, ...others].map((one) => one.path.join("."));
+    const read = list.path.join(".");
+    const unread = others.map((one) => one.path.join("."));
     const choice = `read the list ${show(read)}, and left out ${cellsText(unread)}`;
     return { ...sheet, comments, choice, notes: [...sheet.notes, choice] };
   }

@@ -140,7 +140,7 @@ test("a backup that missed the last write is repaired as fast with an idleInterv
     fault.crash({ node: 2, at: 2.7, lasts: 0.3 }),
   ];
   for (const one of missed) {
-    const [usual, idle] = [0, 10].map((idleInterval) => {
+    const repairTime = (idleInterval: number): number => {
       const given = { mode: "asynchronous", disk: disk.fsync(0.5), faults: [one], idleInterval } as const;
       const system = primaryBackup({ ...WITHOUT_FAILOVER, ...given });
       let repairedAt = Number.NaN;
@@ -161,7 +161,9 @@ test("a backup that missed the last write is repaired as fast with an idleInterv
       };
       simulateRun(watched, system, writes, { seed: 1, operations: 3, maxSeconds: 6 });
       return repairedAt;
-    });
+    };
+    const usual = repairTime(0);
+    const idle = repairTime(10);
     assert.ok(usual >= 3 && usual < 3.1, `${one.fault}: ${usual}`);
     assert.ok(Math.abs(idle - usual) <= 0.051, `${one.fault}: ${idle}, not ${usual}`);
   }
