@@ -57,6 +57,17 @@ test("later messages wait for the time that queued ones would have needed on a s
   nearAll([network.receive(0, 1000, 99, 99), ingressBusy[0]], [100.5, 6.5]);
 });
 
+test("a FIFO link counts the time that a fault spares the bytes which a window holds back", () => {
+  const sparedAt = (now: number): number => {
+    const network = networkWith({ transport: "tcp", tcpWindow: 10_000, egress: 80_000, linkSharing: "fifo" });
+    // The link alone would need 3 s. The window halves the rate after 2 s, so the last byte is due at 4 s.
+    network.send(0, 1, 30_000, 0);
+    network.scaleBandwidth(0, 0.1, [now, 100], now);
+    return network.sparedSeconds;
+  };
+  nearAll([sparedAt(1), sparedAt(3.5), sparedAt(6)], [1 + 20 - 3, 3.5 + 2.5 - 4, 0]);
+});
+
 test("long messages of slow senders pass an incoming link side by side", () => {
   const network = networkWith({ egress: 2000 });
   const arrivals = [0, 1].map((from) => network.send(from, 2, 100_000, 0));
