@@ -1,11 +1,13 @@
 /** Relates calibrations from before version 0.6.0 to the presets whose messages that version corrected. */
-import { readParameters } from "../core/settings/parameters.ts";
+import { type ParameterTable, readParameters, type ValuesOf } from "../core/settings/parameters.ts";
 import { CPU_SETTINGS } from "../core/settings/shared-settings.ts";
 import type { Calibration } from "../core/spec/calibration.ts";
 import { cpu } from "../core/spec/machines.ts";
 import { originOf } from "../core/spec/origin.ts";
 import { type CpuSpec, canonicalJson, type SystemSpec } from "../core/spec/system.ts";
+import { givenOf } from "../protocols/given-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";
+import { factsOf } from "../protocols/system.ts";
 import { productIndex } from "./index.ts";
 import type { Product } from "./product.ts";
 
@@ -25,8 +27,9 @@ export function withFormerPreset(system: SystemSpec): SystemSpec | undefined {
   const origin = originOf(system, "settings").product;
   const product = productIndex.get(origin?.name ?? "");
   if (origin === undefined || product?.formerly === undefined) return undefined;
-  const { parameters } = protocolNamed(product.protocol);
-  const settings = { ...system.settings };
+  const protocol = protocolNamed(product.protocol);
+  const { parameters } = protocol;
+  const given = { ...(givenOf(system)?.settings ?? system.settings) } as ValuesOf<ParameterTable>;
   for (const [name, text] of Object.entries(product.formerly)) {
     if (!(name in parameters && origin.preset.includes(name))) continue;
     const former = readParameters(
@@ -35,8 +38,10 @@ export function withFormerPreset(system: SystemSpec): SystemSpec | undefined {
       { [name]: text },
       { text: true },
     );
-    Object.assign(settings, former);
+    Object.assign(given, former);
   }
+  // Timeouts follow from a former heartbeat.
+  const settings = protocol.derive?.(given, factsOf(system)) ?? given;
   return { ...system, settings, cpu: { ...system.cpu, ...formerCosts(system.cpu, product) } };
 }
 

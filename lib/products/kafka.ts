@@ -25,6 +25,11 @@ const NEVER = "9223372036854775807";
 /** Round-trip time in seconds from which the 64 KiB buffer of a follower limits it to a few MB/s. */
 const LONG_RTT = 0.01;
 
+/** Bytes of a fetch response for one partition, without its records (FetchResponse.json, with a topic of 16 B). */
+const FETCH_RESPONSE = 77;
+/** `RECORD_BATCH_OVERHEAD` in DefaultRecordBatch.java. */
+const BATCH_HEADER = 61;
+
 const plain = (as: string, fallback: string, source: string, meaning: string): ProductSetting => ({
   meaning,
   default: fallback,
@@ -145,7 +150,7 @@ function mayBeDetected(question: ProductQuestion): boolean {
 const notSimulated: readonly Omission[] = [
   instantDisk((setting) => Number(setting("log.flush.interval.messages")) === 1),
   freeBytes(),
-  smallMessages("kafka", "keys, and the framing of each record and batch"),
+  smallMessages("kafka", "keys, and the framing of each record and of further batches"),
   fixedPhase("heartbeats", "one heartbeat interval", mayBeDetected),
   {
     what: "compression",
@@ -248,8 +253,13 @@ export const kafka: Product = {
   behavior(setting) {
     // Records go to partitions by key, so a single key would leave all other partitions idle.
     const partitions = Number(setting("partitions") || setting("num.partitions"));
-    return { zones: "all", ...(partitions > 1 ? { keys: String(100 * partitions) } : {}) };
+    return {
+      zones: "all",
+      headerBytes: `${FETCH_RESPONSE + BATCH_HEADER} B`,
+      ...(partitions > 1 ? { keys: String(100 * partitions) } : {}),
+    };
   },
+  formerly: { headerBytes: "64 B" },
   costs: {},
   costsSource:
     "not measured, so latencies are lower bounds; set cpuReceive, cpuSend, and cpuPerByte to include the brokers' CPU time",

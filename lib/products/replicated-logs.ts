@@ -3,7 +3,7 @@ import { parseQuantity } from "../core/units.ts";
 import { LOG_MEASUREMENTS, NATS_COSTS, RABBITMQ_COSTS, ZOOKEEPER_COSTS } from "./costs.ts";
 import { nativeDuration, secondsIn } from "./durations.ts";
 import { connectionLimit, sizeLimit } from "./limits.ts";
-import type { Assignments, Product } from "./product.ts";
+import type { Assignments, Product, SettingLookup } from "./product.ts";
 import {
   ASSUMED_FSYNC,
   assumedDisk,
@@ -88,6 +88,9 @@ export const zookeeper: Product = {
   measured: `4 of 4 medians within 8%: ${MEASURED}; the 11 s outage after partitioning the leader is predicted within 9% (zookeeper_failover_measured)`,
 };
 
+const setsElectionTimeout = (setting: SettingLookup): boolean =>
+  setting("electionTimeoutMin") !== "" || setting("electionTimeoutMax") !== "";
+
 /** The constants in nats-server's server/raft.go. A user's own election timeout replaces all three. */
 const NATS_TIMERS: Assignments = {
   heartbeatInterval: "1 s",
@@ -136,7 +139,7 @@ export const nats: Product = {
   },
   behavior: (setting): Assignments => ({
     ...NATS_MESSAGES,
-    ...(setting("electionTimeoutMin") + setting("electionTimeoutMax") === "" && NATS_TIMERS),
+    ...(!setsElectionTimeout(setting) && NATS_TIMERS),
   }),
   simulated: [
     "acknowledged publishing to one stream, with a replica on every node",
@@ -174,14 +177,30 @@ export const nats: Product = {
   measured: `6 of 6 medians within 3%: ${MEASURED}`,
 };
 
+/** Bytes of an empty append, and what one entry adds to it besides its value, in a packet capture of RabbitMQ 3.10.8. */
+const RA_APPEND = 61;
+const RA_ENTRY = 158;
+
+const RABBITMQ_MESSAGES: Assignments = {
+  // In Ra's src/ra_server.erl, make_pipelined_rpc_effects also sends an append if only the commit index is new.
+  commitMessages: "acknowledged",
+  // A write causes two appends, and one of them carries its entry.
+  headerBytes: `${RA_APPEND + RA_ENTRY / 2} B`,
+};
+
+/** The `heartbeat_interval` of aten, Ra's failure detector. A user's own election timeout replaces it. */
+const RABBITMQ_TIMERS: Assignments = { heartbeatInterval: "100 ms" };
+
 export const rabbitmq: Product = {
   name: "rabbitmq",
   title: "RabbitMQ with quorum queues",
   version: "3.10",
   protocol: "raft",
   settings: sizeLimit("max_message_size", { default: "134217728", source: "RabbitMQ 3.10, rabbitmq.conf" }),
-  // In Ra's src/ra_server.erl, make_pipelined_rpc_effects also sends an append if only the commit index is new.
-  behavior: { commitMessages: "acknowledged" },
+  behavior: (setting): Assignments => ({
+    ...RABBITMQ_MESSAGES,
+    ...(!setsElectionTimeout(setting) && RABBITMQ_TIMERS),
+  }),
   simulated: [
     "publisher confirms for one quorum queue, with a replica and a disk write on every node",
     "an empty append after a commit, which the followers acknowledge",
@@ -195,7 +214,7 @@ export const rabbitmq: Product = {
       when: (question) => mayLose(question, null),
     },
     instantDisk(),
-    smallMessages("rabbitmq", "the size of Erlang's terms, and the real failure detector's messages"),
+    smallMessages("rabbitmq", "and the heartbeats that all nodes exchange, also under load"),
     {
       what: "partition handling",
       effect: "nodes in a minority keep their connections",
@@ -215,6 +234,8 @@ export const rabbitmq: Product = {
   ...RABBITMQ_COSTS,
   formerly: {
     commitMessages: "piggybacked",
+    headerBytes: "64 B",
+    heartbeatInterval: "0 s",
     cpuRequest: "108.3 us",
     cpuReply: "108.3 us",
     cpuReceive: "108.3 us",

@@ -35,6 +35,34 @@ test("etcd and NATS send as much for a small write as the real ones", async () =
   assertNear(await meanOf("nats", "sentBytesPerOperation", writes), 1482, 0.25);
 });
 
+test("ZooKeeper and RabbitMQ send as much as in packet captures of three servers", async () => {
+  // The captures are of versions 3.8.0 and 3.10.8 on loopback, with 90 B added for each packet.
+  const writes = { ...SMALL_WRITES, rate: "20/s" };
+  assertNear(await meanOf("zookeeper", "sentBytesPerOperation", writes), 998, 0.25);
+  assertNear(await meanOf("rabbitmq", "sentBytesPerOperation", writes), 1771, 0.25);
+  assertNear(await meanOf("rabbitmq", "sentBytesPerOperation(node=1)", writes), 591, 0.25);
+  assertNear(await meanOf("rabbitmq", "sentMessageRate", { clients: "none", duration: "20 s" }), 20, 0.1);
+});
+
+test("RabbitMQ accepts an election timeout below its detector's heartbeat", () => {
+  const { settings } = readSystem("test", "rabbitmq", ["electionTimeoutMin=80ms"]).system;
+  assert.equal(settings["heartbeatInterval"], 0.05);
+});
+
+test("Kafka's leader sends a lone record to each follower with the framing of a response and a batch", async () => {
+  const sent = (replicas: number): Promise<number> =>
+    meanOf("kafka", "sentBytesPerOperation(node=0)", {
+      "replication.factor": replicas,
+      "linger.ms": 0,
+      payload: "100 B",
+      rate: "50/s",
+      arrivals: "deterministic",
+      operations: 200,
+      warmUp: 20,
+    });
+  assertNear((await sent(3)) - (await sent(2)), 77 + 61 + 100, 0.05);
+});
+
 test("the followers of etcd, NATS, and RabbitMQ learn of a commit at once", async () => {
   for (const name of ["etcd", "nats", "rabbitmq"]) {
     const lag = await meanOf(name, "replicaLag.max", { ...SMALL_WRITES, rate: "4.7/s" });
@@ -81,6 +109,15 @@ test("the traffic of small values or of an idle product comes with a note that n
   assert.equal(trafficNote("etcd", "commitLatency"), undefined);
   assert.equal(trafficNote("etcd", "dataRate", "payload=4kB"), undefined);
   assert.equal(trafficNote("etcd", "dataRate", "headerBytes=100B"), undefined);
+});
+
+test("vLLM says that its traffic omits the streamed answers", () => {
+  const { system, workload } = readSystem("test", "vllm", []);
+  const mentionsAnswers = (metric: string): boolean =>
+    settingWarnings(system, workload, true, [metric]).some(({ message }) =>
+      /bytes of an answer/.test(message),
+    );
+  assert.deepEqual(["dataRate", "commitLatency"].map(mentionsAnswers), [true, false]);
 });
 
 test("headerBytes can be fitted to one measured data rate", async () => {

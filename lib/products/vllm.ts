@@ -118,6 +118,11 @@ export const vllm: Product = {
   ],
   notSimulated: [
     {
+      what: "the bytes of an answer",
+      effect: "the simulated traffic is far too low, because a real server streams an event for each token",
+      when: ({ countsTraffic }) => countsTraffic,
+    },
+    {
       what: "the model, its precision, and its kernels",
       effect: "only the step times describe them, so unless you ran fit vllm, results are for Llama-3.1-8B",
       settings: ["model", "quantization", "dtype", "enforce-eager", "enable-lora", "cpu-offload-gb"],
