@@ -44,6 +44,7 @@ import {
   commitsAsFast,
   dependsOnHardware,
   followerCapacity,
+  followerLoad,
   type OnHardware,
   sparesQuorum,
   waitsForOtherDisk,
@@ -381,7 +382,7 @@ function closedLoop(spec: CompareSpec, one: Case, users: Parameters<typeof close
 }
 
 /**
- * Evaluates a default model of equal machines, and limits its capacity to that of the slowest follower.
+ * Evaluates a default model of equal machines, and lets the slowest follower bound its capacity and its load.
  *
  * @throws DomainError if the other hardware decides the result in another way
  */
@@ -396,7 +397,7 @@ function onUnequalMachines(spec: CompareSpec, one: Case, tolerated: readonly str
         : answerOf(spec, { ...one, system });
     return found.stable ? found.outputs : null;
   };
-  const { capacity } = withImpliedMetrics(model);
+  const { capacity, throughput, [UTILIZATION]: load } = withImpliedMetrics(model);
   const isSpared = sparesQuorum(one.system) && !waitsForOtherDisk(one.system, one.workload);
   const limit =
     isSpared && "followerUtilisation" in model.outputs ? followerCapacity(one.system, on) : undefined;
@@ -406,12 +407,13 @@ function onUnequalMachines(spec: CompareSpec, one: Case, tolerated: readonly str
     if ("rate" in arrivals && arrivals.rate >= limit)
       return { ...covered, stable: false, reason: "unstable: the slowest follower cannot keep up" };
     const known = commitsAsFast(one.system, on) ? { ...answer, ...covered } : answer;
-    if (!answer.stable || !(capacity in answer.outputs)) return known;
-    return {
-      ...known,
-      stable: true,
-      outputs: { ...answer.outputs, [capacity]: Math.min(limit, answer.outputs[capacity]) },
-    };
+    if (!answer.stable) return known;
+    const outputs = { ...answer.outputs };
+    const rate = "rate" in arrivals ? arrivals.rate : outputs[throughput];
+    if (capacity in outputs) outputs[capacity] = Math.min(limit, outputs[capacity]);
+    if (load in outputs)
+      outputs[load] = Math.max(outputs[load], Math.min(1, followerLoad(one.system, on, rate / limit)));
+    return { ...known, stable: true, outputs };
   }
   const names = map.map(({ output }) => output).filter((output) => !isSpared || output === capacity);
   if (names.length > 0 && !tolerated.includes("unequal machines") && dependsOnHardware(one.system, names, on))

@@ -67,6 +67,28 @@ test("a default model predicts the same for shared hardware and for equal overri
   assert.deepEqual(predicted({ machine: machines([0, 1, 2]) }), shared);
 });
 
+test("the predicted load is that of a slow follower, if it is busier than the leader", () => {
+  const load = (machine: string, rate = 50): number | undefined => {
+    const described = scenario("raft", { payload: "10 kB", rate, machine: `node 2: ${machine}` });
+    const one = { point: {}, system: described.system(), workload: described.workload() };
+    const [spec] = defaultModels([one], ["utilization"]);
+    const output = spec.map.find(({ reference }) => reference.measure === "utilization")?.output ?? "";
+    const value = predict(spec, one).outputs?.[output];
+    return value === undefined ? undefined : Number(value.toPrecision(4));
+  };
+  // An append has 80,512 bits, and a vote 512. The leader sends two appends at 1 Gbit/s.
+  assert.deepEqual(
+    [
+      load("ingress=10 Mbit/s"),
+      load("bandwidth=10 Mbit/s", 100),
+      load("egress=100 kbit/s"),
+      load("ingress=800 Mbit/s"),
+      load("egress=20 kbit/s"),
+    ],
+    [0.4026, 0.8051, 0.256, 0.008051, undefined],
+  );
+});
+
 slow("a slow follower is an omission only if the quorum would be faster with its vote", () => {
   const isOmitted = (settings: Record<string, string>): boolean => {
     const described = scenario("raft", { rate: 200, ...settings });

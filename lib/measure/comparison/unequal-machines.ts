@@ -47,6 +47,17 @@ export function followerCapacity(system: SystemSpec, on: OnHardware): number | u
   return loads.some(Number.isNaN) ? undefined : IDLE_RATE / Math.max(...loads);
 }
 
+/**
+ * Returns the utilization of the busiest overridden follower.
+ *
+ * @param unbatched its value without batches, which serves if a leader with that hardware would be overloaded
+ */
+export function followerLoad(system: SystemSpec, on: OnHardware, unbatched: number): number {
+  return Math.max(
+    ...variantsOf(system).map((variant) => on(variant, "stated")?.followerUtilisation ?? unbatched),
+  );
+}
+
 /** Relative change of the latency below which a slow follower does not count as an omission. */
 const NEGLIGIBLE = 0.02;
 

@@ -76,7 +76,7 @@ export const leaderCommitLatency = defineModel({
     "windowUtilization = tcpWindow > 0 ? messageRate * copyBytes * longestTrip(links) / tcpWindow : 0",
     "leaderUtilisation = max(cpuUtilisation, egressUtilisation, ingressUtilisation, windowUtilization)",
     "followerCpu = takeInCopy + sendHeader",
-    "followerUtilisation = messageRate * max(followerCpu / cores, copyBytes * ingressPerByte, copyBytes * diskPerByte(storage))",
+    "followerUtilisation = messageRate * max(followerCpu / cores, copyBytes * ingressPerByte, headerTransmission, copyBytes * diskPerByte(storage))",
     // Waits before the appends leave the leader.
     "sizeScv = copyBytes > 0 ? (payloadScv / batch + batchScv) * (batch * payload / copyBytes)^2 : 0",
     "requestVariance = batch * cpuReceiveScv * cpuReceive^2 + followers * cpuSendScv * cpuSend^2 + sizeScv * (followers * copyBytes * cpuPerByte)^2",
