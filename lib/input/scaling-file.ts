@@ -48,10 +48,16 @@ export function scalingPoints(path: string, options: ScalingOptions = {}): UslPo
   return pointsIn(table, columns);
 }
 
-/** Like `scalingPoints`, but throws a `DataError` if the table mixes several systems and none is selected. */
-export function scalingOfOne(path: string): UslPoint[] {
+/**
+ * Like `scalingPoints`, but also says which part of the file it chose.
+ *
+ * @throws DataError if the table mixes several systems and none is selected
+ */
+export function scalingOfOne(path: string): { readonly points: UslPoint[]; readonly notes: string[] } {
   const { table, columns, isChosen } = scalingTable(path, {});
-  return pointsIn(isChosen ? table : singleSeries(table).table, columns);
+  const { choice } = table.sheet;
+  const points = pointsIn(isChosen ? table : singleSeries(table).table, columns);
+  return { points, notes: choice === undefined ? [] : [choice] };
 }
 
 interface ChosenTable {

@@ -7,7 +7,7 @@ import { originOf } from "../core/spec/origin.ts";
 import { type CpuSpec, canonicalJson, type SystemSpec } from "../core/spec/system.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";
-import { factsOf } from "../protocols/system.ts";
+import { derivedSettings } from "../protocols/system.ts";
 import { productIndex } from "./index.ts";
 import type { Product } from "./product.ts";
 
@@ -41,7 +41,7 @@ export function withFormerPreset(system: SystemSpec): SystemSpec | undefined {
     Object.assign(given, former);
   }
   // Timeouts follow from a former heartbeat.
-  const settings = protocol.derive?.(given, factsOf(system)) ?? given;
+  const settings = derivedSettings(protocol, given, system);
   return { ...system, settings, cpu: { ...system.cpu, ...formerCosts(system.cpu, product) } };
 }
 

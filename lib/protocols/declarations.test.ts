@@ -5,11 +5,12 @@ import { SETTING_FLAGS } from "../core/settings/setting-flags.ts";
 import { networks } from "../core/spec/networks.ts";
 import { workload } from "../core/spec/workloads.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
+import { factsOf } from "../simulation/timed/layout-facts.ts";
 import { PROTOCOL_FEATURES } from "../simulation/traits.ts";
 import { hasFlag, traitsOf, unrepresented } from "./declarations.ts";
 import { defineProtocol } from "./define-protocol.ts";
 import { protocolIndex, protocolNamed } from "./index.ts";
-import { buildSystem, factsOf } from "./system.ts";
+import { buildSystem } from "./system.ts";
 
 const HANDLERS = { boot: () => ({}), request: () => {}, messages: {} };
 const network = networks.lan({ nodes: 3, rtt: 0.001, jitter: 0.1, order: "datagram" });

@@ -13,11 +13,11 @@ import { IS_GIVEN } from "../core/spec/setting-values.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../core/spec/system.ts";
 import type { Condition, Setup, SharedName } from "../simulation/conditions.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
+import { factsOf } from "../simulation/timed/layout-facts.ts";
 import { conditionsOf } from "./conditions/index.ts";
 import { idleServiceOptions } from "./conditions/service-options.ts";
 import { givenOf } from "./given-settings.ts";
 import { protocolNamed } from "./index.ts";
-import { factsOf } from "./system.ts";
 
 type Settings = ValuesOf<ParameterTable>;
 

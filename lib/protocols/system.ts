@@ -1,6 +1,5 @@
 /** Builds a complete, validated `SystemSpec` from a protocol, its settings, and its hardware. */
 
-import { meanOf } from "../core/distributions.ts";
 import { checkKeys, DomainError, show, UsageError, unknownName } from "../core/errors.ts";
 import {
   type GivenFor,
@@ -11,21 +10,13 @@ import {
 import { preferredName, preferredNames } from "../core/settings/preferred-names.ts";
 import type { FaultSpec } from "../core/spec/fault-types.ts";
 import { withAttachedNotes } from "../core/spec/file-notes.ts";
-import { longestRtt } from "../core/spec/longest-rtt.ts";
 import { FREE_CPU } from "../core/spec/machines.ts";
-import { occupiedSites, realSiteNames } from "../core/spec/real-sites.ts";
 import { checkMachineKeys } from "../core/spec/spec-fields.ts";
 import type { CpuSpec, DiskSpec, NetworkSpec, NodeMachine, SystemSpec } from "../core/spec/system.ts";
-import {
-  type AnyProtocol,
-  erased,
-  type MessageShape,
-  type Protocol,
-  type SystemFacts,
-} from "../simulation/protocol.ts";
+import { type AnyProtocol, erased, type MessageShape, type Protocol } from "../simulation/protocol.ts";
 import { rejectTooManyGroups, rejectTooManyNodes } from "../simulation/size-limits.ts";
 import { checkFaults } from "../simulation/timed/faults/fault-check.ts";
-import { type DiskLayout, diskSpecs } from "../simulation/timed/node-machines.ts";
+import { factsOf } from "../simulation/timed/layout-facts.ts";
 import { withGiven } from "./given-settings.ts";
 import { expandRoleFaults, type MachinesGiven, readMachines } from "./node-machines.ts";
 
@@ -98,7 +89,7 @@ export function buildSystem(
   rejectTooManyNodes(protocol, nodes);
   const read = readParameters(where, parameters, settings, { text });
   const derived = (machines: readonly NodeMachine[]): ValuesOf<ParameterTable> =>
-    protocol.derive?.(read, factsOf({ network, disk: disk ?? null, machines })) ?? read;
+    derivedSettings(protocol, read, { network, disk: disk ?? null, machines });
   // Roles depend on derived settings, and derived timeouts depend on each role's machine.
   const shared = derived([]);
   const others = readMachines(protocol, own, { nodes, settings: shared });
@@ -117,18 +108,12 @@ export function buildSystem(
   return described({ ...system, faults: nodeFaults });
 }
 
-/** Returns the facts about a system that derived defaults may depend on. */
-export function factsOf(system: DiskLayout): SystemFacts {
-  const { network } = system;
-  const disks = [...new Set(diskSpecs(system))];
-  return {
-    nodes: network.placement.length,
-    longestRtt: longestRtt(network, "nodes"),
-    regions: occupiedSites(network),
-    sites: realSiteNames(network),
-    write: disks.reduce((most, disk) => Math.max(most, disk === null ? 0 : meanOf(disk.fsync)), 0),
-  };
-}
+/** Fills in the defaults that depend on a system's network and disks. */
+export const derivedSettings = (
+  protocol: Pick<AnyProtocol, "derive">,
+  given: ValuesOf<ParameterTable>,
+  layout: Parameters<typeof factsOf>[0],
+): ValuesOf<ParameterTable> => protocol.derive?.(given, factsOf(layout)) ?? given;
 
 /** For each kind of hardware, the fields that its builder produces and an example call for error messages. */
 const BUILDER_OUTPUT: Readonly<Record<string, readonly [fields: readonly string[], example: string]>> = {

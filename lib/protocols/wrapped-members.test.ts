@@ -1,9 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { deterministic } from "../core/distributions.ts";
+import { disk } from "../core/spec/machines.ts";
+import { networks } from "../core/spec/networks.ts";
+import { NO_CLIENTS } from "../core/spec/no-clients.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
+import { factsAmong } from "../simulation/timed/layout-facts.ts";
+import { simulateRun } from "../simulation/timed/run.ts";
 import { protocolIndex, protocolNamed } from "./index.ts";
 import { inGroups, withParts } from "./parts/own-parts.ts";
 import type { Holder, Parts } from "./parts/with-parts.ts";
+import { buildSystem } from "./system.ts";
 import { variantOf } from "./variants/extend-protocol.ts";
 import { treated } from "./wrapped-members.ts";
 
@@ -41,4 +48,62 @@ test("a variant keeps each forwarded member of every base, and no prediction onc
     for (const member of predictions)
       assert.deepEqual([renamed[member], changed[member]], [base[member], undefined], `${name}.${member}`);
   }
+});
+
+test("a group gets the timeouts that it would have alone, on its members' links and disks", () => {
+  const near = deterministic(0.0005).spec;
+  const far = deterministic(0.2).spec;
+  const network = {
+    ...networks.lan({ nodes: 4, rtt: 0.001 }),
+    sites: ["near", "far"],
+    placement: [0, 0, 0, 1],
+    oneWay: [
+      [near, far],
+      [far, near],
+    ],
+  };
+  const booted = new Map<number, unknown>();
+  const boot = (_context: unknown, _disk: unknown, parts: Holder["parts"]): Holder => {
+    for (const { group, settings } of parts) booted.set(group, settings["electionTimeoutMin"]);
+    return { parts };
+  };
+  const protocol = holderOf(
+    { boot },
+    inGroups("raft", {
+      members: [
+        [0, 1, 2],
+        [1, 2, 3],
+      ],
+    }),
+  );
+  simulateRun(protocol, buildSystem(protocol, { network }), NO_CLIENTS, { seed: 1, duration: 1 });
+  const alone = (rtt: number): unknown =>
+    buildSystem(protocolNamed("raft"), { network: networks.lan({ nodes: 3, rtt }) }).settings[
+      "electionTimeoutMin"
+    ];
+  assert.deepEqual([booted.get(0), booted.get(1)], [alone(0.001), alone(0.4)]);
+  assert.notEqual(alone(0.001), alone(0.4));
+});
+
+test("a group rejects a setting that its protocol lacks, and a protocol with parts of its own", () => {
+  assert.throws(
+    () => inGroups("raft", { members: [[0]], settings: { heartbeatIntervall: 1 } }),
+    /inGroups: unknown setting of raft "heartbeatIntervall"/,
+  );
+  assert.throws(
+    () => holderOf({ messages: { replied() {} } }, inGroups("multi-raft", { members: [[0, 1, 2]] })),
+    /holder: multi-raft cannot be a part, because it has parts of its own/,
+  );
+});
+
+test("a group's facts have only its own members' disks", () => {
+  const network = networks.lan({ nodes: 4, rtt: 0.001 });
+  const layout = { network, disk: disk.fsync(0.001), machines: [{ nodes: [3], disk: disk.fsync(0.5) }] };
+  assert.deepEqual(
+    [
+      [0, 1],
+      [3, 0],
+    ].map((members) => factsAmong(layout, members).write),
+    [0.001, 0.5],
+  );
 });

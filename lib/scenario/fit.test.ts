@@ -37,3 +37,11 @@ test("a fit says which constants it held at 0, and whether the data scale better
     [["contention"], []],
   );
 });
+
+test("a fit says which list of a JSON file it read", () => {
+  const points = pointsOf(0.05, 0.001);
+  const path = join(folder, "two.json");
+  writeFileSync(path, JSON.stringify({ ours: { raft: points }, theirs: { paxos: points } }));
+  const [, lines] = fitFiles("usl", [path]);
+  assert.match(lines[1], /read the list "ours.raft", and left out .*theirs.paxos/);
+});

@@ -96,7 +96,7 @@ function settingOf({ distribution, ...fields }: DistributionSpec): string {
 }
 
 function fitScaling(path: string): Fitted {
-  const measured = scalingOfOne(path);
+  const { points: measured, notes } = scalingOfOne(path);
   const sizes = new Set(measured.map(({ nodes }) => nodes)).size;
   if (measured.length < 4 || sizes < 3)
     throw new DataError(
@@ -113,9 +113,10 @@ function fitScaling(path: string): Fitted {
     `${significant(low, 4)} to ${high === null ? "unbounded" : significant(high, 4)}`,
   ];
   return [
-    { single, contention, coherency, peakNodes, intervals, atBound, points },
+    { single, contention, coherency, peakNodes, intervals, atBound, points, notes },
     [
       `${path}: ${measured.length} measurements, universal scalability law`,
+      ...notes.map((note) => `  ${note}`),
       "",
       ...columns([
         ["constant", "value", "95% confidence interval"],

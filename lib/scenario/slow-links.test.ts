@@ -74,12 +74,17 @@ test("machine sets each direction of one node's link", () => {
     "node 0: ingress=80Mbit/s": 3,
     "node 1: bandwidth=80Mbit/s, ingress=800Mbit/s": 3,
     "node 1: egress=800Mbit/s, bandwidth=80Mbit/s": 12,
+    "node 0: egress=80Mbit/s; 0: ingress=80Mbit/s": 12,
   };
   for (const [machine, expected] of Object.entries(machines))
     assert.equal(latency(machine), expected, machine);
   assert.equal(
     latency("node 1: ingress=80Mbit/s", { bandwidth: "none" }, ["bandwidth node=1 factor=0.5"]),
     22,
+  );
+  assert.throws(
+    () => latency("node 1: ingress=1Gbit/s; node 1: ingress=2Gbit/s"),
+    /ingress must be set once/,
   );
   assert.throws(() => latency("node 1: ingress=none"), /ingress of node 1 must be a limit/);
   assert.throws(

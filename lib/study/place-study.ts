@@ -20,10 +20,10 @@ import { fairnessWarnings } from "../measure/diagnosis/fairness.ts";
 import { runCounter } from "../measure/progress/progress.ts";
 import { givenOf, withGiven } from "../protocols/given-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";
-import { factsOf } from "../protocols/system.ts";
 import { factsSince, withResultOrigin } from "../results/origin.ts";
 import { yieldToEventLoop } from "../runs/yielding.ts";
 import { placeOf } from "../simulation/timed/clients/clients.ts";
+import { factsOf } from "../simulation/timed/layout-facts.ts";
 import { checkedSeed, type DeriveOptions, simulated } from "./derive-study.ts";
 import type { Unplaced } from "./presets.ts";
 

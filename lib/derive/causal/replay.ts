@@ -1,4 +1,5 @@
 /** Runs a protocol's handlers for one request with timeouts frozen, and can withhold any message or disk write. */
+
 import { DomainError } from "../../core/errors.ts";
 import { RandomStream } from "../../core/random/random.ts";
 import { realSite } from "../../core/spec/real-sites.ts";
@@ -12,6 +13,8 @@ import {
   type Operation,
   timersOf,
 } from "../../simulation/protocol.ts";
+import type { SystemFacts } from "../../simulation/system-facts.ts";
+import { factsAmong } from "../../simulation/timed/layout-facts.ts";
 
 /** Thrown if a request has no causal structure that can be learned. The message gives the reason. */
 export class NoStructure extends DomainError {}
@@ -280,6 +283,10 @@ export class Replay implements Context<Settings, MessageShape> {
   roundTripTo(node: number): number {
     this.readsGeography = true;
     return this.trial.delays[this.self][node] + this.trial.delays[node][this.self];
+  }
+
+  factsAmong(members: readonly number[]): SystemFacts {
+    return factsAmong(this.trial.system, members);
   }
 
   readonly clearTimer = (name: string): void => void this.timers[this.self].delete(name);

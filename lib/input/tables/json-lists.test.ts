@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { chooseList } from "./json-lists.ts";
+import { choiceText, chooseList } from "./json-lists.ts";
 
 const itemsOf = (document: unknown): readonly unknown[] | undefined => chooseList(document)?.list.items;
 const pathOf = (document: unknown): string | undefined => chooseList(document)?.list.path.join(".");
@@ -44,4 +44,44 @@ test("the first list wins, unless a later one has rows and is shallower or follo
   );
   assert.equal(pathOf([{ rows }]), "rows");
   assert.equal(chooseList({ rows: [] }), undefined);
+});
+
+test("a larger list wins over its siblings and over deeper lists, but not over those of another object", () => {
+  const results = [
+    { nodes: 1, rate: 5 },
+    { nodes: 2, rate: 9 },
+  ];
+  assert.equal(pathOf({ seeds: [1, 2, 3], results }), "results");
+  assert.equal(pathOf({ values: [1, 2, 3, 4], results }), "values");
+  assert.equal(pathOf({ machines: [{ host: "a" }, { host: "b" }], results }), "results");
+  assert.equal(pathOf({ config: { sizes: [64, 512] }, ms: [1, 2, 3] }), "ms");
+  assert.equal(pathOf({ a: { sizes: [64, 512] }, b: { results } }), "a.sizes");
+  assert.equal(pathOf({ context: { sizes: [64, 512] }, runs: [{ ms: [1, 2, 3] }] }), "runs.ms");
+});
+
+test("a list of columns is the header, and never labels the rows of a square table", () => {
+  const data = [
+    [1, 100],
+    [2, 190],
+  ];
+  assert.deepEqual(itemsOf({ tags: ["x", "y"], columns: ["nodes", "rate"], data }), [
+    ["nodes", "rate"],
+    ...data,
+  ]);
+});
+
+test("a note names joined lists, other lists, and the values beside a list in a lone record", () => {
+  const noteOn = (document: unknown): string | undefined => {
+    const chosen = chooseList(document);
+    return chosen && choiceText(chosen.list, chosen.others);
+  };
+  assert.equal(noteOn({ ms: [1, 2] }), undefined);
+  assert.match(
+    String(noteOn({ warmup: [{ ms: 9 }], samples: [{ ms: 1 }] })),
+    /^joined the lists "warmup\+samples"/,
+  );
+  assert.match(
+    String(noteOn({ results: [{ mean: 1.5, times: [1, 2] }] })),
+    /"results.times", and left out .*results.mean/,
+  );
 });

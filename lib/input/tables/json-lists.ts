@@ -1,5 +1,7 @@
 /** Finds the list that holds the table in a JSON document, which may have other lists. */
 import { type Fields, isFields } from "../../core/collections/records.ts";
+import { show } from "../../core/errors.ts";
+import { cellsText } from "./column-names.ts";
 
 /**
  * A JSON array that holds a table. Its items are either whole rows or the values of a single column, which is
@@ -10,40 +12,61 @@ export interface List {
   readonly items: readonly unknown[];
   /** The keys that lead to it. For a table that is made of several arrays, the last entry lists their keys. */
   readonly path: readonly string[];
+  /** How deeply it is nested. A list of one record adds no level for the lists in that record. */
+  readonly depth: number;
+  /** The paths of the plain values in such records, which are not read. */
+  readonly beside: readonly (readonly string[])[];
+  /** Whether it joins several lists of records, whose keys form the column `from`. */
+  readonly isJoined?: boolean;
 }
 
 /** A table that is made of several arrays of one object, with their keys. */
-interface Combined {
+interface Combined extends Pick<List, "items" | "isJoined"> {
   readonly keys: readonly string[];
-  readonly items: readonly unknown[];
 }
+
+/** Matches the key of a header that names only columns, unlike the labels of a matrix. */
+const COLUMNS = /^(?:columns?|cols|headers?|fields)$/i;
 
 const isObject = (value: unknown): boolean => typeof value === "object" && value !== null;
 const isTexts = (list: readonly unknown[]): boolean => list.every((item) => typeof item === "string");
 const isNames = (list: readonly unknown[]): boolean =>
   isTexts(list) && !list.some((item) => /^\d/.test(String(item)));
 
+/** Whether two lists have records, and the first records have a field in common. */
+function isAlike(list: readonly unknown[], other: readonly unknown[]): boolean {
+  const [first] = list;
+  const [second] = other;
+  const overlaps = isFields(first) && isFields(second) && Object.keys(first).some((key) => key in second);
+  return overlaps && list.every(isFields);
+}
+
 function combinedIn(value: Fields): Combined | undefined {
   const arrays = Object.entries(value).filter((entry): entry is [string, unknown[]] =>
     Array.isArray(entry[1]),
   );
   const lists = arrays.filter(([, list]) => list.length > 0);
-  const header = lists.find(([, list]) => isTexts(list));
+  const texts = lists.filter(([, list]) => isTexts(list));
+  const header = texts.find(([key]) => COLUMNS.test(key)) ?? texts.at(0);
   const body = lists.find(([, list]) => list.every(Array.isArray));
   if (header !== undefined && body !== undefined) {
-    const texts = header[1];
+    const [key, names] = header;
     const matrix = body[1] as unknown[][];
-    const isSquare = matrix.length === texts.length && matrix.every((row) => row.length === texts.length);
+    const isSquare = matrix.length === names.length && matrix.every((row) => row.length === names.length);
     return {
-      keys: [header[0], body[0]],
-      items: isSquare ? [["", ...texts], ...matrix.map((row, i) => [texts[i], ...row])] : [texts, ...matrix],
+      keys: [key, body[0]],
+      items:
+        isSquare && !COLUMNS.test(key)
+          ? [["", ...names], ...matrix.map((row, i) => [names[i], ...row])]
+          : [names, ...matrix],
     };
   }
-  // One list per source site: {"Oslo": [{"to": "Lima", "ms": 183}]}
-  if (arrays.length > 1 && arrays.every(([, list]) => list.length > 0 && list.every(isFields)))
+  // One list per source site or system: {"Oslo": [{"to": "Lima", "ms": 183}]}
+  if (arrays.length > 1 && arrays.every(([, list]) => isAlike(list, arrays[0][1])))
     return {
       keys: arrays.map(([key]) => key),
       items: arrays.flatMap(([from, list]) => list.map((record) => ({ from, ...(record as Fields) }))),
+      isJoined: true,
     };
   const columns = lists.filter(([, list]) => !list.some(isObject));
   if (columns.length < 2) return undefined;
@@ -55,31 +78,60 @@ function combinedIn(value: Fields): Combined | undefined {
   };
 }
 
+/** Lists the table-like structures in a list's only item. */
+function listsInOnly(item: unknown, path: readonly string[], depth: number): List[] {
+  const fields = isFields(item) ? Object.entries(item) : [];
+  const plain = fields.filter(([, value]) => !isObject(value)).map(([key]) => [...path, key]);
+  return listsIn(item, path, depth - 1).map((list) => ({ ...list, beside: [...plain, ...list.beside] }));
+}
+
 /** Lists the table-like structures in a value, in the order of the document. */
-function listsIn(value: unknown, path: readonly string[]): List[] {
+function listsIn(value: unknown, path: readonly string[], depth: number): List[] {
   const name = path.at(-1) ?? "value";
   if (Array.isArray(value)) {
-    const wrapped = value.length === 1 ? listsIn(value[0], path) : [];
-    return wrapped.length > 0 || value.length === 0 ? wrapped : [{ name, items: value, path }];
+    const wrapped = value.length === 1 ? listsInOnly(value[0], path, depth) : [];
+    return wrapped.length > 0 || value.length === 0
+      ? wrapped
+      : [{ name, items: value, path, depth, beside: [] }];
   }
   if (!isFields(value)) return [];
   const combined = combinedIn(value);
   const used = new Set(combined?.keys);
   const others = Object.entries(value).flatMap(([key, item]) =>
-    used.has(key) ? [] : listsIn(item, [...path, key]),
+    used.has(key) ? [] : listsIn(item, [...path, key], depth + 1),
   );
   if (combined === undefined) return others;
-  return [{ name, items: combined.items, path: [...path, combined.keys.join("+")] }, ...others];
+  const { keys, ...table } = combined;
+  return [{ name, ...table, path: [...path, keys.join("+")], depth: depth + 1, beside: [] }, ...others];
 }
 
-/** Whether a later list has rows, and is nested less deeply than an earlier one or follows a mere list of names. */
-const isBetter = (later: List, earlier: List): boolean =>
-  later.items.every(isObject) && (later.path.length < earlier.path.length || isNames(earlier.items));
+const cellsIn = ({ items }: List): number =>
+  items.reduce<number>((sum, item) => sum + (isObject(item) ? Object.keys(item as object).length : 1), 0);
+
+const parentOf = ({ path }: List): string => JSON.stringify(path.slice(0, -1));
+
+/** Whether a later list is more likely to be the table than an earlier one, which wins if in doubt. */
+function isBetter(later: List, earlier: List): boolean {
+  const isShallower = later.depth < earlier.depth;
+  if (later.items.every(isObject) && (isShallower || isNames(earlier.items))) return true;
+  return (isShallower || parentOf(later) === parentOf(earlier)) && cellsIn(later) > cellsIn(earlier);
+}
 
 /** Returns the list to read and the document's other lists, or undefined if it has none. */
 export function chooseList(value: unknown): { list: List; others: List[] } | undefined {
-  const lists = listsIn(value, []);
+  const lists = listsIn(value, [], 0);
   if (lists.length === 0) return undefined;
   const list = lists.reduce((best, one) => (isBetter(one, best) ? one : best));
   return { list, others: lists.filter((one) => one !== list) };
+}
+
+/** Says what was joined and what was left out, or returns undefined if the list is all that the document has. */
+export function choiceText({ path, beside, isJoined }: List, others: readonly List[]): string | undefined {
+  const unread = [...others.map((other) => other.path), ...beside].map((keys) => keys.join("."));
+  if (unread.length === 0 && !isJoined) return undefined;
+  const name = show(path.join("."));
+  const read = isJoined
+    ? `joined the lists ${name}, whose names are in the column "from"`
+    : `read the list ${name}`;
+  return unread.length === 0 ? read : `${read}, and left out ${cellsText(unread)}`;
 }

@@ -6,8 +6,8 @@ import { type Fields, isFields } from "../../core/collections/records.ts";
 import { DataError, show } from "../../core/errors.ts";
 import { readFileText } from "../file-text.ts";
 import { chunkedText, isJsonLines, type TextSource } from "../text-source.ts";
-import { cellsText, tidy, unitIn, wordsOf } from "./column-names.ts";
-import { chooseList } from "./json-lists.ts";
+import { tidy, unitIn, wordsOf } from "./column-names.ts";
+import { choiceText, chooseList } from "./json-lists.ts";
 import { type JsonRecord, jsonRecords, parseJson } from "./json-records.ts";
 import { type Sheet, type SheetRow, sheetOf } from "./sheet.ts";
 
@@ -46,10 +46,8 @@ export function sheetIn(source: TextSource, isLiteral = false): Sheet {
   if (chosen !== undefined) {
     const { list, others } = chosen;
     const sheet = listSheet(path, list.name, () => recordsOf(list.items), isLiteral);
-    if (others.length === 0) return { ...sheet, comments };
-    const read = list.path.join(".");
-    const unread = others.map((one) => one.path.join("."));
-    const choice = `read the list ${show(read)}, and left out ${cellsText(unread)}`;
+    const choice = choiceText(list, others);
+    if (choice === undefined) return { ...sheet, comments };
     return { ...sheet, comments, choice, notes: [...sheet.notes, choice] };
   }
   const rows = sites ?? siteRows(value, holdsNumbers) ?? numbersByName(value);

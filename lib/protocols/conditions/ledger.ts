@@ -1,10 +1,11 @@
 /** Conditions under which the settings of the BFT protocols and the blockchains take effect. */
+
+import { factsOf } from "../../simulation/timed/layout-facts.ts";
 import type { hotstuff } from "../ledger/hotstuff/hotstuff.ts";
 import type { narwhal } from "../ledger/narwhal/narwhal.ts";
 import type { proofOfStake } from "../ledger/proof-of-stake/proof-of-stake.ts";
 import type { proofOfWork } from "../ledger/proof-of-work/proof-of-work.ts";
 import { tendermint } from "../ledger/tendermint/tendermint.ts";
-import { factsOf } from "../system.ts";
 import { anyOf, bytesCost, type ConditionsOf, faults, given, peers, rejecting } from "./common.ts";
 
 /** Signatures and block validation use the CPU even if messages are free, so `cores` always has an effect. */

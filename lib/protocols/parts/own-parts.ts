@@ -1,5 +1,7 @@
 /** The public `withParts` and `inGroups`, which embed protocols such as Raft in a user-defined protocol. */
+import { checkNames } from "../../core/errors.ts";
 import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
+import { preferredName, preferredNames } from "../../core/settings/preferred-names.ts";
 import type { Context, MessageShape, NodeId } from "../../simulation/protocol.ts";
 import { completeProtocol } from "../complete-protocol.ts";
 import type { ProtocolDefinition } from "../define-protocol.ts";
@@ -35,9 +37,10 @@ export type HolderDefinition<
 /**
  * Describes groups of nodes that each run the named protocol, for use with `withParts`.
  *
- * `members` lists the nodes of each group, and `settings` configures the embedded protocol.
+ * `members` lists the nodes of each group, and `settings` configures the embedded protocol. Its default timeouts
+ * follow the links and disks of each group.
  *
- * @throws UsageError if the protocol is unknown
+ * @throws UsageError if the protocol or one of the settings is unknown
  * @example inGroups("raft", { members: [[0, 1, 2], [2, 3, 4]] }).seatsOf(2, {}, 5).length; // => 2
  */
 export function inGroups<Settings>(
@@ -51,6 +54,9 @@ export function inGroups<Settings>(
   },
 ): Parts<Settings> {
   const protocol = protocolNamed(name);
+  const { parameters } = protocol;
+  const named = Object.keys(settings).map((key) => preferredName(parameters, key));
+  checkNames("inGroups", `setting of ${name}`, named, preferredNames(parameters));
   const all = (outer: Settings): Members => (typeof members === "function" ? members(outer) : members);
   return {
     protocols: [protocol],
@@ -59,6 +65,7 @@ export function inGroups<Settings>(
       protocol,
       settings: settingsOfPart(protocol, settings, { ...DERIVED, nodes: all(outer)[group].length }),
     }),
+    settingsAmong: (facts) => settingsOfPart(protocol, settings, facts),
     seatsOf: (node, outer) =>
       all(outer).flatMap((nodes, group) => (nodes.includes(node) ? [{ group, members: nodes }] : [])),
   };

@@ -33,9 +33,8 @@ import {
 } from "./part.ts";
 
 /**
- * Placeholder network and disk properties, used to derive an embedded protocol's settings. The placeholder
- * values do not matter, because the enclosing protocol has already resolved every default that depends on the
- * real network and disk.
+ * Placeholder network and disk properties, used to derive an embedded protocol's settings. They matter only in untimed
+ * drivers, because the enclosing protocol or `Parts.settingsAmong` resolves every default that depends on the real ones.
  */
 export const DERIVED: Omit<SystemFacts, "nodes"> = { longestRtt: 0, regions: 1, write: 0 };
 
@@ -55,6 +54,8 @@ export interface Parts<Settings> {
   groups?(settings: Settings): number;
   /** Returns the protocol and settings of a group. */
   inner(settings: Settings, group: number): Omit<Inner, "which">;
+  /** Returns the settings of a group whose defaults follow its own members' links and disks. */
+  settingsAmong?(facts: SystemFacts): Inner["settings"];
   /** Returns the groups that a node belongs to, in ascending order. */
   seatsOf(node: NodeId, settings: Settings, nodes: number): readonly Seat[];
 }
@@ -151,7 +152,7 @@ export function withParts<
     boot(ctx, disk) {
       const { self, settings, nodes } = ctx;
       const held = parts.seatsOf(self, settings, nodes).map((seat) => {
-        const inner = innerOf(settings, seat.group);
+        const inner = adapted(innerOf(settings, seat.group), parts, seat, ctx);
         // After a crash, an embedded protocol that has written nothing boots with an empty disk. Passing null
         // instead would tell the protocol that this is its first boot.
         const kept = disk && (disk.parts.get(seat.group) ?? emptyDisk(inner, seat));
@@ -179,7 +180,20 @@ export function withParts<
   return { ...own, ...Object.fromEntries(present) } as unknown as Whole;
 }
 
+function adapted(
+  inner: Inner,
+  { settingsAmong }: Pick<Parts<never>, "settingsAmong">,
+  { members }: Seat,
+  context: Pick<Outer, "factsAmong">,
+): Inner {
+  if (settingsAmong === undefined || context.factsAmong === undefined) return inner;
+  return { ...inner, settings: settingsAmong(context.factsAmong(members)) };
+}
+
 function refuseUnfitParts(where: string, protocols: readonly AnyProtocol[]): void {
+  const nested = protocols.find(({ messages }) => "onward" in messages && "replied" in messages);
+  if (nested !== undefined)
+    throw new DomainError(`${where}: ${nested.name} cannot be a part, because it has parts of its own`);
   const unfit = protocols.find((protocol) =>
     treated("parts", "refused").some((member) => protocol[member] !== undefined),
   );

@@ -206,6 +206,7 @@ export abstract class EngineBase {
    */
   protected costless: boolean;
   protected readonly headerBytes: number;
+  protected readonly system: SystemSpec;
 
   constructor(
     protocol: AnyProtocol,
@@ -226,6 +227,7 @@ export abstract class EngineBase {
     ({ tracer: this.tracer, guard: this.guard } = options);
     this.nodes = system.network.placement.length;
     this.checkInterval = Math.max(CHECK_INTERVAL, this.nodes);
+    this.system = system;
     this.settings = system.settings;
     this.headerBytes = Number(system.settings.headerBytes ?? 0);
     this.random = streams.stream("protocol");

@@ -15,12 +15,14 @@ import type { HandlerContext, MessageShape, Operation } from "../protocol.ts";
 import { tagIndex } from "../request-groups.ts";
 import { messagesInFlight } from "../sent-messages.ts";
 import { phaseOf } from "../settling.ts";
+import type { SystemFacts } from "../system-facts.ts";
 import type { Clients } from "./clients/clients.ts";
 import { appended, type Disk, type Held, type HeldAction, type Holder } from "./disk.ts";
 import type { Settings } from "./engine-base.ts";
 import { EngineTimers } from "./engine-timers.ts";
 import * as slotColumns from "./event-slots.ts";
 import { OK } from "./history.ts";
+import { factsAmong } from "./layout-facts.ts";
 import { Departures } from "./network/departures.ts";
 import type { Lane } from "./network/lanes.ts";
 import type { Tracer } from "./tracer.ts";
@@ -232,6 +234,10 @@ export abstract class EngineContext extends EngineTimers implements HandlerConte
 
   roundTripTo(node: NodeId): number {
     return this.network.roundTrip(this.self, node);
+  }
+
+  factsAmong(members: readonly NodeId[]): SystemFacts {
+    return factsAmong(this.system, members);
   }
 
   backlog(): number {
