@@ -13,3 +13,8 @@ test("with a window of one message, the wait is within 3% of that in an M/D/1 qu
   near(windowWait(50, 100, 0.01, 100), 0.005, 0.03);
   near(windowWait(80, 100, 0.01, 100), 0.02, 0.03);
 });
+
+test("near its limit, a window of one message still has the wait of an M/D/1 queue", () => {
+  near(windowWait(90, 100, 0.01, 100), 0.045, 0.02);
+  near(windowWait(95, 100, 0.01, 100), 0.095, 0.02);
+});
