@@ -27,7 +27,7 @@ const NAME = /^[A-Za-z]\w*$/;
  * Names that a model's symbols must not have. They are reserved in mathjs or in JavaScript. JavaScript
  * matters because symbols become variables in the generated code.
  */
-const RESERVED =
+export const RESERVED =
   /^(?:Math|arguments|await|break|case|catch|class|const|continue|debugger|default|delete|do|else|enum|eval|export|extends|false|finally|for|function|if|import|in|instanceof|interface|let|new|null|package|private|protected|public|return|static|super|switch|this|throw|true|try|typeof|undefined|var|void|while|with|yield|and|or|not|xor|mod|to|e|i)$/;
 
 /** Rejects symbol names that mathjs or the generated code would misinterpret. */

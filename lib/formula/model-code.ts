@@ -5,6 +5,7 @@
  * Both use plain arithmetic on scalar variables, so the engine optimizes them like handwritten code. The
  * model's declared functions are passed as arguments to an enclosing factory.
  */
+import { RESERVED } from "./equation.ts";
 import type { Expression } from "./expression.ts";
 import { codeOf } from "./expression-code.ts";
 import type { Program, Statement } from "./model-program.ts";
@@ -28,8 +29,8 @@ function functionSource(name: string, first: string, program: Program, results: 
     ];
   });
   const body = [...lines, ...results, "return 0;"].map((line) => `  ${line}`).join("\n");
-  // A model may be named after a function that it calls.
-  const own = program.functions.has(name) ? `$${name}` : name;
+  // A model may be named after a keyword, or after a function that it calls.
+  const own = RESERVED.test(name) || program.functions.has(name) ? `$${name}` : name;
   return `function ${own}(${[first, ...Object.keys(program.inputs)].join(", ")}) {\n${body}\n}`;
 }
 

@@ -5,6 +5,7 @@ import { all, create } from "mathjs";
 import { evaluate as mathEvaluate } from "mathjs/number";
 import { cases } from "../cases.fixture.ts";
 import { ms } from "../core/units.ts";
+import { formula } from "../index.ts";
 import { modelIndex } from "../models/index.ts";
 import { mm1 } from "../models/queueing/mm1.ts";
 import { slow } from "../slow.fixture.ts";
@@ -506,4 +507,9 @@ slow("every algebraic model agrees with mathjs calculating in units", () => {
       if (target in model.outputs) near(number, answer.outputs[target], 1e-9);
     }
   }
+});
+
+test("a model may be named like a keyword of JavaScript", () => {
+  for (const name of ["New", "Default", "In"])
+    assert.equal(formula(name, "commitLatency = 2 * rtt")({ rtt: 2 }).commitLatency, 4);
 });

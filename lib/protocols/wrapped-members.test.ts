@@ -107,3 +107,31 @@ test("a group's facts have only its own members' disks", () => {
     [0.001, 0.5],
   );
 });
+
+test("a protocol with groups takes their limits on retries and on Byzantine nodes, unless it states its own", () => {
+  const registers = inGroups("abd", { members: [[0, 1, 2]] });
+  const asksOnce = ({ asksOnce: once }: AnyProtocol): unknown =>
+    typeof once === "function" ? once({}) : once;
+  assert.deepEqual(
+    [holderOf({}, registers), holderOf({ noWriteRetry: false }, registers), holderOf({})].map(asksOnce),
+    [true, false, undefined],
+  );
+  const ledgers = inGroups("pbft", {
+    members: [
+      [0, 1, 2, 3, 4, 5, 6],
+      [3, 4, 5, 6],
+    ],
+  });
+  assert.deepEqual([holderOf({}, ledgers).liars?.(7, {}), holderOf({}).liars], [1, undefined]);
+});
+
+test("a group's settings are checked against its own network", () => {
+  const protocol = holderOf({}, inGroups("raft", { members: [[0, 1, 2]], settings: { tick: "500 ms" } }));
+  const runAt = (rtt: number): unknown =>
+    simulateRun(protocol, buildSystem(protocol, { network: networks.lan({ nodes: 3, rtt }) }), NO_CLIENTS, {
+      seed: 1,
+      duration: 1,
+    });
+  assert.doesNotThrow(() => runAt(0.4));
+  assert.throws(() => runAt(0.001), /tick must be <= electionTimeoutMin/);
+});

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { choiceText, chooseList } from "./json-lists.ts";
+import { readSheet } from "./json-sheet.ts";
 
 const itemsOf = (document: unknown): readonly unknown[] | undefined => chooseList(document)?.list.items;
 const pathOf = (document: unknown): string | undefined => chooseList(document)?.list.path.join(".");
@@ -84,4 +85,21 @@ test("a note names joined lists, other lists, and the values beside a list in a 
     String(noteOn({ results: [{ mean: 1.5, times: [1, 2] }] })),
     /"results.times", and left out .*results.mean/,
   );
+});
+
+test("joined lists keep their names if the records have a field of that name", () => {
+  assert.deepEqual(itemsOf({ a: [{ from: "10:00" }], b: [{ from: "11:00" }] }), [
+    { list: "a", from: "10:00" },
+    { list: "b", from: "11:00" },
+  ]);
+  assert.deepEqual(itemsOf({ a: [{ from: "a" }], b: [{ from: "b" }] }), [{ from: "a" }, { from: "b" }]);
+});
+
+test("a unit counts for a list unless it belongs to another list or to a single value", () => {
+  const unitsOf = (document: object): readonly string[] =>
+    readSheet("a.json", JSON.stringify(document)).comments;
+  const latency = [1, 2];
+  assert.deepEqual(unitsOf({ meta: { unit: "us" }, latency }), ["in us"]);
+  assert.deepEqual(unitsOf({ config: { timeout: { value: 5, unit: "s" } }, latency }), []);
+  assert.deepEqual(unitsOf({ read: { unit: "us", latency }, write: { unit: "ms", latency } }), ["in us"]);
 });

@@ -16,12 +16,12 @@ export interface List {
   readonly depth: number;
   /** The paths of the plain values in such records, which are not read. */
   readonly beside: readonly (readonly string[])[];
-  /** Whether it joins several lists of records, whose keys form the column `from`. */
-  readonly isJoined?: boolean;
+  /** If it joins several lists of records, the column that has their keys. */
+  readonly joinedBy?: string;
 }
 
 /** A table that is made of several arrays of one object, with their keys. */
-interface Combined extends Pick<List, "items" | "isJoined"> {
+interface Combined extends Pick<List, "items" | "joinedBy"> {
   readonly keys: readonly string[];
 }
 
@@ -39,6 +39,16 @@ function isAlike(list: readonly unknown[], other: readonly unknown[]): boolean {
   const [second] = other;
   const overlaps = isFields(first) && isFields(second) && Object.keys(first).some((key) => key in second);
   return overlaps && list.every(isFields);
+}
+
+function joined(lists: readonly (readonly [key: string, records: readonly Fields[]])[]): Combined {
+  const isFree = lists.every(([key, records]) => records.every(({ from = key }) => from === key));
+  const joinedBy = isFree ? "from" : "list";
+  return {
+    keys: lists.map(([key]) => key),
+    items: lists.flatMap(([key, records]) => records.map((record) => ({ [joinedBy]: key, ...record }))),
+    joinedBy,
+  };
 }
 
 function combinedIn(value: Fields): Combined | undefined {
@@ -63,11 +73,7 @@ function combinedIn(value: Fields): Combined | undefined {
   }
   // One list per source site or system: {"Oslo": [{"to": "Lima", "ms": 183}]}
   if (arrays.length > 1 && arrays.every(([, list]) => isAlike(list, arrays[0][1])))
-    return {
-      keys: arrays.map(([key]) => key),
-      items: arrays.flatMap(([from, list]) => list.map((record) => ({ from, ...(record as Fields) }))),
-      isJoined: true,
-    };
+    return joined(arrays as [string, Fields[]][]);
   const columns = lists.filter(([, list]) => !list.some(isObject));
   if (columns.length < 2) return undefined;
   const keys = columns.map(([key]) => key);
@@ -126,12 +132,12 @@ export function chooseList(value: unknown): { list: List; others: List[] } | und
 }
 
 /** Says what was joined and what was left out, or returns undefined if the list is all that the document has. */
-export function choiceText({ path, beside, isJoined }: List, others: readonly List[]): string | undefined {
+export function choiceText({ path, beside, joinedBy }: List, others: readonly List[]): string | undefined {
   const unread = [...others.map((other) => other.path), ...beside].map((keys) => keys.join("."));
-  if (unread.length === 0 && !isJoined) return undefined;
+  if (unread.length === 0 && joinedBy === undefined) return undefined;
   const name = show(path.join("."));
-  const read = isJoined
-    ? `joined the lists ${name}, whose names are in the column "from"`
+  const read = joinedBy
+    ? `joined the lists ${name}, whose names are in the column ${show(joinedBy)}`
     : `read the list ${name}`;
   return unread.length === 0 ? read : `${read}, and left out ${cellsText(unread)}`;
 }

@@ -42,7 +42,7 @@ export function sheetIn(source: TextSource, isLiteral = false): Sheet {
   const value = parseJson(path, start);
   const sites = siteRows(value, sharesNames);
   const chosen = sites === undefined ? chooseList(value) : undefined;
-  const comments = unitsBeside(value).map((unit) => `in ${unit}`);
+  const comments = unitsBeside(value, chosen?.list.path).map((unit) => `in ${unit}`);
   if (chosen !== undefined) {
     const { list, others } = chosen;
     const sheet = listSheet(path, list.name, () => recordsOf(list.items), isLiteral);
@@ -143,12 +143,22 @@ function sharesNames(value: Fields): boolean {
 const holdsNumbers = (value: Fields): boolean =>
   fieldsIn(value).some(([, there]) => Object.values(there).some((item) => /^\d/.test(String(item))));
 
-/** Returns the values of all `unit` or `units` fields, at any depth. */
-function unitsBeside(value: unknown): string[] {
+/** Whether an object has data of its own, which its `unit` then describes. */
+const hasOwnData = (fields: Fields): boolean =>
+  "value" in fields || Object.values(fields).some(Array.isArray);
+
+/**
+ * Returns the values of the `unit` or `units` fields, at any depth.
+ *
+ * @param path the keys that lead to the list that is read. The units of other data are then left out.
+ */
+function unitsBeside(value: unknown, path?: readonly string[]): string[] {
   if (!isFields(value)) return [];
-  return Object.entries(value).flatMap(([key, item]) =>
-    isFields(item) ? unitsBeside(item) : /^units?$/i.test(key) && typeof item === "string" ? [item] : [],
-  );
+  return Object.entries(value).flatMap(([key, item]) => {
+    if (!isFields(item)) return /^units?$/i.test(key) && typeof item === "string" ? [item] : [];
+    if (path === undefined || key === path[0]) return unitsBeside(item, path?.slice(1));
+    return hasOwnData(item) ? [] : unitsBeside(item, []);
+  });
 }
 
 // Arrays of records, rows, or values.

@@ -404,12 +404,13 @@ function onUnequalMachines(spec: CompareSpec, one: Case, tolerated: readonly str
   if (limit !== undefined) {
     const { arrivals } = one.workload;
     const covered = { covers: "unequal machines" } as const;
-    if ("rate" in arrivals && arrivals.rate >= limit)
+    const served = answer.stable ? answer.outputs[throughput] : 0;
+    const rate = "rate" in arrivals ? arrivals.rate : served;
+    if (rate >= limit)
       return { ...covered, stable: false, reason: "unstable: the slowest follower cannot keep up" };
     const known = commitsAsFast(one.system, on) ? { ...answer, ...covered } : answer;
     if (!answer.stable) return known;
     const outputs = { ...answer.outputs };
-    const rate = "rate" in arrivals ? arrivals.rate : outputs[throughput];
     if (capacity in outputs) outputs[capacity] = Math.min(limit, outputs[capacity]);
     if (load in outputs)
       outputs[load] = Math.max(outputs[load], Math.min(1, followerLoad(one.system, on, rate / limit)));

@@ -6,7 +6,7 @@ import { slow } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 import { columnsOf } from "../../views/export/columns.ts";
 import { withReleasedModels } from "../../views/export/released-models.ts";
-import { predict } from "./comparison.ts";
+import { type Prediction, predict } from "./comparison.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, operations: 1000, maxRuns: 5 } as const;
 
@@ -87,6 +87,19 @@ test("the predicted load is that of a slow follower, if it is busier than the le
     ],
     [0.4026, 0.8051, 0.256, 0.008051, undefined],
   );
+});
+
+test("a slow follower hides no fault from a model, and also limits closed-loop users", () => {
+  const predicted = (settings: object, faults: string[] = []): Prediction[] => {
+    const given = { payload: "10 kB", machine: "node 2: ingress=10 Mbit/s", ...settings };
+    const described = scenario("raft", given, faults);
+    const one = { point: {}, system: described.system(), workload: described.workload() };
+    return defaultModels([one]).map((spec) => predict(spec, one));
+  };
+  assert.deepEqual(predicted({ rate: 20 }, ["pause node=0 at=1s lasts=1s"]), []);
+  // The follower keeps up with 124 writes per second.
+  const unstable = ["1 ms", "10 ms"].map((think) => predicted({ users: 1, think })[0].unstable !== null);
+  assert.deepEqual(unstable, [true, false]);
 });
 
 slow("a slow follower is an omission only if the quorum would be faster with its vote", () => {

@@ -37,3 +37,9 @@ test("any other warning about the length excuses an error in either direction, a
   assert.equal(verdictWith({ kind: "short-run", code: "short-warm-up" }, { error: 0.3 }), "undecided");
   assert.equal(verdictWith({ kind: "assumption", code: "few-runs" }), "differs");
 });
+
+test("a backlog that no client waits for does not refute a model that predicts an overload", () => {
+  const backlog = { kind: "overload", code: "backlog" } as const;
+  assert.equal(verdictWith(backlog, { prediction: null, error: null, unstable: "full" }), "undecided");
+  assert.equal(verdictWith(backlog), "differs");
+});

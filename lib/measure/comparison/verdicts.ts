@@ -141,9 +141,11 @@ export function withDoubts(
       )
       ? { ...one, verdict: "undecided" }
       : one;
-  const isTooShort = one.verdict === "differs" && mayBeTooShort(one, warnings);
+  // The model's overload may be that of a queue which grows although no client waits for it.
+  const hasBacklog = one.unstable !== null && warnings.some(({ code }) => code === "backlog");
+  const isExcused = one.verdict === "differs" && (hasBacklog || mayBeTooShort(one, warnings));
   const isInvalid =
     missesEvents ||
     warnings.some((warning) => declared(warning).doubts === "all" && isAbout(warning, one.measure));
-  return isTooShort || (isInvalid && one.verdict !== null) ? { ...one, verdict: "undecided" } : one;
+  return isExcused || (isInvalid && one.verdict !== null) ? { ...one, verdict: "undecided" } : one;
 }

@@ -54,7 +54,10 @@ export interface Parts<Settings> {
   groups?(settings: Settings): number;
   /** Returns the protocol and settings of a group. */
   inner(settings: Settings, group: number): Omit<Inner, "which">;
-  /** Returns the settings of a group whose defaults follow its own members' links and disks. */
+  /** Limits of the groups that hold for the enclosing protocol too, unless it states its own. */
+  readonly asksOnce?: ((settings: Settings) => boolean) | undefined;
+  readonly liars?: ((nodes: number, settings: Settings) => number) | undefined;
+  /** Returns the checked settings of a group whose defaults follow its own members' links and disks. */
   settingsAmong?(facts: SystemFacts): Inner["settings"];
   /** Returns the groups that a node belongs to, in ascending order. */
   seatsOf(node: NodeId, settings: Settings, nodes: number): readonly Seat[];
@@ -125,6 +128,8 @@ export function withParts<
   refuseUnfitParts(own.name, parts.protocols);
   const combined: { readonly [Name in Treated<"parts", "combined">]: Whole[Name] | undefined } = {
     executes: own.executes === true || parts.protocols.some(({ executes }) => executes),
+    asksOnce: own.asksOnce ?? parts.asksOnce,
+    liars: own.liars ?? parts.liars,
     ...combinedDeclarations(own, parts, innerOf),
     // Messages of the embedded protocols are the most frequent, so list them first for faster dispatch.
     messages: {
@@ -186,8 +191,9 @@ function adapted(
   { members }: Seat,
   context: Pick<Outer, "factsAmong">,
 ): Inner {
-  if (settingsAmong === undefined || context.factsAmong === undefined) return inner;
-  return { ...inner, settings: settingsAmong(context.factsAmong(members)) };
+  if (settingsAmong === undefined) return inner;
+  const facts = context.factsAmong?.(members) ?? { ...DERIVED, nodes: members.length };
+  return { ...inner, settings: settingsAmong(facts) };
 }
 
 function refuseUnfitParts(where: string, protocols: readonly AnyProtocol[]): void {
