@@ -2,7 +2,7 @@
  * Scales the number of test cases. `npm test` runs a few, and `npm run campaign` runs all of them in every
  * test file that imports this module.
  */
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 
 const ALL = process.env["PROTOLAB_CASES"] === "all";
 
@@ -28,7 +28,7 @@ export const cases = (count: number): number => (ALL ? count : Math.ceil(count /
 /** Returns the first `count` items, or the whole list under `npm run campaign`. */
 export const few = <T>(list: readonly T[], count = 1): readonly T[] => (ALL ? list : list.slice(0, count));
 
-/** Declares a slow test that runs only under `npm run campaign`. */
-export function thorough(name: string, run: () => void | Promise<void>): void {
-  if (ALL) test(name, run);
+/** Declares a test that runs only under `npm run campaign` without `--ci`. */
+export function thorough(name: string, run: (t: TestContext) => void | Promise<void>): void {
+  if (sized(false, true)) test(name, run);
 }

@@ -1,6 +1,8 @@
 /** Tests the costs of commits, execution, and fsyncs in models, derived formulas, and comparisons. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { thorough } from "../cases.fixture.ts";
 import { defineProtocol, models, type ScenarioSettings, scenario, study } from "../index.ts";
 import { predict } from "../measure/comparison/comparison.ts";
 import { fairnessWarnings } from "../measure/diagnosis/fairness.ts";
@@ -90,7 +92,7 @@ test("with serialExecution, more cores do not execute more commands", async () =
   );
 });
 
-test("derive states no capacity for execution on one of several cores", async () => {
+thorough("derive states no capacity for execution on one of several cores", async () => {
   const serial = scenario("raft", { cores: 4, cpuExecute: "100 us", serialExecution: true });
   const { at, warnings } = await study(serial).derive({ seed: 1, workers: 1 });
   assert.equal(at.capacity, null);

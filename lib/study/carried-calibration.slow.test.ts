@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { thorough } from "../cases.fixture.ts";
 import { sampleFiles } from "../input/sample-files.fixture.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
 import { scenario } from "../scenario/scenario.ts";
@@ -31,7 +32,7 @@ test("a cost may have no effect on the system of another target", async () => {
   near(6 * cpuSend + cpuExecute, 1 / 10_000, 0.03);
 });
 
-test("costs are solved together, whichever target each is paired with", async () => {
+thorough("costs are solved together, whichever target each is paired with", async () => {
   // With five nodes, CRAQ's busiest node handles four messages, and Raft's leader ten.
   const targets = [
     [{ throughput: 10_000 }, { system: "craq" }],

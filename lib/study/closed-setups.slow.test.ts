@@ -1,9 +1,11 @@
 /** Closed forms in the setups that papers use. Expected values come from the arithmetic beside them. */
+
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { scratchFolder } from "../../scripts/tests/laws/laws.fixture.ts";
+import { thorough } from "../cases.fixture.ts";
 import { tree } from "../derive/topologies.fixture.ts";
 import { formula, scenario, study } from "../index.ts";
 
@@ -48,7 +50,7 @@ function assertHolds(result: Result, tolerance: number): string {
   return result.closedForms[0].text;
 }
 
-test("over TCP, all copies finish together, and packets have headers", async () => {
+thorough("over TCP, all copies finish together, and packets have headers", async () => {
   const axes = { nodes: [3, 7], bandwidth: [1e8, 1e9], rate: [50, 200] };
   const result = await derived("raft", { rtt: "2 ms", payload: "8 kB", transport: "tcp" }, axes, {
     runs: 10,
@@ -69,12 +71,12 @@ test("over TCP, copies of a few packets still leave in turn", async () => {
   assert.match(assertHolds(result, 0.05), /floor\(nodes \/ 2\) \* \(?payload/);
 });
 
-test("on a LAN, the delay is counted, and the clients' has its own symbol", async () => {
+thorough("on a LAN, the delay is counted, and the clients' has its own symbol", async () => {
   const result = await derived("multi-paxos", { testbed: "lan" }, { nodes: [3, 5, 7], rate: [2000, 9000] });
   assert.match(assertHolds(result, 0.06), /clientLatency = rtt \+ .*clientDelay/);
 });
 
-test("across regions, the network's delay is one symbol, with a value for each size", async () => {
+thorough("across regions, the network's delay is one symbol, with a value for each size", async () => {
   const settings = {
     testbed: "regions",
     sites: ["Frankfurt", "London", "Madrid"],
@@ -114,12 +116,15 @@ test("a timer's batches share their work by their mean size", async () => {
   assert.match(assertHolds(result, 0.1), /capacity = 1 \/ \(D_request \+ D_batch \/ batchMax\)/);
 });
 
-test("batches without a timer are single requests at a light load, whatever the other points", async () => {
-  const result = await derived("etcd", {}, { rate: [500, 2000, 6000] });
-  assertHolds(result, 0.1);
-});
+thorough(
+  "batches without a timer are single requests at a light load, whatever the other points",
+  async () => {
+    const result = await derived("etcd", {}, { rate: [500, 2000, 6000] });
+    assertHolds(result, 0.1);
+  },
+);
 
-test("reads that return the stored value load the link", async () => {
+thorough("reads that return the stored value load the link", async () => {
   const settings = { payload: "8 kB", readShare: 0.9, transport: "ideal", rate: 1000 };
   const result = await derived("quorum-store", settings, { nodes: [5, 9] });
   assertPredicts(
@@ -137,7 +142,7 @@ test("closed-loop users have the two bounds, and a throughput", async () => {
   assertPredicts(result, "throughput", [1 / 553e-6, 4 / 553e-6, 20_000, 20_000], 0.02);
 });
 
-test("users who think for random times wait near the knee", async () => {
+thorough("users who think for random times wait near the knee", async () => {
   const result = await derived(
     "chain",
     { nodes: 4, payload: "16 kB", think: "exponential(mean=1 ms)" },
@@ -232,7 +237,7 @@ test("a chain's head does not pay for the tail's replies", async () => {
   assert.equal(rows[0].state, "steady");
 });
 
-test("batches save the same work wherever the clients are", async () => {
+thorough("batches save the same work wherever the clients are", async () => {
   const settings = { testbed: "zones", batchMax: 16, batchDelay: "1 ms" };
   const result = await derived("raft", settings, { rate: [1000, 10_000, 40_000] });
   // A request takes 10 us, and a batch of 2, 11, or 16 takes 20 us more.
@@ -249,20 +254,20 @@ test("across regions, the TCP window is a resource", async () => {
   assert.deepEqual(result.closedForms[0].fitted, {});
 });
 
-test("no count is negative in a small cluster", async () => {
+thorough("no count is negative in a small cluster", async () => {
   const axes = { nodes: [3, 5, 7], payload: [1000, 20_000] };
   const result = await derived("raft", { testbed: "lan", rate: 500 }, axes);
   assert.match(assertHolds(result, 0.06), /clientLatency [=≈] rtt \+ /);
   assert.doesNotMatch(String(result.table()), /factor of 8/);
 });
 
-test("a timer's batches count even if they spare the busiest link nothing", async () => {
+thorough("a timer's batches count even if they spare the busiest link nothing", async () => {
   const settings = { payload: "2 kB", batchDelay: "2 ms", batchMax: 4 };
   const result = await derived("raft", settings, { rate: [500, 10_000] });
   assert.match(assertHolds(result, 0.1), /meanBatch/);
 });
 
-test("the users' lower bound holds although the sweep never reaches it", async () => {
+thorough("the users' lower bound holds although the sweep never reaches it", async () => {
   const result = await derived("raft", { payload: 200, rtt: "0.5 ms" }, { users: [64, 128] });
   const law = formula(result.closedForms[0].text);
   const given = {
@@ -279,7 +284,7 @@ test("the users' lower bound holds although the sweep never reaches it", async (
   assert.ok(Math.abs(law(Object.fromEntries(inputs)).commitLatency / 538e-6 - 1) < 0.08);
 });
 
-test("even arrivals have their own formulas, and a jitter of 0 shares those of the others", async () => {
+thorough("even arrivals have their own formulas, and a jitter of 0 shares those of the others", async () => {
   const even = await derived(
     "raft",
     { payload: "8 kB", rate: 5000 },
@@ -293,7 +298,7 @@ test("even arrivals have their own formulas, and a jitter of 0 shares those of t
   assert.match(assertHolds(jitter, 0.05), /commitLatency = pathDelay/);
 });
 
-test("a lock that limits the capacity is the busiest resource", async () => {
+thorough("a lock that limits the capacity is the busiest resource", async () => {
   const result = await derived("mutex", {}, { load: [0.2, 0.6] }, { measure: "utilization" });
   assertPredicts(result, "utilization", [0.2, 0.6], 0.12);
 });

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { thorough } from "../cases.fixture.ts";
 import { formula, loadResult, scenario, study } from "../index.ts";
 import type { StudyRow } from "../results/row.ts";
 
@@ -115,7 +116,7 @@ test("a sweep that includes only reads has formulas for its writes too", async (
   assertNear(predictions(rows, "commitLatency"), simulated, 0.1);
 });
 
-test("servers with random service times are counted whole", async () => {
+thorough("servers with random service times are counted whole", async () => {
   for (const servers of [1, 10]) {
     const { closedForms } = await study(scenario("station", { serviceTime: "1 ms", servers }))
       .sweep({ rate: [300 * servers, 950 * servers] })

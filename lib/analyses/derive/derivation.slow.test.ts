@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
+import { thorough } from "../../cases.fixture.ts";
 import { epochs, ring, tree, voting } from "../../derive/topologies.fixture.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
 import * as protolab from "../../index.ts";
@@ -79,7 +80,7 @@ test("the diagram labels every hop with its term", () => {
   );
 });
 
-test("a tree has logarithmic depth, and the table compares it with the ring", async () => {
+thorough("a tree has logarithmic depth, and the table compares it with the ring", async () => {
   const down = await study(scenario(tree, { nodes: 7, jitter: 0.8, rtt: "2 ms" })).derive(QUIET);
   const table = formulaTable({ Ring: around, Tree: down });
   assert.deepEqual(
@@ -137,7 +138,7 @@ test("fixed handler time, a stated quorum, and a restriction to odd sizes are de
   );
 });
 
-test("a lock limits the capacity to about one request per hold time", async () => {
+thorough("a lock limits the capacity to about one request per hold time", async () => {
   const settings = { nodes: 5, hold: "10 ms", rate: "20/s", clients: "every node" };
   const { at } = await study(scenario("mutex", settings)).derive(QUIET);
   assert.ok(Number(at.capacity) > 90 && Number(at.capacity) < 100, `${at.capacity}`);

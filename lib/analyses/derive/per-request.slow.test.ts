@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { thorough } from "../../cases.fixture.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
 import { study } from "../../study/study.ts";
 
@@ -31,7 +32,7 @@ test("Raft's leader sends a copy to each follower", async () => {
   assert.match(result.toCommand(), /derive raft .*--per-request$/);
 });
 
-test("a leaderless protocol on a testbed spreads its work over the nodes", async () => {
+thorough("a leaderless protocol on a testbed spreads its work over the nodes", async () => {
   await expectWork(
     "epaxos",
     { testbed: "lan" },

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { thorough } from "../../cases.fixture.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { networks } from "../../core/spec/networks.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
@@ -54,7 +55,7 @@ slow("the difference in a quantile of a protocol's metric matches the quantiles 
   assert.ok(Math.abs(mean / (b - a) - 1) < 0.02, `${mean}, not ${b - a}`);
 });
 
-slow(
+thorough(
   "the fraction of runs that never recover is compared as a fraction, and recovery quantiles are rejected",
   async () => {
     const group = (timeout: number): SystemSpec =>

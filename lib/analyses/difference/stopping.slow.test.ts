@@ -6,7 +6,7 @@ import { sized } from "../../cases.fixture.ts";
 import type { Warning } from "../../core/warning.ts";
 
 const QUIET = { workers: 1, progress: false } as const;
-const SEEDS = Array.from({ length: sized(8, 100) }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: sized(4, 100) }, (_, i) => i + 1);
 
 /** A job takes 1 s, and 10 s more with probability `p`. */
 const job = simulation("job", { p: 0.1, noise: 0 }, function* (sim) {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { thorough } from "../../cases.fixture.ts";
 import { predict } from "../../derive/causal/sampling.ts";
 import { derivedInputs } from "../../derive/derived-inputs.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
@@ -83,7 +84,7 @@ test("impossible searches are rejected", async () => {
     await assert.rejects(place("raft", settings, options), message);
 });
 
-test("a slow node leaves the capacity unknown, instead of giving that of healthy nodes", async () => {
+thorough("a slow node leaves the capacity unknown, instead of giving that of healthy nodes", async () => {
   const settings = { cpuReceive: "0 us", cpuSend: "10 us", payload: "16 B", rate: 1000 };
   const slowed = scenario("raft", settings, ["slow-node node=0 factor=10 at=0s"]);
   const result = await study(slowed).derive({ progress: false });

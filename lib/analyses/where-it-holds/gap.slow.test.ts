@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { thorough } from "../../cases.fixture.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
 import { study } from "../../study/study.ts";
 import { closes, type GapResult, type GapRow } from "./gap-result.ts";
@@ -48,7 +49,7 @@ test("two costs are found together, without an innocent third", async () => {
   assert.match(JSON.stringify(gap.plot()), /without disk/);
 });
 
-test("a changed setting and a fault are suspects too", async () => {
+thorough("a changed setting and a fault are suspects too", async () => {
   const slow = "slow-node node=0 factor=100 at=0s";
   assert.ok(
     (

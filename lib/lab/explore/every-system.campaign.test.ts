@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sampled } from "../../cases.fixture.ts";
 import { buildPages } from "../site/build-pages.ts";
 import { readyPages } from "../site/pages.ts";
 import { systemsOf } from "../site/system-scripts.ts";
@@ -9,7 +10,7 @@ import { startScript } from "./worker.fixture.ts";
 
 const pages = readyPages() ?? (await buildPages());
 
-for (const { id, model } of systemsOf(pages))
+for (const { id, model } of sampled(systemsOf(pages), 3))
   test(`${id}: the worker draws its model, simulates a point, and records an animation`, async () => {
     const { hear, stop } = startScript(pages["explore-worker.js"]);
     const state = `system=${id}`;

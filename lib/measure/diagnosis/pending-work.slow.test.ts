@@ -1,7 +1,9 @@
 /** Tests studies whose default runs would end before a slow event, or with work or a queue still pending. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defineProtocol, type Interval, runOnce, type StudyRow, scenario, simulation, study } from "protolab";
+import { thorough } from "../../cases.fixture.ts";
 
 const RUN = { seed: 1, runs: 5, workers: 1, progress: false } as const;
 const codesOf = ({ warnings }: StudyRow) => warnings.map(({ code }) => code);
@@ -115,7 +117,7 @@ test("idle workers, withdrawn timeouts, and deadlines that nobody awaits change 
   }
 });
 
-test("runs cover the work that follows a long timeout", async () => {
+thorough("runs cover the work that follows a long timeout", async () => {
   const flushes = simulation("flushes", { rate: "100/s" }, (sim) => {
     const disk = sim.resource("disk");
     const force = sim.channel("force");

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { thorough } from "../../cases.fixture.ts";
 import { formula, scenario, simulation, study } from "../../index.ts";
 import { crossFitted } from "../../simulation/timed/load-watch.ts";
 import { slow } from "../../slow.fixture.ts";
@@ -240,12 +241,15 @@ slow("the load can be sized, and compared between designs", async () => {
   assert.match(String(sized), /100 Mbit\/s/);
 });
 
-slow("the work per request counts the bytes that cross the network, whatever delays a request", async () => {
-  const etcd = study(scenario("etcd", { payload: "64 KiB", rate: 50, clients: "every node" }));
-  const { rows } = await etcd.perRequest({ progress: false });
-  const received = rows.find(({ role, quantity }) => role === "follower" && quantity === "bytes received");
-  assertNear(received?.simulated?.mean, 65_620, 0.01);
-});
+thorough(
+  "the work per request counts the bytes that cross the network, whatever delays a request",
+  async () => {
+    const etcd = study(scenario("etcd", { payload: "64 KiB", rate: 50, clients: "every node" }));
+    const { rows } = await etcd.perRequest({ progress: false });
+    const received = rows.find(({ role, quantity }) => role === "follower" && quantity === "bytes received");
+    assertNear(received?.simulated?.mean, 65_620, 0.01);
+  },
+);
 
 slow("a single decision has the load of its whole run", async () => {
   const measure = ["utilization", "totalMessagesPerOperation"];

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { protocolIndex, type StudyResult, scenario, study } from "protolab";
-import { sampled } from "../../cases.fixture.ts";
+import { sampled, thorough } from "../../cases.fixture.ts";
 import { randomStreams } from "../../core/random/random.ts";
 
 const RUN = { seed: 1, runs: 5, workers: 1, progress: false } as const;
@@ -196,7 +196,7 @@ test("a replica that keeps up has its lag beside one that does not, and a fault 
   assertNear((await lagsOf("at=3s lasts=1s"))[2], 1, 0.1);
 });
 
-test("no analysis gives a mean to a lag that grows", async () => {
+thorough("no analysis gives a mean to a lag that grows", async () => {
   // The link carries about 1,170 writes per second.
   const link = { rtts: "20 ms", siteBandwidth: "10 Mbit/s", payload: "1 kB", rate: 500 };
   const subject = study(scenario("primary-backup", { mode: "asynchronous", failover: false, ...link }));

@@ -1,9 +1,11 @@
 /** Checks that a notebook imports the files next to it, and that workers run a protocol imported that way. */
+
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { sized } from "../../cases.fixture.ts";
 import { KernelClient } from "../kernel/client.ts";
 import { folder, texts, write } from "../notebook-run.fixture.ts";
 import { runNotebook } from "../notebook-run.ts";
@@ -31,7 +33,7 @@ const STUDY = `const result = await study({
 }).sweep({ rtt: [100, 200] }).run({ seed: 7, workers: 2, operations: 300, progress: false });
 console.log(result.facts.workers, result.rows[0].measures.commitLatency.mean > 0.09);`;
 
-for (const type of ["commonjs", "module"])
+for (const type of sized(["commonjs"], ["commonjs", "module"]))
   test(`a notebook in a ${type} project imports a protocol with any extension and runs it on two workers`, async () => {
     const imports = ["./mine.ts", "./mine.js", "./mine", "./my paper/mine.js"].map(
       (specifier) => `import { myStore } from "${specifier}";`,

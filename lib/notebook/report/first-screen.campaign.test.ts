@@ -49,7 +49,7 @@ describe("the first screen of a report", { skip: found === undefined ? "no brows
 
   for (const path of sampled(
     notebooks.sort((a, b) => (a < b ? -1 : 1)),
-    4,
+    8,
   ))
     test(`${path} shows its key chart, findings, and equation without scrolling`, async () => {
       const file = join(folder, "report.html");

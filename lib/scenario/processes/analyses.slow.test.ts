@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { thorough } from "../../cases.fixture.ts";
 import { formula, network, scenario, simulation, study, traceOnce } from "../../index.ts";
 import { addSystem, describeSystem } from "../../lab/explore/catalog.ts";
 import { Explored } from "../../lab/explore/study.ts";
@@ -167,7 +168,7 @@ test("failed requests count against a sizing and a throughput, and unknown outco
   assert.ok(Math.abs((await study(honest).run(RUN)).record({}, "throughput").estimate - 100) < 2);
 });
 
-test("a request that fails during an outage delays the recovery, and no size survives it", async () => {
+thorough("a request that fails during an outage delays the recovery, and no size survives it", async () => {
   const mirror = simulation("mirror", { nodes: 2, rate: "100/s" }, (sim) => {
     sim.arrivals(function* () {
       if (!(yield* sim.within("20 ms", sim.call(1, sim.persist(100))))) sim.fail();

@@ -1,6 +1,8 @@
 /** A chart never lets a prediction or an empty slot pass for a simulated value. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { thorough } from "../../cases.fixture.ts";
 import { captionOf } from "../../charts/caption.ts";
 import type { Figure } from "../../charts/figure.ts";
 import { viewOf } from "../../charts/svg/view.ts";
@@ -63,7 +65,7 @@ test("coinciding errors stand side by side, and a caption states the mix of requ
   );
 });
 
-test("a p99 that would hide the mean is left out, and a model's miss is stated", async () => {
+thorough("a p99 that would hide the mean is left out, and a model's miss is stated", async () => {
   const plotted = async (rate: number[], factor: number): Promise<Figure> => {
     const raft = study(scenario("raft")).sweep({ rate });
     const subject = factor === 1 ? raft : raft.compareWith({ commitLatency: () => factor * 0.000_54 });

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { few } from "../../../lib/cases.fixture.ts";
+import { few, thorough } from "../../../lib/cases.fixture.ts";
 import { canonicalJson } from "../../../lib/core/spec/system.ts";
 import {
   network,
@@ -254,7 +254,7 @@ test("a fault in a simulated day occurs at its scheduled time", async () => {
   assert.match(await printed(["day", ...large], 1), /a day with faults must have at most/);
 });
 
-test("day --survive and size --during day agree with M/M/1", async () => {
+thorough("day --survive and size --during day agree with M/M/1", async () => {
   const busy = FLEET.map((word) => word.replaceAll("=10/s", "=50/s"));
   const { measures, assumptions } = await json(
     "day",

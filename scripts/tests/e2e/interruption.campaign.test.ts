@@ -1,4 +1,5 @@
 /** Tests Ctrl-C in the `notebook`, `reproduce`, `check`, `policies`, `bench`, and `export` commands. */
+
 import assert from "node:assert/strict";
 import {
   existsSync,
@@ -13,6 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
+import { thorough } from "../../../lib/cases.fixture.ts";
 import { findBrowser } from "../../../lib/charts/export/browser.ts";
 import { LOADS, POLICIES, type PolicyCase } from "../../../lib/evidence/policies/cases.ts";
 import { runGrid } from "../../../lib/evidence/policies/run-grid.ts";
@@ -114,7 +116,7 @@ test("an interrupted policies command evaluates its finished points, which match
   assert.equal(early.written.out, "stopped: 0 of 12 points are finished\n");
 });
 
-test("an interrupted bench command reports its finished workloads", async () => {
+thorough("an interrupted bench command reports its finished workloads", async () => {
   const file = join(folder, "bench", "rows.json");
   const words = ["bench", "random", "event-queue", "--quick", "--runs", "1"];
   const stopped = pressedAt("event-queue");

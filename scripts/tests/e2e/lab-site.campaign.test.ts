@@ -1,4 +1,5 @@
 /** Tests the published site in a real browser, both from disk and from a subdirectory of a web host. */
+
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:http";
@@ -10,6 +11,7 @@ import { after, before, describe, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import { type Browser, chromium, type Page } from "playwright-core";
+import { sized } from "../../../lib/cases.fixture.ts";
 import { findBrowser } from "../../../lib/charts/export/browser.ts";
 import { queryOf, STORIES, subjectOf } from "../../../lib/lab/explore/stories.ts";
 import { readState } from "../../../lib/lab/explore/table.ts";
@@ -206,7 +208,8 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     };
     const page = await open(`${host}index.html`, 1440);
     assert.equal(await page.locator(".card img").count(), STORIES.length);
-    for (const story of STORIES) {
+    const oneOfEach = new Map(STORIES.map((story) => [subjectOf(readState(story.state)), story]));
+    for (const story of sized([...oneOfEach.values()], STORIES)) {
       await page.goto(`${host}explore.html?${queryOf(story)}`);
       const selectors = subjects[subjectOf(readState(story.state))];
       for (const selector of selectors) await page.waitForSelector(selector);
@@ -221,7 +224,7 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
           );
         assert.ok(bottom > 300 && bottom <= 900, `${story.id}: ${selector} ends at ${bottom} px`);
       }
-      if (story.id === "dead-leader") assert.deepEqual(await complaints(page), []);
+      if (story === oneOfEach.get("crash")) assert.deepEqual(await complaints(page), []);
     }
     await page.close();
   });

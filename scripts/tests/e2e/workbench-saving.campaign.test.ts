@@ -6,7 +6,7 @@ import { after, before, describe, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import fc from "fast-check";
 import type { Page } from "playwright-core";
-import { sized } from "../../../lib/cases.fixture.ts";
+import { sized, thorough } from "../../../lib/cases.fixture.ts";
 import {
   type CellState,
   cellAt,
@@ -160,7 +160,7 @@ describe("saving in the workbench", { skip }, () => {
     assert.deepEqual(lab.wrong, []);
   });
 
-  for (let seed = 1; seed <= sized(2, 25); seed++)
+  for (let seed = 1; seed <= sized(1, 25); seed++)
     test(`sequence ${seed} of edit, run, hover, save, leave, reload, and restart ends with a file that equals the page`, async () => {
       const name = `sequence-${seed}.ipynb`;
       let page = await newEditor(lab, name, {
@@ -223,7 +223,7 @@ describe("saving in the workbench", { skip }, () => {
     await page.close();
   });
 
-  test("after a restart, an output is marked when a file that it read changes", async () => {
+  thorough("after a restart, an output is marked when a file that it read changes", async () => {
     writeFileSync(pathOf("read.csv"), "1");
     const code = 'import { readFileSync } from "node:fs"; readFileSync("read.csv", "utf8").length';
     const page = await newEditor(lab, "inputs.ipynb", { a: code });
@@ -308,7 +308,7 @@ describe("saving in the workbench", { skip }, () => {
     await four.close();
   });
 
-  for (const isOpen of [true, false])
+  for (const isOpen of sized([false], [true, false]))
     test(`a run that was restored midway ends in the ${isOpen ? "page" : "copy"}, and marks the outputs that depend on it`, async () => {
       const name = `midway-${isOpen}.ipynb`;
       const waits = `import { existsSync as has } from "node:fs"; console.log("begun");

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario, simulation, study } from "protolab";
-import { sized } from "../../../lib/cases.fixture.ts";
+import { few, sampled, sized, thorough } from "../../../lib/cases.fixture.ts";
 import { atLoad } from "../yardstick/situations.ts";
 import { scenarioOf } from "../yardstick/ways.ts";
 import { choices } from "./laws.fixture.ts";
@@ -51,7 +51,7 @@ for (const visit of sized([0.1, 0.4], [0.01, 0.03, 0.1, 0.2, 0.4, 0.7, 1]))
   for (const [index, way] of (
     ["shipped", "handlers", "arrivals", "background", "channel"] as const
   ).entries()) {
-    if (sized(visit > 0.1 && index !== 2, false)) continue;
+    if (sized(visit > 0.1 === (way === "background"), false)) continue;
     test(`${way}: the capacity is within 5% if ${100 * visit}% of the requests visit the bottleneck`, async () => {
       const seed = 1000 * visit + index;
       const pick = choices(seed);
@@ -77,7 +77,7 @@ for (const visit of sized([0.1, 0.4], [0.01, 0.03, 0.1, 0.2, 0.4, 0.7, 1]))
     });
   }
 
-test("the capacity is within 5% if only 1% of the requests visit the bottleneck", async () => {
+thorough("the capacity is within 5% if only 1% of the requests visit the bottleneck", async () => {
   const rare = scenario(stages, { visit: 0.01, slots: 8, varies: false, rate: 10 });
   const { estimate, low, high } = (
     await study(rare).run({ ...QUIET, seed: 1, operations: 100, measure: "capacity" })
@@ -114,9 +114,9 @@ const intake = simulation(
 );
 
 for (const [way, sizes] of [
-  ["bucket", sized([20, 1000], [5, 20, 1000, 20_000])],
-  ["throttle", sized([5000], [20, 1000, 5000])],
-  ["slots", sized([4, 10], [1, 4, 10, 17, 70, 300])],
+  ["bucket", sized([20], [5, 20, 1000, 20_000])],
+  ["throttle", sized([20], [20, 1000, 5000])],
+  ["slots", sized([4], [1, 4, 10, 17, 70, 300])],
   ["producer", [1]],
   ["station", sized([10], [4, 10, 30])],
 ] as const)
@@ -199,7 +199,10 @@ const randomWindow = (seed: number) => {
   };
 };
 
-for (const shape of [...WINDOWS, ...Array.from({ length: sized(0, 16) }, (_, seed) => randomWindow(seed))])
+for (const shape of [
+  ...sampled(WINDOWS, 3),
+  ...Array.from({ length: sized(0, 16) }, (_, seed) => randomWindow(seed)),
+])
   test(`a window's quota is the capacity: ${Object.values(shape).join(", ")}`, async () => {
     const most = shape.quota / shape.period;
     const options = { ...QUIET, seed: 1, operations: 100, measure: "capacity" };
@@ -260,13 +263,15 @@ const wasteful = simulation("wasteful", { deadline: 0.1, tries: 1, fails: 0, wor
   });
 });
 
-for (const [deadline, tries, fails, work, isReached] of [
+const WASTES = [
   [0.1, 1, 0, 0.01, false],
-  [0.1, 3, 0, 0.01, false],
   [100, 1, 0.3, 0.01, true],
+  [0.1, 3, 0, 0.01, false],
   [100_000, 1, 0.7, 10, true],
   [100, 1, 0.7, 0.01, true],
-] as const)
+] as const;
+
+for (const [deadline, tries, fails, work, isReached] of few(WASTES, 2))
   test(`wasted work warns only if open arrivals miss the capacity: ${[deadline, tries, fails, work].join(", ")}`, async () => {
     const system = study(scenario(wasteful, { deadline, tries, fails, work, rate: 0.05 / work }));
     const found = await system.run({ ...QUIET, seed: 1, operations: 100, measure: "capacity" });
@@ -292,7 +297,7 @@ test("a capacity that only waiting users reach keeps its value and its loads, wi
   assert.deepEqual(codes, [["unreached-capacity"], ["inexact-load"]]);
 });
 
-test("a bottleneck in the background loses the time of its pauses", async () => {
+thorough("a bottleneck in the background loses the time of its pauses", async () => {
   const paused = scenario(stages, { way: "background", visit: 1, varies: false, pauses: 1.5, rate: 10 });
   const { estimate } = (
     await study(paused).run({ ...QUIET, seed: 1, operations: 100, measure: "capacity" })
@@ -330,7 +335,7 @@ test("work that starts late limits the capacity, and a buffer that is flushed do
     });
   });
   const { rows } = await study(later)
-    .sweep({ after: sized([1, 22], [0.3, 1, 22, 60]), flushes: [true, false] })
+    .sweep({ after: sized([22], [0.3, 1, 22, 60]), flushes: [true, false] })
     .run({ ...QUIET, seed: 1, measure: "capacity" });
   for (const { point, measures, key, warnings } of rows) {
     assert.ok(

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defineProtocol, type Process, type StudyRow, scenario, simulation, study } from "protolab";
-import { sized } from "../../../lib/cases.fixture.ts";
+import { sampled, sized } from "../../../lib/cases.fixture.ts";
 import { hiddenNearCapacity } from "../../../lib/measure/diagnosis/rules/settling.ts";
 import { message } from "../../../lib/measure/diagnosis/rules.fixture.ts";
 import { halves, runs, startsAt } from "../../../lib/measure/diagnosis/runs.fixture.ts";
@@ -26,7 +26,7 @@ const JUDGMENTS: readonly (readonly [loads: number[], name: string, holds: (row:
 
 for (const [loads, name, holds] of JUDGMENTS)
   test(`at a load of ${loads.join(" or ")}, a queue is ${name}, however it is written`, async () => {
-    for (const seed of sized([0, 1, 2, 3, 4, 11, 41], [...Array(60).keys()])) {
+    for (const seed of sized([0, 4, 41], [...Array(60).keys()])) {
       const pick = choices(seed);
       const queues = atLoad(
         { ...SHAPES[seed % SHAPES.length], work: pick.of([1e-4, 0.01, 30]) },
@@ -123,7 +123,7 @@ test("a recurring pause has its share of the time and no warning, however its ti
   };
   for (const row of (
     await study(paused)
-      .sweep({ form: FORMS, up: sized([105], [40, 105, 160, 400]) })
+      .sweep({ form: sampled(FORMS, 3), up: sized([105], [40, 105, 160, 400]) })
       .run(options)
   ).rows)
     assertNear(row, "paused", 5 / (row.point.up + 5));

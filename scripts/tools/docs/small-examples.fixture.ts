@@ -9,13 +9,20 @@ const script = (options: string) => ({ [`.run({ ${options} })`]: `.run({ seed: 1
 
 /** Replacements in the examples of each page. Each text must occur. */
 const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  "README.md": command("raft,epaxos testbed=regions"),
+  "README.md": {
+    ...command("raft,epaxos testbed=regions"),
+    ...script("seed: 1"),
+    "[3, 5, 9], bandwidth": "[3, 5], bandwidth",
+    "measure: [": `${OPTIONS}, measure: [`,
+  },
   "docs/guides/charts.md": { ...script("seed: 1, operations: 1000"), "[5, 20, 50]": "[2, 5]" },
   "docs/guides/compare.md": script("seed: 1"),
   "docs/guides/fair-comparisons.md": {
+    "[0, 0.1, 0.2, 0.3, 0.4, 0.5]": "[0, 0.5]",
     "users=256": `users=8 ${WORDS}`,
     ...script("seed: 1, operations: 1000"),
   },
+  "docs/guides/notebooks.md": { "balancing/how-many-servers.ipynb": "start-here.ipynb" },
   "docs/guides/processes.md": {
     ...command("sweep pool.ts", "runs=5 operations=500"),
     "(erlang).run({ seed: 1": `(erlang).run({ seed: 1, ${OPTIONS}`,

@@ -6,7 +6,7 @@ import { dirname, join, resolve } from "node:path";
 import { before, test } from "node:test";
 import { unzipSync } from "fflate";
 import * as legacy from "../../../lib/api/legacy.ts";
-import { sized } from "../../../lib/cases.fixture.ts";
+import { sized, thorough } from "../../../lib/cases.fixture.ts";
 import { startScript } from "../../../lib/lab/explore/worker.fixture.ts";
 import { type CellOutput, stockKernel } from "../../../lib/notebook/kernel/stock-kernel.fixture.ts";
 import { joined, readNotebook } from "../../../lib/notebook/notebook-file.ts";
@@ -75,30 +75,28 @@ test("the package's declarations mark the deprecated names", () => {
   assert.deepEqual(deprecatedImports(app, [...old, "scenario", "ms"]), new Set(old));
 });
 
-test("an archive of any folder stays the same after other commands, and reproduces its bytes elsewhere", () => {
-  protolab("new", "50% load");
-  const study = "50% load/store-study.ts";
-  const report = "50% load/report";
-  const text = readFileSync(join(app, study), "utf8");
-  writeFileSync(
-    join(app, study),
-    sized(text.replace("seed: 7", "seed: 7, operations: 200, warmUp: 20"), text),
-  );
-  protolab("sweep", study, "--seed", "5", "--out", report);
-  protolab("archive", study, report, "--out", "for-others.zip");
-  protolab("simulate", "raft");
-  protolab("archive", study, report, "--out", "second.zip");
-  assert.ok(readFileSync(join(app, "for-others.zip")).equals(readFileSync(join(app, "second.zip"))));
-  const { folder: other, run: runInOther } = userProject("other");
-  for (const [path, bytes] of Object.entries(unzipSync(readFileSync(join(app, "for-others.zip"))))) {
-    mkdirSync(dirname(join(other, path)), { recursive: true });
-    writeFileSync(join(other, path), bytes);
-  }
-  const steps = /```sh\n([^`]*)```/.exec(readFileSync(join(other, "README.md"), "utf8"))?.[1] ?? "";
-  const { status, stdout, stderr } = runInOther("sh", "-ec", steps);
-  assert.equal(status, 0, `${stdout}\n${stderr}`);
-  assert.match(steps, /\ndiff /);
-});
+thorough(
+  "an archive of any folder stays the same after other commands, and reproduces its bytes elsewhere",
+  () => {
+    protolab("new", "50% load");
+    const study = "50% load/store-study.ts";
+    const report = "50% load/report";
+    protolab("sweep", study, "--seed", "5", "--out", report);
+    protolab("archive", study, report, "--out", "for-others.zip");
+    protolab("simulate", "raft");
+    protolab("archive", study, report, "--out", "second.zip");
+    assert.ok(readFileSync(join(app, "for-others.zip")).equals(readFileSync(join(app, "second.zip"))));
+    const { folder: other, run: runInOther } = userProject("other");
+    for (const [path, bytes] of Object.entries(unzipSync(readFileSync(join(app, "for-others.zip"))))) {
+      mkdirSync(dirname(join(other, path)), { recursive: true });
+      writeFileSync(join(other, path), bytes);
+    }
+    const steps = /```sh\n([^`]*)```/.exec(readFileSync(join(other, "README.md"), "utf8"))?.[1] ?? "";
+    const { status, stdout, stderr } = runInOther("sh", "-ec", steps);
+    assert.equal(status, 0, `${stdout}\n${stderr}`);
+    assert.match(steps, /\ndiff /);
+  },
+);
 
 test("the installation guide's study runs in a CommonJS project, under the name that the guide gives", () => {
   const guide = readFileSync("docs/start/install.md", "utf8");
@@ -242,7 +240,7 @@ test("the declarations pass a strict type check on TypeScript 5.0 and later", ()
       "export const rows = (result: StudyResult) => result.rows.length;\n",
   );
   const oldest = join("node_modules", "tslab", "node_modules", "@tslab", "typescript-for-tslab");
-  for (const compiler of [join("node_modules", "typescript"), oldest])
+  for (const compiler of sized([oldest], [oldest, join("node_modules", "typescript")]))
     assert.equal(output("node", join(compiler, "bin", "tsc"), "-p", "."), "", compiler);
   assert.equal(output("npx", "--yes", "--package", "typescript@7", "--", "tsc", "-p", "."), "");
 });
@@ -268,17 +266,21 @@ test("a notebook uses mathjs, simple-statistics, and Plotly without installing t
 
 test("a new project runs without changes", () => {
   protolab("new", "mine");
-  assert.match(protolab("sweep", "mine/study.ts", "--out", "mine/report"), /agrees/);
   assert.match(protolab("sweep", "mine/store-study.ts", "--workers", "2"), /agrees/);
   assert.match(
     protolab("simulate", "mine/my-store.ts", "nodes=3", "rate=100 1/s", "--seed", "1", "--verbose"),
     /copies/,
   );
   assert.match(protolab("check", "mine/my-store.ts", "--walks", "2000", "--schedules", "5"), /0 violations/);
-  assert.match(protolab("notebook", "mine/latency.ipynb", "--report", "mine/page"), /holds: the model/);
   const again = run("npx", "--no-install", "protolab", "new", "mine");
   assert.equal(again.status, 1);
   assert.match(again.stderr, /^protolab: mine: must be a new or empty folder, but it contains README\.md\n$/);
+});
+
+// CI runs edited copies of these two files in `first-paper.campaign.test.ts`.
+thorough("a new project's study and notebook agree with their model", () => {
+  assert.match(protolab("sweep", "mine/study.ts", "--out", "mine/report"), /agrees/);
+  assert.match(protolab("notebook", "mine/latency.ipynb", "--report", "mine/page"), /holds: the model/);
 });
 
 test("a new notebook gets a name and a slider, and its app saves a figure", { skip }, (t) =>

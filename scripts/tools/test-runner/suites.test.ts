@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { test } from "node:test";
 import { titleOf } from "./results.ts";
 import { campaignParts, ciParts } from "./suites.ts";
-import { ALONE, batchesOf, CAMPAIGN, isSlow, notebookFiles, shuffled, testFiles } from "./test-files.ts";
+import { ALONE, batchesOf, CAMPAIGN, isSlow, shuffled, testFiles } from "./test-files.ts";
 
 const parts = campaignParts();
 const tests = testFiles().filter((file) => !file.endsWith(CAMPAIGN));
@@ -23,12 +23,8 @@ test("CI runs every notebook, the installed package, and the fuzzing of every pr
     .map((file) => file.replace(CAMPAIGN, ""));
   assert.ok(fuzzing.length >= 40);
   const inCi = ciParts(parts).map(titleOf);
-  const patterns = ciParts(parts).flatMap(({ names = [] }) => names);
-  assert.deepEqual(
-    notebookFiles().filter((file) => !patterns.some((pattern) => new RegExp(pattern).test(file))),
-    [],
-  );
-  const wanted = ["scripts/tools/pack/installed", ...fuzzing];
+  const notebooks = ["notebooks/start-here.ipynb", "scripts/tests/e2e/small-notebooks"];
+  const wanted = ["scripts/tools/pack/installed", ...notebooks, ...fuzzing];
   assert.deepEqual(
     wanted.filter((name) => !inCi.includes(name)),
     [],

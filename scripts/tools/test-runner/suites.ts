@@ -1,7 +1,5 @@
 /** Divides the long-running tests into parts, and lists the parts that CI runs. */
 import { readFileSync } from "node:fs";
-import { dirname } from "node:path";
-import { AT_FULL_SIZE } from "../../tests/e2e/small-notebooks.fixture.ts";
 import { type Batch, titleOf } from "./results.ts";
 import { CAMPAIGN, notebookFiles, testFiles } from "./test-files.ts";
 
@@ -10,7 +8,6 @@ const BY_NOTEBOOK: Readonly<Record<string, string>> = {
   "scripts/tests/e2e/notebooks.campaign.test.ts": "",
   "scripts/tests/e2e/other-parameters.campaign.test.ts": "other-parameters-",
 };
-const SMALL_NOTEBOOKS = "scripts/tests/e2e/small-notebooks.campaign.test.ts";
 
 /**
  * Returns all long-running parts:
@@ -18,37 +15,28 @@ const SMALL_NOTEBOOKS = "scripts/tests/e2e/small-notebooks.campaign.test.ts";
  * - each `x.campaign.test.ts`, named `x`
  * - each `x.test.ts` that has more cases than `npm test` runs (see `lib/cases.fixture.ts`), named `x.test`
  * - each notebook
- * - each folder of notebooks at a small size, named `small-notebooks/TOPIC`
  */
 export function campaignParts(): Batch[] {
   const hasMoreCases = (file: string): boolean => readFileSync(file, "utf8").includes('/cases.fixture.ts";');
   const whole = testFiles()
-    .filter((file) => !(file in BY_NOTEBOOK) && file !== SMALL_NOTEBOOKS)
+    .filter((file) => !(file in BY_NOTEBOOK))
     .filter((file) => file.endsWith(CAMPAIGN) || hasMoreCases(file))
     .map((file) => ({ title: file.replace(CAMPAIGN, "").replace(/\.ts$/, ""), files: [file] }));
   const notebooks = Object.entries(BY_NOTEBOOK).flatMap(([file, prefix]) =>
     notebookFiles().map((name) => ({ title: prefix + name, files: [file], names: [`^${name}$`] })),
   );
-  const topics = new Set(
-    notebookFiles().flatMap((name) => (AT_FULL_SIZE.includes(name) ? [] : dirname(name))),
-  );
-  const small = [...topics].map((topic) => ({
-    title: `small-${topic}`,
-    files: [SMALL_NOTEBOOKS],
-    names: [`^${topic}/[^/]+$`],
-  }));
-  return [...whole, ...notebooks, ...small];
+  return [...whole, ...notebooks];
 }
 
 /** The beginnings of the names of the parts that CI runs. The longest parts come first. */
 const IN_CI: readonly (string | RegExp)[] = [
-  // The installed package and the manual's examples
+  // The installed package, the notebooks, and the manual's examples
   "scripts/tools/pack/installed",
+  "scripts/tests/e2e/small-notebooks",
   "scripts/tools/docs/manual",
   "scripts/tools/pack/formulas",
   // `scripts/tools/pack/installed` runs `commit-latency` at full size.
   "notebooks/start-here",
-  "small-notebooks",
   "scripts/tools/pack/first-paper",
   "scripts/tools/docs/editor-help",
   // The names in the exports of every release

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { thorough } from "../../../../lib/cases.fixture.ts";
 import {
   campaign,
   formula,
@@ -97,27 +98,30 @@ test("a model without a clock reaches its precision, and has percentiles over it
   assert.ok(low <= 90 && 90 <= high);
 });
 
-test("without arrivals, a growing queue is overload, and an endless run asks for a duration", async () => {
-  const loop = simulation("loop", { gap: "1 s" }, function* (sim) {
-    const server = sim.resource("server");
-    for (;;) {
-      yield* sim.sleep(sim.random.exponential(sim.settings.gap));
-      sim.spawn(server.use(0.8));
-    }
-  });
-  const result = await study(loop)
-    .sweep({ gap: [2, 0.5] })
-    .run({ ...ONE_THREAD, duration: 1000 });
-  assert.deepEqual(
-    result.rows.map(({ state }) => state),
-    ["steady", "unstable"],
-  );
-  assert.match(
-    result.rows[1].reason ?? "",
-    /^latency grows .* the bottleneck is the queue "server", 100% busy/,
-  );
-  await assert.rejects(study(loop).run(ONE_THREAD), /give the settings a duration/);
-});
+thorough(
+  "without arrivals, a growing queue is overload, and an endless run asks for a duration",
+  async () => {
+    const loop = simulation("loop", { gap: "1 s" }, function* (sim) {
+      const server = sim.resource("server");
+      for (;;) {
+        yield* sim.sleep(sim.random.exponential(sim.settings.gap));
+        sim.spawn(server.use(0.8));
+      }
+    });
+    const result = await study(loop)
+      .sweep({ gap: [2, 0.5] })
+      .run({ ...ONE_THREAD, duration: 1000 });
+    assert.deepEqual(
+      result.rows.map(({ state }) => state),
+      ["steady", "unstable"],
+    );
+    assert.match(
+      result.rows[1].reason ?? "",
+      /^latency grows .* the bottleneck is the queue "server", 100% busy/,
+    );
+    await assert.rejects(study(loop).run(ONE_THREAD), /give the settings a duration/);
+  },
+);
 
 test("arrivals that take far longer than the default run are not mistaken for overload", async () => {
   const slow = simulation("slow", { rate: "200/s" }, (sim) => sim.arrivals(() => sim.sleep("100 s")));
@@ -164,17 +168,20 @@ test("the analyses that need handlers decline processes with a reason", async ()
   assert.throws(() => result.point({}).explain(), reason);
 });
 
-test("under overload, a class with priority keeps its mean, and an extreme overload has none", async () => {
-  const result = await study(scenario(pool, { servers: 1, rate: 120, urgent: 0.5 })).run(ONE_THREAD);
-  const [urgent, other] = result.by("priority").records();
-  assert.deepEqual([result.rows[0].state, urgent.state, other.state], ["unstable", "steady", "unstable"]);
-  // The server is always busy, so an urgent job waits for the rest of one service, and for the urgent queue.
-  assert.ok(Math.abs(urgent.estimate / (0.01 + 0.01 / (1 - 0.6)) - 1) < 0.15, String(urgent));
-  assert.equal(
-    (await study(scenario(pool, { service: "5 s" })).run(ONE_THREAD)).rows[0].measures.response,
-    null,
-  );
-});
+thorough(
+  "under overload, a class with priority keeps its mean, and an extreme overload has none",
+  async () => {
+    const result = await study(scenario(pool, { servers: 1, rate: 120, urgent: 0.5 })).run(ONE_THREAD);
+    const [urgent, other] = result.by("priority").records();
+    assert.deepEqual([result.rows[0].state, urgent.state, other.state], ["unstable", "steady", "unstable"]);
+    // The server is always busy, so an urgent job waits for the rest of one service, and for the urgent queue.
+    assert.ok(Math.abs(urgent.estimate / (0.01 + 0.01 / (1 - 0.6)) - 1) < 0.15, String(urgent));
+    assert.equal(
+      (await study(scenario(pool, { service: "5 s" })).run(ONE_THREAD)).rows[0].measures.response,
+      null,
+    );
+  },
+);
 
 test("under overload, a time without a label is unknown if it stays level, and infinite if it grows", async () => {
   const classes = simulation("classes", { rate: "120/s" }, (sim) => {
