@@ -3,7 +3,6 @@ import type { RandomStream } from "../core/random/random.ts";
 import type { NodeId } from "../core/spec/system.ts";
 import type { Call, Plain } from "../semantics/semantics.ts";
 import type { Oracle } from "./oracle.ts";
-import type { SystemFacts } from "./system-facts.ts";
 
 /** A client request. `id` is unique within a run and is also the value that a write stores. */
 export interface Operation {
@@ -184,8 +183,6 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    * load or faults. Returns 0 in untimed drivers.
    */
   roundTripTo?(node: NodeId): number;
-  /** Describes the links and disks of some nodes, for an embedded protocol's defaults. Untimed drivers lack it. */
-  factsAmong?(members: readonly NodeId[]): SystemFacts;
   /**
    * Asserts a permanent fact: all claims with the same name and slot, from any node at any time, must have
    * the same value. For example, `claim("leader", 7, 2)` says that node 2 leads term 7, and `claim("chosen",
@@ -216,4 +213,4 @@ export type HandlerContext<Settings, Message extends MessageShape, Rules = unkno
   Message,
   Rules
 > &
-  Required<Omit<Context<Settings, Message, Rules>, "oracle" | "factsAmong">>;
+  Required<Omit<Context<Settings, Message, Rules>, "oracle">>;

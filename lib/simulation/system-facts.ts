@@ -1,6 +1,6 @@
 /** Facts that drivers pass to a protocol about the system, the load, and the end of a run. */
 import type { ParameterTable, ValuesOf } from "../core/settings/parameters.ts";
-import type { NetworkSpec } from "../core/spec/system.ts";
+import type { NetworkSpec, NodeId } from "../core/spec/system.ts";
 
 /** Properties of the system from which a protocol can derive its defaults. */
 export interface SystemFacts {
@@ -34,4 +34,9 @@ export interface RunEnd {
    */
   readonly reach: readonly number[];
   readonly settings: ValuesOf<ParameterTable>;
+}
+
+/** The context of a timed driver, which can describe the links and disks of an embedded protocol's group. */
+export interface KnowsLayout {
+  factsAmong(members: readonly NodeId[]): SystemFacts;
 }

@@ -285,6 +285,7 @@ export class Replay implements Context<Settings, MessageShape> {
     return this.trial.delays[this.self][node] + this.trial.delays[node][this.self];
   }
 
+  /** See `KnowsLayout`. */
   factsAmong(members: readonly number[]): SystemFacts {
     return factsAmong(this.trial.system, members);
   }

@@ -20,6 +20,7 @@ import type {
   SystemFacts,
 } from "../../simulation/protocol.ts";
 import { rejectTooManyNodes } from "../../simulation/size-limits.ts";
+import type { KnowsLayout } from "../../simulation/system-facts.ts";
 import type { Treated } from "../wrapped-members.ts";
 import { treated } from "../wrapped-members.ts";
 import {
@@ -157,7 +158,7 @@ export function withParts<
     boot(ctx, disk) {
       const { self, settings, nodes } = ctx;
       const held = parts.seatsOf(self, settings, nodes).map((seat) => {
-        const inner = adapted(innerOf(settings, seat.group), parts, seat, ctx);
+        const inner = adapted(innerOf(settings, seat.group), parts, seat, ctx as Partial<KnowsLayout>);
         // After a crash, an embedded protocol that has written nothing boots with an empty disk. Passing null
         // instead would tell the protocol that this is its first boot.
         const kept = disk && (disk.parts.get(seat.group) ?? emptyDisk(inner, seat));
@@ -189,7 +190,7 @@ function adapted(
   inner: Inner,
   { settingsAmong }: Pick<Parts<never>, "settingsAmong">,
   { members }: Seat,
-  context: Pick<Outer, "factsAmong">,
+  context: Partial<KnowsLayout>,
 ): Inner {
   if (settingsAmong === undefined) return inner;
   const facts = context.factsAmong?.(members) ?? { ...DERIVED, nodes: members.length };

@@ -236,6 +236,7 @@ export abstract class EngineContext extends EngineTimers implements HandlerConte
     return this.network.roundTrip(this.self, node);
   }
 
+  /** See `KnowsLayout`. */
   factsAmong(members: readonly NodeId[]): SystemFacts {
     return factsAmong(this.system, members);
   }
