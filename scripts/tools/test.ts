@@ -24,7 +24,7 @@ const CHANGED_LIMIT = 60;
 /** Default time limits for one test, in seconds. They only end a test that hangs, so they are generous. */
 const TIMEOUTS = { test: 600, campaign: 2700 };
 /** The most files in one process. Sharing it saves loading and optimizing the library again. */
-const BATCH_SIZES = { quick: 80, marked: 40, slow: 16 };
+const BATCH_SIZES = { quick: 80, marked: 25, slow: 8 };
 
 type Flags = Partial<
   Record<"all" | "slow" | "campaign" | "ci" | "resume" | "stale" | "changed" | "list" | "costs", boolean>
@@ -165,7 +165,7 @@ async function run(batches: readonly Batch[]): Promise<boolean> {
       atOnce: availableParallelism() + 1,
       timeout,
       signal: stop.signal,
-      flags: flags.campaign || flags.slow ? [] : BRIEF_FLAGS,
+      flags: flags.campaign ? [] : BRIEF_FLAGS,
       onResult: (result) => revision && recordPart(result, revision),
     }),
   );

@@ -113,7 +113,7 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
     ],
     [
       "usl",
-      "{ single, contention, coherency, peakNodes, intervals: { CONSTANT: { low, high } }, atBound: [], points: [{ nodes, throughput, fitted, error }] }",
+      "{ single, contention, coherency, peakNodes, intervals: { CONSTANT: { low, high } }, atBound: [], points: [{ nodes, throughput, fitted, error }], notes: [] }",
     ],
     ["a product", "{ product, measured: [], settings: { SETTING }, warnings: [] }"],
     ["with --to", STUDY],
