@@ -102,9 +102,11 @@ slow("an outgoing link carries no byte before a window or a link between sites r
     const fault = `bandwidth node=0 factor=${factor} ${when}`;
     const { ends, spans } = transfer(list, settings, [fault], seed);
     const [end] = ends[ends.length - 1];
+    // A TCP packet takes 1,538 B on the link for 1,448 B of data.
+    const goodput = limit["transport"] === "tcp" ? (SPEED * 1448) / 1538 : SPEED;
     // At each time, the bytes move at the speed of the link or of the other limits, whichever is lower.
     const carried = (time: number): number =>
-      peers * rate * carriedBy(time, spans, Math.min(1, (factor * SPEED) / (peers * rate)));
+      peers * rate * carriedBy(time, spans, Math.min(1, (factor * goodput) / (peers * rate)));
     const text = `${end} s for ${peers} × ${count} messages under ${fault}, ${JSON.stringify(settings)}`;
     const slack = peers * (2 + spans.length) * ahead;
     for (const { from } of spans.filter(({ from }) => from < bytes / rate)) {
