@@ -156,3 +156,8 @@ test("Prometheus counts the targets of its only job", () => {
   const text = "configText=scrape_configs:\n- job_name: a\n  static_configs:\n  - targets: [a, b]\n";
   assert.equal(read("prometheus", text).system.network.placement.length, 5);
 });
+
+test("the headers of RabbitMQ and Kafka are those that the manual derives", () => {
+  const headerOf = (name: string): unknown => readSystem("test", name, []).system.settings["headerBytes"];
+  assert.deepEqual(["rabbitmq", "kafka"].map(headerOf), [140, 138]);
+});

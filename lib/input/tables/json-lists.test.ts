@@ -56,6 +56,8 @@ test("a larger list wins over its siblings and over deeper lists, but not over t
   assert.equal(pathOf({ values: [1, 2, 3, 4], results }), "values");
   assert.equal(pathOf({ machines: [{ host: "a" }, { host: "b" }], results }), "results");
   assert.equal(pathOf({ config: { sizes: [64, 512] }, ms: [1, 2, 3] }), "ms");
+  assert.equal(pathOf({ config: { sizes: [64, 512] }, x: [1, 2], y: [3, 4] }), "x+y");
+  assert.equal(pathOf({ run: { x: [1], y: [3] }, other: { results } }), "run.x+y");
   assert.equal(pathOf({ a: { sizes: [64, 512] }, b: { results } }), "a.sizes");
   assert.equal(pathOf({ context: { sizes: [64, 512] }, runs: [{ ms: [1, 2, 3] }] }), "runs.ms");
 });
