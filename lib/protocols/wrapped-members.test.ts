@@ -50,7 +50,7 @@ test("a variant keeps each forwarded member of every base, and no prediction onc
   }
 });
 
-test("a group gets the timeouts that it would have alone, on its members' links and disks", () => {
+test("a group gets the timeouts that it would have alone on its members' links", () => {
   const near = deterministic(0.0005).spec;
   const far = deterministic(0.2).spec;
   const network = {
@@ -85,7 +85,7 @@ test("a group gets the timeouts that it would have alone, on its members' links 
   assert.notEqual(alone(0.001), alone(0.4));
 });
 
-test("a group rejects a setting that its protocol lacks, and a protocol with parts of its own", () => {
+test("groups reject unknown settings and nested parts", () => {
   assert.throws(
     () => inGroups("raft", { members: [[0]], settings: { heartbeatIntervall: 1 } }),
     /inGroups: unknown setting of raft "heartbeatIntervall"/,
