@@ -60,3 +60,12 @@ test("a quiet gap is just above the power of two that covers eight visits to eve
     [1061 / 1024 / 16, 1061 / 1024 / 8],
   );
 });
+
+test("a batch that is exactly full does not count its extra messages as payloads", () => {
+  const { slopes } = slopesAt(subject, { ...at, payload: 1024 }, ({ costs, payload }) => {
+    const requestsPerBatch = Math.floor(16384 / payload);
+    return [(payload + 40 / requestsPerBatch) * costs.bandwidth];
+  });
+  near(slopes["bandwidth:payload"][0], 1, 1e-5);
+  near(slopes["bandwidth:header"][0], 1 / 16, 1e-5);
+});

@@ -77,6 +77,24 @@ const withCost = (point: Point, name: string, value: number): Point => ({
   costs: { ...point.costs, [name]: value },
 });
 
+/** The observed values at a point whose payload has some extra bytes. */
+interface PayloadChange {
+  readonly extra: number;
+  readonly at: Point;
+  readonly values: readonly number[];
+}
+
+/** The numbers of payloads and of headers in each observed value. */
+interface ByteCounts {
+  readonly payloads: number[];
+  readonly headers: number[];
+}
+
+/** A count below this is negative, and not only a rounding error. */
+const LEAST_COUNT = -0.01;
+
+const isPossible = ({ headers }: ByteCounts): boolean => !headers.some((count) => count < LEAST_COUNT);
+
 /** Returns the observed values at a point, and how often each atom occurs in each of them. */
 export function slopesAt(
   subject: Subject,
@@ -88,21 +106,32 @@ export function slopesAt(
     return observe(withCost(at, name, at.costs[name] + step)).map((value, i) => (value - base[i]) / step);
   };
   const values = observe(point);
-  const extra = Math.max(1, Math.round(point.payload / 256));
-  const larger = { ...point, payload: point.payload + extra };
-  const largerValues = observe(larger);
+  const changedBy = (extra: number): PayloadChange => {
+    const at = { ...point, payload: point.payload + extra };
+    return { extra, at, values: observe(at) };
+  };
+  const larger = changedBy(Math.max(1, Math.round(point.payload / 256)));
   const slopes: Record<Atom, number[]> = {};
   for (const { name, perByte } of variableCosts(subject)) {
     const slope = slopeOf(point, values, name);
-    if (!perByte) slopes[name] = slope;
-    else {
-      // The slope is a number of bytes. The part that grows with the payload counts payloads.
-      const payloads = slopeOf(larger, largerValues, name).map((bytes, i) => (bytes - slope[i]) / extra);
-      slopes[`${name}:payload`] = payloads;
-      slopes[`${name}:header`] = slope.map(
-        (bytes, i) => (bytes - payloads[i] * point.payload) / subject.header,
-      );
+    if (!perByte) {
+      slopes[name] = slope;
+      continue;
     }
+    // The slope is a number of bytes. The part that grows with the payload counts payloads.
+    const splitBy = (change: PayloadChange): ByteCounts => {
+      const changed = slopeOf(change.at, change.values, name);
+      const payloads = changed.map((bytes, i) => (bytes - slope[i]) / change.extra);
+      const headers = slope.map((bytes, i) => (bytes - payloads[i] * point.payload) / subject.header);
+      return { payloads, headers };
+    };
+    const upward = splitBy(larger);
+    // If a batch is exactly full, a larger payload needs more messages, and a smaller one does not.
+    const mayStepDown = !isPossible(upward) && point.payload > larger.extra;
+    const downward = mayStepDown ? splitBy(changedBy(-larger.extra)) : upward;
+    const { payloads, headers } = isPossible(downward) ? downward : upward;
+    slopes[`${name}:payload`] = payloads;
+    slopes[`${name}:header`] = headers;
   }
   return { values, slopes };
 }
