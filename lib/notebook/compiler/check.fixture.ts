@@ -8,6 +8,7 @@
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import type ts from "typescript";
+import { codePath } from "../../files/package-paths.ts";
 import { projectRoot } from "../project-root.ts";
 import { loadKernelTypeScript } from "./typescript.ts";
 
@@ -78,7 +79,31 @@ function hostWithSubpaths(compiler: typeof ts, options: ts.CompilerOptions): ts.
 }
 
 /**
- * Type-checks the entry files and all project files that they import.
+ * Empties the functions that state their return type, and keeps the line numbers. No type in a cell depends on these
+ * bodies. A file with a syntax error stays whole.
+ */
+export function withoutTypedBodies(compiler: typeof ts, path: string, text: string): string {
+  const source = compiler.createSourceFile(path, text, compiler.ScriptTarget.ES2022);
+  if (Reflect.get(source, "parseDiagnostics").length > 0) return text;
+  let kept = "";
+  let at = 0;
+  const visit = (node: ts.Node): void => {
+    const { body, type } = node as Partial<ts.FunctionLikeDeclaration>;
+    if (!compiler.isFunctionLike(node) || type === undefined || body === undefined) {
+      compiler.forEachChild(node, visit);
+      return;
+    }
+    const lineBreaks = text.slice(body.pos, body.end).replace(/[^\n]/g, "");
+    kept += `${text.slice(at, body.pos)} { throw 0; ${lineBreaks}}`;
+    at = body.end;
+  };
+  visit(source);
+  return kept + text.slice(at);
+}
+
+/**
+ * Type-checks the entry files and all project files that they import. Of the library, it checks only the code that
+ * determines types.
  *
  * @returns the errors, or an empty list if the files compile
  */
@@ -87,7 +112,14 @@ export function checkUnderKernelCompiler(entry: string | readonly string[]): Ker
   const files = (typeof entry === "string" ? [entry] : entry).map((file) => resolve(file));
   const folder = projectRoot(dirname(files[0] ?? "."));
   const options = kernelOptions(compiler, folder);
-  const program = compiler.createProgram(files, options, hostWithSubpaths(compiler, options));
+  const host = hostWithSubpaths(compiler, options);
+  const library = resolve(codePath("lib/"));
+  host.readFile = (path) => {
+    const text = compiler.sys.readFile(path);
+    const isOfLibrary = resolve(path).startsWith(library) && path.endsWith(".ts");
+    return text !== undefined && isOfLibrary ? withoutTypedBodies(compiler, path, text) : text;
+  };
+  const program = compiler.createProgram(files, options, host);
   return compiler.getPreEmitDiagnostics(program).map((diagnostic) => {
     const { file, start = 0, code, messageText } = diagnostic;
     const place = file?.getLineAndCharacterOfPosition(start) ?? { line: 0, character: 0 };
