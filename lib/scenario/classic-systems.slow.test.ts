@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario, study } from "protolab";
+import { few } from "../cases.fixture.ts";
 import { COMPARABLE_SWEEPS, sweepCommand } from "../measure/comparison/comparable-sweeps.ts";
 import { phaseOf } from "../simulation/settling.ts";
 
@@ -15,7 +16,7 @@ test("the phases of any 20 runs leave no large gap in a node's cycle", () => {
   }
 });
 
-for (const name of ["commit-wait", "spanner"])
+for (const name of few(["commit-wait", "spanner"]))
   test(`runs of ${name} that cannot cover the clocks' cycle are spread over it`, async () => {
     const result = await study(scenario(name, SLOW_CLOCKS)).run({ ...RUN, runs: 13 });
     const [{ state, operations, warnings, comparisons }] = result.rows;

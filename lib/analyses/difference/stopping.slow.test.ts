@@ -16,7 +16,7 @@ const job = simulation("job", { p: 0.1, noise: 0 }, function* (sim) {
   sim.result("finish", sim.now);
 });
 
-for (const noise of [0, 0.01])
+for (const noise of sized([0], [0, 0.01]))
   test(`means of 1 s and 2 s differ, although the first runs may agree within ${noise} s`, async () => {
     const subject = study(scenario(job, { noise }));
     for (const seed of SEEDS) {
@@ -127,7 +127,7 @@ const SHORT = { ...QUIET, seed: 1, operations: 1200, warmUp: 0 };
 const tiesIn = ({ warnings }: { readonly warnings: readonly Warning[] }): (string | undefined)[] =>
   warnings.filter(({ code }) => code === "identical-runs").map(({ at }) => at?.label);
 
-for (const noise of [0, 0.001]) {
+for (const noise of sized([0.001], [0, 0.001])) {
   const subject = study(scenario(service, { noise }));
 
   test(`a rare slow request is found if nothing else differs, with a noise of ${noise} s`, async () => {

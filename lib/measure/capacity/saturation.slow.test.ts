@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sampled } from "../../cases.fixture.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
 import { study } from "../../study/study.ts";
@@ -36,7 +37,7 @@ const EXACT: readonly (readonly [
   ["a replica that no reply waits for", "quorum-store", { machine: "node 2: cpuReceive=95 us" }, 1 / 100e-6],
 ];
 
-for (const [limit, system, settings, exact] of EXACT)
+for (const [limit, system, settings, exact] of sampled(EXACT, 2))
   test(`the capacity of ${system} is within 3% of the limit set by ${limit}`, async (t) => {
     const { rows } = await study(scenario(system, { ...settings, measure: "capacity" })).run(RUN);
     const { mean, low, high } = rows[0].measures.capacity ?? assert.fail("no capacity");

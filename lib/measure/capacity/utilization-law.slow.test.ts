@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sampled } from "../../cases.fixture.ts";
 import { scenario, study } from "../../index.ts";
 import { interval } from "../diagnosis/runs.fixture.ts";
 import { saturationOf } from "../execution/capacities.ts";
@@ -16,7 +17,7 @@ test("across regions, the law gives the capacity of the leader's CPU, or of a TC
   assert.equal(saturationOf(three.systemAt({}), three.workloadAt({}), true).limit?.name, "TCP window");
 });
 
-for (const name of ["raft", "multi-paxos", "flexible-paxos", "zab", "epaxos"])
+for (const name of sampled(["raft", "multi-paxos", "flexible-paxos", "zab", "epaxos"], 3))
   test(`the law agrees with the search within 2% for ${name}`, () => {
     const one = described(name, { testbed: "lan", rtt: "5 ms", nodes: 5 });
     const workload = one.workloadAt({});

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mean } from "simple-statistics";
+import { sized } from "../../cases.fixture.ts";
 import { scenario, study } from "../../index.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 
@@ -73,7 +74,9 @@ test("measuring the delay changes no other metric", async () => {
 
 test("a delay that grows has no mean, and no formula agrees with it", async () => {
   const link = { rtts: "20 ms", siteBandwidth: "10 Mbit/s", payload: "1 kB", operations: 2000 };
-  const overloaded = study(scenario("primary-backup", { ...ASYNC, ...link })).sweep({ rate: [2000, 50_000] });
+  const overloaded = study(scenario("primary-backup", { ...ASYNC, ...link })).sweep({
+    rate: sized([2000], [2000, 50_000]),
+  });
   const cutOff = study(
     scenario("raft", { rate: 100, operations: 500, timeout: "1 s" }, ["partition groups=0,1|2 at=3s"]),
   );

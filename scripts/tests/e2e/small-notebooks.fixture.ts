@@ -7,7 +7,7 @@ export const AT_FULL_SIZE = ["notebooks/start-here.ipynb", "notebooks/consensus/
 export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "epaxos-paper": {
     "operations = 6000": "operations = 2000",
-    "Math.max(operations,": "Math.max(1000,",
+    "Math.max(operations,": "Math.max(300,",
     "runs: 1, operations }": "runs: 1, operations, warmUp: 300 }",
     '.calibrate("cpuRe': "// ",
     '.calibrate("cpuPerByte': "// ",
@@ -19,6 +19,7 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
     "[250, 1000, 10_000]": "[20, 50]",
     "rate: 10_000": "rate: 500",
     "12_000, warmUp: 1000": "600, warmUp: 50",
+    'site === "CA"))': 'site === "CA").filter((_, i) => i % 3 === 0))',
     // The default models of closed loops would take longer than the runs.
     ")).run(": ")).compareWith({ throughput: () => 1 }).run(",
   },
@@ -26,6 +27,7 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
   "locking-optimistic-or-deterministic": {
     "transactions = 4000": "transactions = 200",
     "clients = 64": "clients = 16",
+    "[0, 0.4, 0.6, 0.8, 1]": "[0, 1]",
     "runs: 5": "runs: 2, warmUp: 50",
   },
   "how-many-pods": {
@@ -58,6 +60,7 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
   "what-does-a-commit-cost": {
     "operations: 300, warmUp: 50": "operations: 20, warmUp: 5, runs: 5",
     "operations: 4000": "runs: 5, operations: 1500",
+    "[3, 5, 10, 25, 50]": "[3, 10, 50]",
   },
   "which-failure-detector": {
     '"10 h"': '"1 h"',
@@ -94,7 +97,10 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
   "what-does-a-failover-cost": { "maxRuns: 200": "maxRuns: 5", "runs: 6": "runs: 2" },
   "how-short-may-the-interval-be": { '"1 h", precision': '"10 min", runs: 5' },
   "one-validator-away": { "operations: 3000": "operations: 300, warmUp: 30" },
-  "what-is-my-protocols-formula": { "precision: 0.025": "runs: 5, operations: 500, warmUp: 100" },
+  "what-is-my-protocols-formula": {
+    "precision: 0.025": "runs: 5, operations: 500, warmUp: 100",
+    "[0.1, 0.3, 0.5, 0.7, 0.8]": "[0.1, 0.7]",
+  },
   "what-does-a-good-clock-buy": {
     "operations: 1000, precision: 0.01": "operations: 100, warmUp: 20, runs: 5",
   },
@@ -107,8 +113,17 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
   },
   "what-do-liars-cost": { "operations: 1500, maxRuns: 8": "operations: 200, warmUp: 50, maxRuns: 5" },
   "how-long-is-data-at-risk": { "blocks = 200": "blocks = 40", "[10, 20, 40, 80]": "[10, 20]" },
-  "hot-key": { "operations: 8000": "operations: 1000, maxRuns: 5", "warmUp: 12_000": "warmUp: 3000" },
-  "will-it-come-back": { "runs = 3": "runs = 1" },
+  "hot-key": {
+    "operations: 8000": "operations: 1000, maxRuns: 5",
+    "warmUp: 12_000": "warmUp: 1000",
+    "[2, servers, 8, 16]": "[servers, 16]",
+  },
+  "will-it-come-back": {
+    "runs = 3": "runs = 1",
+    "0.5, 0.7, 1 - 2 * margin, 1 + 2 * margin, 1.5": "0.5, 1.5",
+  },
+  "why-does-backoff-need-jitter": { "most = 80": "most = 24", "runs: 40": "runs: 5", "runs: 20": "runs: 5" },
+  "virtual-nodes": { "[10, 100, 1000]": "[10, 100]", "points = 1_000_000": "points = 50_000" },
   "fan-out-and-hedging": { "operations: 200": "operations: 30, warmUp: 5, maxRuns: 5" },
   "how-long-does-a-replicated-write-take": {
     "operations = 1000": "operations = 500",

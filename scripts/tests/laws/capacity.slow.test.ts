@@ -233,7 +233,6 @@ const banning = simulation("banning", { size: 200, penalty: 10, fails: 0 }, (sim
 const BANS = sized(
   [
     [5, 0],
-    [30, 0],
     [30, 0.2],
   ],
   [...[1, 3, 5, 10, 30, 300].map((penalty) => [penalty, 0]), [30, 0.02], [30, 0.2], [5, 0.6]],

@@ -11,7 +11,8 @@ const SIZES = [3, 5];
 const PLACES = [{ testbed: "lan" }, { testbed: "regions" }, { testbed: "zones" }, { transport: "tcp" }];
 const BATCHES = [{ batchMax: 8, batchDelay: "1 ms" }, {}];
 
-for (let seed = 0; seed < sized(4, 24); seed++) {
+// The two seeds of the small size have batches across zones, and TCP.
+for (const seed of sized([2, 3], [...Array(24).keys()])) {
   const random = randomStreams(seed).stream("setups");
   const pick = <Item>(items: readonly Item[]): Item => items[random.integer(items.length)];
   // Any four seeds in a row have every place, and both kinds of batches.

@@ -113,7 +113,7 @@ const PAIRS = Object.entries(SUBJECTS).flatMap(([title, subject]) =>
 for (const [i, { title, subject, name }] of PAIRS.entries())
   test(`${name} of ${title} means the same in every use`, async (t) => {
     const measured = await measure(subject, name);
-    for (const [label, use] of sampled(Object.entries(USES), 6, i))
+    for (const [label, use] of sampled(Object.entries(USES), 10, i))
       await t.test(`${name}: ${label}`, async (pair) => {
         const refusal = use.refusal?.(measured);
         try {

@@ -184,7 +184,8 @@ const REFUSAL = /^[^\n]*(?:no longer repeats the runs|needs the code of)[^\n]*$/
 /** The views that have worked for some system, so that none passes only by always failing. */
 const worked = new Set<string>();
 
-for (let seed = 0; seed < sized(4, 40); seed++) {
+// The two seeds of the small size differ in the metric, and in whether the code is copied.
+for (const seed of sized([0, 3], [...Array(40).keys()])) {
   const metric = seed % 2 === 0 ? "commitLatency" : "wait";
   const isCopied = seed % 4 < 2;
   test(`the views of ${metric} stay fixed, with code that ${isCopied ? "is" : "cannot be"} copied, seed ${seed}`, async (t) => {

@@ -30,7 +30,7 @@ test("answers are the same in a fresh process, and after unrelated calls with th
   const fresh = answersAfter(folder);
   for (const [question, answer] of Object.entries(fresh))
     assert.ok(!Reflect.has(Object(answer), "error"), `${question}: ${JSON.stringify(answer)}`);
-  for (let seed = 0; seed < sized(2, 12); seed++) {
+  for (let seed = 0; seed < sized(1, 12); seed++) {
     const later = answersAfter(folder, seed);
     for (const question of Object.keys(fresh))
       assert.deepEqual(later[question], fresh[question], `seed ${seed}: ${question}`);

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sized } from "../../../lib/cases.fixture.ts";
+import { sampled, sized } from "../../../lib/cases.fixture.ts";
 import { distributionFrom } from "../../../lib/core/distributions.ts";
 import type { StudyRow } from "../../../lib/results/row.ts";
 import { type ScenarioSettings, scenario } from "../../../lib/scenario/scenario.ts";
@@ -86,12 +86,13 @@ function violations(row: StudyRow): string[] {
   ];
 }
 
-for (const [variant, { settings, exempt, starving, operations }] of Object.entries(VARIANTS))
+for (const [i, [variant, { settings, exempt, starving, operations }]] of Object.entries(VARIANTS).entries())
   test(`every result accounts for its users ${variant}`, async () => {
     const skipped = Object.values({ ...ALWAYS_EXEMPT, ...exempt }).flatMap((names) => names.split(" "));
     const problems: string[] = [];
     const starved: string[] = [];
-    for (const name of SYSTEMS.filter((one) => !skipped.includes(one))) {
+    const tried = sampled(SYSTEMS, Object.keys(VARIANTS).length, i).filter((one) => !skipped.includes(one));
+    for (const name of tried) {
       const length = { operations: operations[name] ?? SHORT.operations };
       const [row] = (
         await withoutModels(study(scenario(name, { ...SHORT, ...SMALL[name], ...length, ...settings }))).run(
@@ -101,5 +102,6 @@ for (const [variant, { settings, exempt, starving, operations }] of Object.entri
       problems.push(...violations(row).map((text) => `${name}: ${text}`));
       if (row.starved !== undefined) starved.push(name);
     }
-    assert.deepEqual({ problems, starved }, { problems: [], starved: starving });
+    const expected = starving.filter((name) => tried.includes(name));
+    assert.deepEqual({ problems, starved }, { problems: [], starved: expected });
   });

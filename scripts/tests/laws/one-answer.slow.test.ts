@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Process, type Sim, scenario, simulation, study } from "protolab";
-import { cases } from "../../../lib/cases.fixture.ts";
+import { cases, sized } from "../../../lib/cases.fixture.ts";
 import { idleLatencyAt } from "../../../lib/derive/closed/real-probes.ts";
 import { screen } from "../../../lib/derive/screening.ts";
 import { subjectOf } from "../../../lib/derive/subject.ts";
@@ -132,6 +132,7 @@ for (let seed = 0; seed < cases(24); seed++)
     const { rows } = await one.run({
       ...RUN,
       operations: 100,
+      ...sized({ warmUp: { rule: "fixed", operations: 10 } } as const, undefined),
       measure: "clientLatency",
       controlVariate: false,
     });

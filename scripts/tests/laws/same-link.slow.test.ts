@@ -4,10 +4,11 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sized } from "../../../lib/cases.fixture.ts";
 import { type Choices, choices } from "./laws.fixture.ts";
 import { SPEED, transfer } from "./transfers.fixture.ts";
 
-const SETS = 300;
+const SETS = sized(60, 300);
 /** The relative difference that is allowed between two arrival times. */
 const TOLERANCE = 1e-4;
 const NODES = 5;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { transformSync } from "esbuild";
 import { runOnce, scenario, simulation } from "protolab";
-import { cases } from "../../../lib/cases.fixture.ts";
+import { sized } from "../../../lib/cases.fixture.ts";
 import { assertAlike, type Choices, choices } from "./laws.fixture.ts";
 
 /** The steps of a request. `$` is the simulation, and `<…>` is a plain wait. */
@@ -65,7 +65,7 @@ function outcomeOf(code: string, settings: Record<string, string | number>): unk
 
 test("a model's values and units do not depend on how it is written", (t) => {
   t.mock.method(console, "error", () => {});
-  for (let seed = 0; seed < cases(240); seed++) {
+  for (let seed = 0; seed < sized(12, 240); seed++) {
     const pick = choices(seed);
     const kind = pick.of(["arrivals", "loop", "nodes"] as const);
     const steps = pick.shuffled(STEPS).slice(pick.below(4));

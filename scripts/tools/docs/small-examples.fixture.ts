@@ -20,6 +20,8 @@ const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   "docs/guides/fair-comparisons.md": {
     "[0, 0.1, 0.2, 0.3, 0.4, 0.5]": "[0, 0.5]",
     "users=256": `users=8 ${WORDS}`,
+    "lan --over nodes=3,5": "lan --over nodes=3",
+    ...command("servers=10 rate=8000/s", "operations=500 warmUp=100"),
     ...script("seed: 1, operations: 1000"),
   },
   "docs/guides/notebooks.md": { "balancing/how-many-servers.ipynb": "start-here.ipynb" },
