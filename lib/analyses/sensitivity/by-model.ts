@@ -6,7 +6,8 @@
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { causeOf } from "../../formula/model-point.ts";
 import type { Prediction } from "../../measure/comparison/comparison.ts";
-import { type CompareSpec, inputsOf, predict } from "../../measure/comparison/comparison.ts";
+import { type CompareSpec, predict } from "../../measure/comparison/comparison.ts";
+import { inputsOf } from "../../measure/comparison/model-answer.ts";
 import { type MeasureReference, referenceText } from "../../measure/metrics/metrics.ts";
 import { errorAtPoint } from "../../measure/planning/point-function.ts";
 import type { PointShape } from "../../measure/planning/points.ts";

@@ -5,7 +5,8 @@
 
 import { messageOf } from "../../core/errors.ts";
 import type { WorkloadSpec } from "../../core/spec/system.ts";
-import { type CompareSpec, forMetrics, inputsOf, predict } from "../../measure/comparison/comparison.ts";
+import { type CompareSpec, forMetrics, predict } from "../../measure/comparison/comparison.ts";
+import { inputsOf } from "../../measure/comparison/model-answer.ts";
 import { formulasReading } from "../../measure/comparison/protocol-formulas.ts";
 import { isLatency, LATENCY_NAMES, quantileOfLabel } from "../../measure/metrics/metrics.ts";
 import type { PointShape, PointValue } from "../../measure/planning/points.ts";

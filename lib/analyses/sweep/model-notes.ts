@@ -7,10 +7,10 @@ import { comparableLines } from "../../measure/comparison/comparable-sweeps.ts";
 import {
   type CompareSpec,
   type Comparison,
-  inputsOf,
   predict,
   refuseInapplicable,
 } from "../../measure/comparison/comparison.ts";
+import { inputsOf } from "../../measure/comparison/model-answer.ts";
 import { nearestModel } from "../../measure/comparison/model-choice.ts";
 import { modelLabel } from "../../measure/comparison/model-names.ts";
 import { compare, withDoubts } from "../../measure/comparison/verdicts.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario, study } from "../../index.ts";
-import { mayFillOthers } from "./comparison.ts";
+import { mayFillOthers } from "./model-answer.ts";
 
 test("a model's load may not be the highest if a disk or a pipeline can fill", () => {
   const mayFill = (settings: Record<string, string | number | boolean>, load = 0.5): boolean => {

@@ -11,10 +11,10 @@ import {
   type ComparableModel,
   type CompareSpec,
   DEFAULT_TOLERANCE,
-  lacksClosedLoop,
   type Prediction,
   predict,
 } from "./comparison.ts";
+import { lacksClosedLoop } from "./model-answer.ts";
 import { withImpliedMetrics } from "./predicted-metrics.ts";
 import { formulasReading } from "./protocol-formulas.ts";
 

@@ -6,12 +6,8 @@ import type { SystemSpec } from "../../core/spec/system.ts";
 import { columns, significant } from "../../core/terminal-text.ts";
 import { formatInline } from "../../core/units.ts";
 import { percent } from "../../core/words.ts";
-import {
-  type Comparison,
-  DEFAULT_TOLERANCE,
-  ignoredBy,
-  MAX_NODES,
-} from "../../measure/comparison/comparison.ts";
+import { type Comparison, DEFAULT_TOLERANCE, ignoredBy } from "../../measure/comparison/comparison.ts";
+import { MAX_NODES } from "../../measure/comparison/model-answer.ts";
 import { metricIn, metricInfo } from "../../measure/metrics/metrics.ts";
 import { serviceCapacity, whyUnmodeled } from "../../models/services/service-capacity.ts";
 import { signedPercent } from "../../views/tables/text-table.ts";

@@ -6,13 +6,9 @@ import { warningOf } from "../../core/warning-codes.ts";
 import { listed } from "../../core/words.ts";
 import { causeOf } from "../../formula/model-point.ts";
 import type { ComparableModel } from "../../measure/comparison/comparison.ts";
-import {
-  type CompareSpec,
-  ignoredBy,
-  inputsOf,
-  type Prediction,
-} from "../../measure/comparison/comparison.ts";
+import { type CompareSpec, ignoredBy, type Prediction } from "../../measure/comparison/comparison.ts";
 import { omissionVerb } from "../../measure/comparison/inferred-coverage.ts";
+import { inputsOf } from "../../measure/comparison/model-answer.ts";
 import { freeResourceClauses } from "../../measure/diagnosis/free-resources.ts";
 import { noteConcerns, omissionsAbout, shownStatistics } from "../../measure/diagnosis/relevance.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
