@@ -1,7 +1,6 @@
 /** Checks that the committed table of reproduced cases still matches the models. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sized } from "../../cases.fixture.ts";
 import { packagePath } from "../../files/package-paths.ts";
 import type { ReproducedCase } from "./case.ts";
 import { REPRODUCTIONS } from "./index.ts";
@@ -16,8 +15,7 @@ test("the models still give the values in the committed table", async () => {
   const context = { seed: 1, effort: 1, workers: 1, signal, progress: () => {} };
   const tables = REPRODUCTIONS.filter(({ table }) => rows.filter((r) => r.table === table).every(isFormula));
   assert.ok(tables.length >= 5, tables.map(({ table }) => table).join(", "));
-  const withModels = tables.filter(({ onlySimulated }) => !onlySimulated);
-  for (const reproduction of sized(withModels, tables)) {
+  for (const reproduction of tables) {
     const { table } = reproduction;
     const before = rows.filter((row) => row.table === table);
     const now = await reproduction.run(context);
