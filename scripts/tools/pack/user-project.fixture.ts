@@ -46,7 +46,8 @@ export function userProject(name: string, programs?: string): UserProject {
   const run: UserProject["run"] = (program, ...words) =>
     spawnSync(program, words, {
       cwd: folder,
-      env: { ...environment, PATH },
+      // Two installations by Yarn 1 corrupt a cache that they share.
+      env: { ...environment, PATH, YARN_CACHE_FOLDER: join(projects, "yarn-cache") },
       encoding: "utf8",
       timeout: 900_000,
     });
