@@ -91,17 +91,16 @@ function codeWith(runs: readonly WrittenCode[]): readonly WrittenCode[] {
   return [...codeOf(list.cells), ...foreign.values()];
 }
 
-/** Returns the cells that show outputs although their code is gone. */
-const emptied = (): Cell[] =>
-  list.cells.filter(({ source, result }) => (result?.outputs ?? "[]") !== "[]" && source.trim() === "");
+/** Returns the ids of the cells that show outputs although their code is gone. A run removes those outputs. */
+const emptied = (): string[] =>
+  list.cells
+    .filter(({ source, result }) => (result?.outputs ?? "[]") !== "[]" && source.trim() === "")
+    .map(({ id }) => id);
 
 /** Returns the ids of the cells whose outputs are not known to be those of their present code and inputs. */
 function outOfDate(state: Freshness = freshness): Set<string> {
   const unconfirmed = list.cells.filter(({ isUnconfirmed, isRunning }) => isUnconfirmed && !isRunning);
-  return new Set([
-    ...state.outOfDate(codeOf(list.cells)),
-    ...[...unconfirmed, ...emptied()].map(({ id }) => id),
-  ]);
+  return new Set([...state.outOfDate(codeOf(list.cells)), ...unconfirmed.map(({ id }) => id), ...emptied()]);
 }
 
 /** Marks the cells that are out of date, and offers to run them. */
@@ -109,19 +108,6 @@ function markCells(): void {
   const old = withSummary(codeOf(list.cells), outOfDate());
   for (const cell of list.cells) cell.outOfDate = old.has(cell.id) && cell.result !== undefined;
   update.hidden = !list.cells.some((cell) => cell.outOfDate);
-}
-
-/** Runs cells without code, which removes their outputs. Like any run, it ends once the recovery copy has it. */
-async function clearOutputs(cells: readonly Cell[]): Promise<void> {
-  if (cells.length === 0) return;
-  for (const cell of cells) {
-    cell.show("");
-    cell.isUnconfirmed = false;
-    cell.box.classList.add("queued");
-  }
-  changed();
-  await notebook.keep();
-  for (const cell of cells) cell.box.classList.remove("queued");
 }
 
 function showQueue(cells: readonly WrittenCode[]): void {
@@ -231,7 +217,7 @@ async function runCells(
     if (!(await mayRun(notice.box))) return undefined;
     const code = codeOf(list.cells);
     const { ids, needs = [], during = "", ...planned } = plan(code, freshness.after(codeWith(queue), queue));
-    const cells = code.filter(({ id }) => ids.includes(id));
+    const cells = list.cells.filter(({ id }) => ids.includes(id)).map(({ id, source }) => ({ id, source }));
     if (notice.box.firstChild?.textContent === NEEDS_FAILED) notice.close();
     status.textContent = during;
     // The server adds the outputs to the recovery copy, which needs the cells for that.
@@ -265,7 +251,7 @@ async function run(cell: Cell): Promise<void> {
     await connection
       .request<string>({ ask: "render", source: cell.source, attachments: cell.written.attachments })
       .then((html) => cell.showRendered(html), complain);
-  if (codeOf([cell]).length === 0) return clearOutputs(emptied().filter((one) => one === cell));
+  if (codeOf([cell]).length === 0 && !emptied().includes(cell.id)) return;
   cell.box.classList.add("queued");
   const failed = await runCells((code, later) => {
     const wanted = new Set([cell.id]);
@@ -288,15 +274,13 @@ async function run(cell: Cell): Promise<void> {
 }
 
 function runAll(): Promise<Cell | undefined> {
-  void clearOutputs(emptied());
-  return runCells((code) => ({ ids: code.map(({ id }) => id), done: "All cells ran" }));
+  return runCells((code) => ({ ids: [...code.map(({ id }) => id), ...emptied()], done: "All cells ran" }));
 }
 
 function runOutOfDate(): Promise<Cell | undefined> {
-  void clearOutputs(emptied());
   return runCells((code, later) => {
     const ids = later.toRun(code, outOfDate(later));
-    return { ids, needs: queuedSuppliers(code, ids), done: UP_TO_DATE };
+    return { ids: [...ids, ...emptied()], needs: queuedSuppliers(code, ids), done: UP_TO_DATE };
   });
 }
 

@@ -199,6 +199,18 @@ describe("saving in the workbench", { skip }, () => {
     await page.close();
   });
 
+  test("a tab that opens during Run all loses the saved outputs of an emptied cell", async () => {
+    const cells = { a: `const k = 2; ${HOLD} k`, b: "k * 3", c: "k * 5" };
+    const page = await newEditor(lab, "cleared.ipynb", cells);
+    await run(page, 1);
+    await write(page, 1, "");
+    // The tab closes before its recovery copy arrives.
+    await page.route(/api\/recovery/, (route) => route.abort());
+    const next = await leaveDuringRunAll(page, "cleared.ipynb");
+    assert.deepEqual((await onPage(next))[1], ["", "", false]);
+    await close(next);
+  });
+
   test("after a restart, Save writes the page's outputs, and marks those of a run that the restart cut off", async () => {
     const page = await newEditor(lab, "restart.ipynb", { a: "6 * 7" });
     await run(page, 0);
