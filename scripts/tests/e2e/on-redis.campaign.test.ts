@@ -51,6 +51,8 @@ async function onOneThread(seed: number): Promise<string> {
 describe("sweeps on a Redis queue", { skip: NO_REDIS }, () => {
   let redis: TestRedis;
   const running = new Map<ChildProcess, Promise<number | null>>();
+  /** The standard error of all workers, which explains an unexpected exit code. */
+  let said = "";
   before(async () => {
     redis = await testRedis();
   });
@@ -62,7 +64,9 @@ describe("sweeps on a Redis queue", { skip: NO_REDIS }, () => {
   const startWorker = (): ChildProcess => {
     const child = startCommand(["worker", "--redis", redis.url, "--workers", "1"]);
     child.stdout?.resume();
-    child.stderr?.resume();
+    child.stderr?.on("data", (text) => {
+      said += text;
+    });
     running.set(child, endOf(child));
     return child;
   };
@@ -87,7 +91,8 @@ describe("sweeps on a Redis queue", { skip: NO_REDIS }, () => {
     assert.equal(rowsIn("three"), await onOneThread(1));
     assert.equal((await results()).length, TASKS);
     for (const one of running.keys()) one.kill("SIGINT");
-    assert.deepEqual(await Promise.all(running.values()), [null, 130, 130]);
+    const codes = await Promise.all(running.values());
+    assert.deepEqual(codes, [null, 130, 130], `${codes}\n${said}`);
     running.clear();
   });
 
