@@ -89,6 +89,50 @@ test("the predicted load is that of a slow follower, if it is busier than the le
   );
 });
 
+/** Returns what the default models predict for a metric if node 2 has other hardware. */
+function withMachine(name: string, metric: string, hardware: string, settings = {}): number | undefined {
+  const described = scenario(name, {
+    payload: "10 kB",
+    rate: 50,
+    machine: `node 2: ${hardware}`,
+    ...settings,
+  });
+  const one = { point: {}, system: described.system(), workload: described.workload() };
+  const [value] = defaultModels([one], [metric]).flatMap((spec) =>
+    spec.map.flatMap(({ reference, output }) =>
+      reference.measure === metric ? (predict(spec, one).outputs?.[output] ?? []) : [],
+    ),
+  );
+  return value === undefined ? undefined : Number(value.toPrecision(4));
+}
+
+test("a slow follower's load includes its answered commit notices", () => {
+  // It receives an append and a notice in 3 ms each, and answers each in 5 us.
+  const settings = { commitMessages: "acknowledged" };
+  assert.equal(withMachine("raft", "utilization", "cpuReceive=3 ms", settings), 0.3005);
+});
+
+test("a model without a follower's load gives the leader's only if no follower can be much busier", () => {
+  const load = (hardware: string): number | undefined => withMachine("zab", "utilization", hardware);
+  // The leader sends two proposals of 80,512 bits and two commits of 512 bits at 1 Gbit/s.
+  assert.deepEqual(
+    ["bandwidth=10 Gbit/s", "bandwidth=600 Mbit/s", "bandwidth=10 Mbit/s", "bandwidth=1 Mbit/s"].map(load),
+    [0.008102, 0.008102, undefined, undefined],
+  );
+});
+
+test("a model of equal machines gives no latency if replies wait for a slow node", () => {
+  const hasLatency = (settings: object): boolean =>
+    withMachine("primary-backup", "commitLatency", "bandwidth=10 Mbit/s", settings) !== undefined;
+  const oneOf = (backups: string): object => ({ mode: "semi-synchronous", acks: 1, backups });
+  assert.deepEqual(
+    [{ mode: "synchronous" }, oneOf("2"), oneOf("1"), { mode: "asynchronous" }].map(hasLatency),
+    [false, false, true, true],
+  );
+  // On this testbed, a third of the clients send their requests to node 2.
+  assert.equal(hasLatency({ mode: "asynchronous", testbed: "lan" }), false);
+});
+
 test("a slow follower hides no fault from a model, and also limits closed-loop users", () => {
   const predicted = (settings: object, faults: string[] = []): Prediction[] => {
     const given = { payload: "10 kB", machine: "node 2: ingress=10 Mbit/s", ...settings };

@@ -1,5 +1,6 @@
 /** Computes a model's outputs at a point, and extends a default model to closed loops, quantiles, and unequal machines. */
 
+import { deterministic } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
 import { withEqualMachines } from "../../core/spec/equal-machines.ts";
 import { type Feature, omittedBy } from "../../core/spec/features.ts";
@@ -33,9 +34,11 @@ import {
   dependsOnHardware,
   followerCapacity,
   followerLoad,
+  hidesLoad,
   type OnHardware,
   sparesQuorum,
   waitsForOtherDisk,
+  waitsForOtherNode,
 } from "./unequal-machines.ts";
 
 /** Above this node count, a default model of requests could take longer than the simulation. */
@@ -151,24 +154,50 @@ function closedLoop(spec: CompareSpec, one: Case, users: Parameters<typeof close
     : closedLoopOf(openModel(spec, one), users, workload.clients, shortestCycle(spec, one));
 }
 
+const NO_PAYLOAD = deterministic(0).spec;
+
+/**
+ * Returns a model's outputs as a function of the hardware. If the model omits answered commit notices, a follower's
+ * load gains one empty append for each write.
+ */
+function onHardware(spec: CompareSpec, one: Case): OnHardware {
+  const omitsNotices = unrepresented(spec.model, one.system, one.workload).includes("acknowledged commits");
+  const idle: WorkloadSpec = { ...one.workload, arrivals: { process: "poisson", rate: IDLE_RATE } };
+  return (system, load) => {
+    const evaluate = load === "idle" ? evaluated : answerOf;
+    const workload = load === "idle" ? idle : one.workload;
+    const found = evaluate(spec, { ...one, system, workload });
+    if (!found.stable) return null;
+    const { outputs } = found;
+    if (!omitsNotices || !("followerUtilisation" in outputs)) return outputs;
+    const notices = evaluate(spec, { ...one, system, workload: { ...workload, payload: NO_PAYLOAD } });
+    if (!notices.stable) return null;
+    return {
+      ...outputs,
+      followerUtilisation: outputs.followerUtilisation + notices.outputs.followerUtilisation,
+    };
+  };
+}
+
 /**
  * Evaluates a default model of equal machines, and lets the slowest follower bound its capacity and its load.
+ * A model that does not know a follower's load gives no utilization if that follower could be much busier.
  *
  * @throws DomainError if the other hardware decides the result in another way
  */
 export function onUnequalMachines(spec: CompareSpec, one: Case, tolerated: readonly string[]): Extended {
   const { model, map } = spec;
   const answer = answerOf(spec, one);
-  const on: OnHardware = (system, load) => {
-    const idle: WorkloadSpec = { ...one.workload, arrivals: { process: "poisson", rate: IDLE_RATE } };
-    const found =
-      load === "idle"
-        ? evaluated(spec, { ...one, system, workload: idle })
-        : answerOf(spec, { ...one, system });
-    return found.stable ? found.outputs : null;
-  };
+  const on = onHardware(spec, one);
   const { capacity, throughput, [UTILIZATION]: load } = withImpliedMetrics(model);
   const isSpared = sparesQuorum(one.system) && !waitsForOtherDisk(one.system, one.workload);
+  const refuseIfDecided = (names: readonly string[]): void => {
+    if (names.length === 0 || tolerated.includes("unequal machines")) return;
+    if (dependsOnHardware(one.system, names, on))
+      throw new DomainError(`${model.id} does not model unequal machines`);
+  };
+  const mapped = map.map(({ output }) => output);
+  if (!isSpared || waitsForOtherNode(one.system, one.workload, on)) refuseIfDecided(mapped);
   const limit =
     isSpared && "followerUtilisation" in model.outputs ? followerCapacity(one.system, on) : undefined;
   if (limit !== undefined) {
@@ -186,10 +215,10 @@ export function onUnequalMachines(spec: CompareSpec, one: Case, tolerated: reado
       outputs[load] = Math.max(outputs[load], Math.min(1, followerLoad(one.system, on, rate / limit)));
     return { ...known, stable: true, outputs };
   }
-  const names = map.map(({ output }) => output).filter((output) => !isSpared || output === capacity);
-  if (names.length > 0 && !tolerated.includes("unequal machines") && dependsOnHardware(one.system, names, on))
-    throw new DomainError(`${model.id} does not model unequal machines`);
-  return answer;
+  if (isSpared) refuseIfDecided(mapped.filter((output) => output === capacity));
+  if (!answer.stable || !hidesLoad(one.system, load, on)) return answer;
+  const { [load]: _, ...outputs } = answer.outputs;
+  return { ...answer, outputs };
 }
 
 /** Evaluates a model that gives any quantile of a latency. */

@@ -4,6 +4,7 @@ import { deterministic } from "../../core/distributions.ts";
 import { withEqualMachines } from "../../core/spec/equal-machines.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { majority, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
+import { protocolNamed } from "../../protocols/index.ts";
 import { placeOf } from "../../simulation/timed/clients/places.ts";
 import { IDLE_RATE, type Metrics } from "./operational-laws.ts";
 
@@ -61,10 +62,13 @@ export function followerLoad(system: SystemSpec, on: OnHardware, unbatched: numb
 /** Relative change of the latency below which a slow follower does not count as an omission. */
 const NEGLIGIBLE = 0.02;
 
+/** Returns a one-way delay in seconds that dwarfs all others of the system. */
+const farDelay = ({ network }: SystemSpec): number => 1000 * (1 + longestRtt(network, "sites"));
+
 /** Returns the system with the overridden nodes at a site so distant that their votes never count. */
 function withoutTheirVotes(system: SystemSpec): SystemSpec {
   const { sites, placement, oneWay } = system.network;
-  const far = deterministic(1000 * (1 + longestRtt(system.network, "sites"))).spec;
+  const far = deterministic(farDelay(system)).spec;
   const isSpecial = (node: number): boolean =>
     system.machines?.some(({ nodes }) => nodes.includes(node)) === true;
   const network = {
@@ -74,6 +78,16 @@ function withoutTheirVotes(system: SystemSpec): SystemSpec {
     oneWay: [...oneWay.map((row) => [...row, far]), [...sites.map(() => far), far]],
   };
   return { ...system, network };
+}
+
+/** Whether some replies wait for an overridden node, as with a synchronous backup or a client's own server. */
+export function waitsForOtherNode(system: SystemSpec, { clients }: WorkloadSpec, on: OnHardware): boolean {
+  const { entry } = protocolNamed(system.protocol);
+  const special = (system.machines ?? []).flatMap(({ nodes }) => nodes);
+  // Clients at a site would leave a distant node, so the latency below does not show that they use it.
+  if (clients.some(({ at }) => special.includes(placeOf(system, at, entry).target))) return true;
+  const latency = (one: SystemSpec): number => on(one, "idle")?.commitLatency ?? Number.NaN;
+  return latency(withoutTheirVotes(system)) - latency(system) > NEGLIGIBLE * farDelay(system);
 }
 
 /** Whether the overridden followers are no faster than the others, and the latency is the same without their votes. */
@@ -94,4 +108,11 @@ export function dependsOnHardware(system: SystemSpec, names: readonly string[], 
     if (common === null || other === null) return common !== other;
     return names.some((name) => Math.abs(Math.log(other[name] / common[name])) > Math.log(DECISIVE));
   });
+}
+
+/** Whether the hardware of an override could be much busier than the named load of the common hardware. */
+export function hidesLoad(system: SystemSpec, load: string, on: OnHardware): boolean {
+  const loadOf = (one: SystemSpec): number => on(one, "stated")?.[load] ?? Number.POSITIVE_INFINITY;
+  const common = loadOf(system);
+  return variantsOf(system).some((variant) => loadOf(variant) > DECISIVE * common);
 }
