@@ -133,6 +133,14 @@ test("a model of equal machines gives no latency if replies wait for a slow node
   assert.equal(hasLatency({ mode: "asynchronous", testbed: "lan" }), false);
 });
 
+test("a node that is only busier than the others leaves the predicted latency in place", () => {
+  const described = scenario("postgres", { testbed: "lan", machine: "node 2: cpuSend=6 us" });
+  const one = { point: {}, system: described.system(), workload: described.workload() };
+  const [spec] = defaultModels([one], ["utilization"]);
+  assert.equal(spec?.model.id, "primaryBackupLatency");
+  assert.equal(predict(spec, one).inapplicable, null);
+});
+
 test("a slow follower hides no fault from a model, and also limits closed-loop users", () => {
   const predicted = (settings: object, faults: string[] = []): Prediction[] => {
     const given = { payload: "10 kB", machine: "node 2: ingress=10 Mbit/s", ...settings };

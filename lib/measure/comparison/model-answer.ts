@@ -197,7 +197,9 @@ export function onUnequalMachines(spec: CompareSpec, one: Case, tolerated: reado
       throw new DomainError(`${model.id} does not model unequal machines`);
   };
   const mapped = map.map(({ output }) => output);
-  if (!isSpared || waitsForOtherNode(one.system, one.workload, on)) refuseIfDecided(mapped);
+  if (!isSpared) refuseIfDecided(mapped);
+  else if (waitsForOtherNode(one.system, one.workload, on))
+    refuseIfDecided(mapped.filter((output) => output !== load));
   const limit =
     isSpared && "followerUtilisation" in model.outputs ? followerCapacity(one.system, on) : undefined;
   if (limit !== undefined) {
