@@ -111,6 +111,16 @@ async function useChart(page: Page): Promise<void> {
   assert.match(await downloaded(chart, "Save SVG"), /^<svg/);
 }
 
+/** Makes a tab's recovery requests fail. After `page.route`, Playwright sometimes does not report the next request. */
+async function loseRecoveryRequests(page: Page): Promise<void> {
+  await page.evaluate(`{
+    const send = fetch;
+    window.fetch = (url, options) =>
+      url.includes("/api/recovery") ? Promise.reject(new TypeError("lost")) : send(url, options);
+    undefined;
+  }`);
+}
+
 /** Closes the tab during Run all, and returns a new tab that has all outputs. */
 async function leaveDuringRunAll(page: Page, name: string): Promise<Page> {
   await save(page);
@@ -205,7 +215,7 @@ describe("saving in the workbench", { skip }, () => {
     await run(page, 1);
     await write(page, 1, "");
     // The tab closes before its recovery copy arrives.
-    await page.route(/api\/recovery/, (route) => route.abort());
+    await loseRecoveryRequests(page);
     const next = await leaveDuringRunAll(page, "cleared.ipynb");
     assert.deepEqual((await onPage(next))[1], ["", "", false]);
     await close(next);
