@@ -334,6 +334,7 @@ const restart = (): void => void connection.request({ ask: "restart" }).catch(co
 function fill(opened: OpenedNotebook, cells: readonly CellView[]): void {
   if (opened.isShipped) trust();
   list.fill(cells.map((cell) => new Cell(cell, owner)));
+  main.classList.remove("unfilled");
   // The outputs below an unfinished run were computed without it, so they are out of date once it finishes.
   const isUnfinished = ({ result, outOfDate }: CellView): boolean =>
     result?.count === null && outOfDate === true;
@@ -408,7 +409,12 @@ const adders = element(
   button("Add code", () => append("code")),
   button("Add text", () => append("markdown")),
 );
-const main = element("main", {}, bar, element("div", { class: "notebook" }, file.box, container, adders));
+const main = element(
+  "main",
+  { class: "unfilled" },
+  bar,
+  element("div", { class: "notebook" }, file.box, container, adders),
+);
 document.body.append(navigationBar("notebook"), main);
 listenForKeys(list, commands, save);
 notebook

@@ -181,6 +181,8 @@ describe("outputs in the workbench", { skip }, () => {
 
   test("a new notebook gives the figure and the formulas without a warning", async () => {
     const page = await lab.open(lab.address);
+    // The cells arrive late, and Run all must not act before them.
+    await page.route(/api\/notebook\?/, (route) => pause(1000).then(() => route.continue()));
     await press(page, "New notebook");
     await press(page, "Run all");
     await ran(page);
