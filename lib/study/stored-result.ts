@@ -2,7 +2,7 @@
  * Reads a study's result back from `result.json` and the adjacent `columns.json` and `provenance.json`.
  *
  * Models are not evaluated again, because the rows contain their predictions. Tables and charts need only a
- * stub with each model's name and mapped outputs.
+ * stub with each model's name, equations, and mapped outputs.
  */
 
 import { existsSync, readFileSync, statSync } from "node:fs";
@@ -61,6 +61,9 @@ interface Stored {
     readonly model: string;
     readonly title: string;
     readonly label?: string;
+    /** The user's equations. Absent for other models, and in files from before version 0.7.0. */
+    readonly text?: string;
+    readonly latex?: string;
     readonly protocols?: readonly string[];
     readonly tolerance: Tolerance;
     readonly map: Readonly<Record<string, string>>;
@@ -264,7 +267,7 @@ function studyOf(stored: Stored, rows: readonly StudyRow[]): Study<StudyRow["poi
     system: (point) => rowAt(point).system,
     workload: (point) => rowAt(point).workload,
   });
-  for (const { model, title, label, protocols, tolerance, map, tolerances } of stored.compared) {
+  for (const { model, title, label, text, latex, protocols, tolerance, map, tolerances } of stored.compared) {
     const outputs = Object.values(map).map((output) => [
       output,
       { tex: output, dimension: "one", meaning: output },
@@ -273,6 +276,7 @@ function studyOf(stored: Stored, rows: readonly StudyRow[]): Study<StudyRow["poi
       id: model,
       title,
       ...(typeof label === "string" && { label }),
+      ...(typeof text === "string" && typeof latex === "string" && { text, latex: () => latex }),
       outputs: Object.fromEntries(outputs),
       // A default model declares what it covers, so the omissions in the rows are shown.
       ...(protocols && { covers: [] }),

@@ -56,6 +56,7 @@ export function resultJson(result: ResultData) {
       model: model.id,
       title: model.title,
       ...(model.label && { label: model.label }),
+      ...(model.text && model.latex && { text: model.text, latex: model.latex() }),
       ...(protocols && { protocols }),
       tolerance,
       map: Object.fromEntries(map.map(({ reference, output }) => [referenceText(reference), output])),

@@ -71,7 +71,7 @@ const STUDY =
   "{ format, study, title, complete, points, settings: { seed, precision, level, minReplications, maxReplications, operations, duration?, minOperations?, warmUp, " +
   "attribution, histories, quantiles: [], maxEvents, measures: [], commonRandomNumbers, controlVariate?, maxPoints }, units: { NAME }, " +
   "hasDefaultMeasures?, setup?: [{ name, text, value?, unit?, system?, isImplied?, isComputed?, isFitted?, isStated? }], " +
-  `compared: [{ model, title, label?, tolerance: {…}, map: { MEASURE }, tolerances: { MEASURE } }], notes: [{ code, text, model? }], ${CAVEATS}, ${CONFIGURATIONS}, ${MEASUREMENTS}, standalone: {…}, rows: [${ROW}], ${FILES} }`;
+  `compared: [{ model, title, label?, text?, latex?, tolerance: {…}, map: { MEASURE }, tolerances: { MEASURE } }], notes: [{ code, text, model? }], ${CAVEATS}, ${CONFIGURATIONS}, ${MEASUREMENTS}, standalone: {…}, rows: [${ROW}], ${FILES} }`;
 
 const CORNER = `{ at: { PARAMETER }, value: { ${INTERVAL} }, reason }`;
 const RANGE_END = `{ at, value: { ${INTERVAL} }, change: { ${INTERVAL} }, reason }`;
