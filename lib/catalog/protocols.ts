@@ -2,6 +2,7 @@
 
 import { type Parameter, type ParameterTable, valuesText } from "../core/settings/parameters.ts";
 import { preferredName } from "../core/settings/preferred-names.ts";
+import { quoted } from "../core/shell-word.ts";
 import { columns, paragraph } from "../core/terminal-text.ts";
 import { SI_UNIT } from "../core/units.ts";
 import { modelIndex } from "../models/index.ts";
@@ -103,7 +104,7 @@ function protocolText(protocol: AnyProtocol, width: number): string[] {
     ...parameterLines(protocol.parameters, width, (name) => conditionText(protocol, name)),
     ...measureLines(protocol, width),
     "",
-    `  Run npx protolab simulate ${argumentOf(protocol.name)} --help for the machine and workload settings.`,
+    `  Run npx protolab simulate ${quoted(argumentOf(protocol.name))} --help for the machine and workload settings.`,
   ];
 }
 

@@ -5,8 +5,10 @@
  * The format is RFC 4180, with LF or CRLF line endings and optional `#` comment lines before the header.
  * Nothing is repaired, and any malformed row fails the whole file.
  */
+
 import { parse } from "csv-parse/sync";
 import { DataError, nearest, show } from "../core/errors.ts";
+import { unescapeFormula } from "../core/spreadsheet-text.ts";
 import { readFileText } from "./file-text.ts";
 import { quoteError } from "./tables/sheet.ts";
 
@@ -61,7 +63,10 @@ function parseRecords(path: string, lines: readonly string[], skipped: number): 
       relax_column_count: true,
       record_delimiter: ["\r\n", "\n"],
     }) as unknown as readonly { readonly record: string[]; readonly info: { readonly lines: number } }[];
-    return parsed.map(({ record, info }) => ({ line: info.lines + skipped, cells: record }));
+    return parsed.map(({ record, info }) => ({
+      line: info.lines + skipped,
+      cells: record.map(unescapeFormula),
+    }));
   } catch (error) {
     throw new DataError(quoteError(path, error, skipped));
   }

@@ -4,6 +4,7 @@ import { slow } from "../slow.fixture.ts";
 import { study } from "../study/study.ts";
 import { joinDesign, splitDesign } from "./designs.ts";
 import { scenario } from "./scenario.ts";
+import { commandOf } from "./source.ts";
 
 const SHORT = { runs: 5, operations: 20, warmUp: 5 };
 const RUN = { seed: 1, workers: 1 };
@@ -79,4 +80,24 @@ test("a setting that cannot apply is rejected", () => {
     /unknown setting "reads"/,
   );
   assert.throws(() => study(scenario("epaxos", { leaderIn: "LAN" })).systemAt({}), /leaderIn has no effect/);
+});
+
+test("a command states each design under its own name, or is refused", () => {
+  const command = (label: string, own: object = {}, method = "run"): string =>
+    commandOf(
+      { systems: ["station"], designs: { [label]: { system: "station", ...own } }, settings: {}, faults: [] },
+      { method, options: method === "run" ? {} : { over: "rate" } } as never,
+    );
+  const refusal = /^UsageError: result: the design ".*" has no command-line equivalent; use toScript$/;
+  for (const label of ["c=1", "v2: slow", "a:b", " padded", "open (", "", "station servers=2"])
+    assert.throws(() => command(label), refusal, label);
+  assert.throws(() => command("Odd", { discipline: "fifo servers=2" }), refusal);
+  assert.throws(() => command("-O2", {}, "crossover"), refusal);
+  for (const [label, own, word] of [
+    ["station", {}, "station"],
+    ["station servers=2", { servers: 2 }, '"station servers=2"'],
+    ["Pool (c=2)", { servers: 2 }, '"Pool (c=2): station servers=2"'],
+    ["-O2", {}, '"-O2: station"'],
+  ] as const)
+    assert.equal(command(label, own), `npx protolab simulate --design ${word}`);
 });

@@ -2,8 +2,10 @@
  * `protolab fit PRODUCT FILES`: calibrates a product's CPU time, delays, and stalls from the user's benchmark
  * results.
  */
+
 import { checkNames, DataError, DomainError, show, UsageError } from "../core/errors.ts";
 import { readSettings } from "../core/settings/setting-texts.ts";
+import { quoted } from "../core/shell-word.ts";
 import { columns } from "../core/terminal-text.ts";
 import { formatInline, formatQuantity, parseQuantity } from "../core/units.ts";
 import {
@@ -153,7 +155,7 @@ export function fitProduct(
     `  ${measurements[i].of}`,
     formatInline(value, measurements[i].what === "throughput" ? "rate" : "time"),
   ]);
-  const options = Object.entries(settings).map(([key, text]) => `--set ${key}="${text}"`);
+  const options = Object.entries(settings).map(([key, text]) => `--set ${key}=${quoted(text)}`);
   return [
     { product: name, measured, settings, warnings },
     [

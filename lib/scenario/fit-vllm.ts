@@ -2,7 +2,9 @@
  * `protolab fit vllm FILES`: finds the step times with which the simulated scheduler reproduces the results of
  * vLLM's serving benchmark.
  */
+
 import { DataError, UsageError } from "../core/errors.ts";
+import { quoted } from "../core/shell-word.ts";
 import { columns, significant } from "../core/terminal-text.ts";
 import { formatQuantity } from "../core/units.ts";
 import { type ServingResult, servingResults } from "../input/benchmarks/vllm-benchmark.ts";
@@ -211,7 +213,7 @@ export function fitVllm(words: readonly string[]): readonly [data: object, lines
       ...notes,
       "",
       "npx protolab simulate vllm \\",
-      `  ${options.map((option) => `--set ${option.replace(/=(.*)/s, '="$1"')}`).join(" ")}`,
+      `  ${options.map((option) => `--set ${option.replace(/(?<==).*/s, quoted)}`).join(" ")}`,
     ],
   ];
 }

@@ -5,6 +5,7 @@
 
 import type { DistributionSpec } from "../core/distributions.ts";
 import { DataError, UsageError, unknownName } from "../core/errors.ts";
+import { quoted } from "../core/shell-word.ts";
 import { columns, significant } from "../core/terminal-text.ts";
 import { formatQuantity } from "../core/units.ts";
 import { measuredLatency } from "../input/latency/file.ts";
@@ -81,7 +82,7 @@ function fitLatency(path: string): Fitted {
             "",
             "distance is the Kolmogorov-Smirnov statistic: the largest gap between the two CDFs, from 0 to 1.",
           ]),
-      `To use the measured latencies directly: --set rtt=${path}`,
+      `To use the measured latencies directly: --set rtt=${quoted(path)}`,
     ],
   ];
 }

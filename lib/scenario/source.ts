@@ -5,8 +5,9 @@
 import type { CrossoverOptions } from "../analyses/crossover/crossover.ts";
 import { readRequirements, type Targets } from "../analyses/sizing/requirements.ts";
 import type { ValidityOptions } from "../analyses/where-it-holds/holds.ts";
-import { UsageError } from "../core/errors.ts";
+import { show, UsageError } from "../core/errors.ts";
 import { RUN_SETTINGS } from "../core/settings/shared-settings.ts";
+import { quoted } from "../core/shell-word.ts";
 import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { referenceText } from "../measure/metrics/metrics.ts";
 import { JOB_KEYS } from "../measure/planning/job-options.ts";
@@ -140,13 +141,7 @@ export function scriptOf(described: Described, question: StudyQuestion): string 
   return `${lines}const result = await ${study}.${method}(${given.map(literal).join(", ")});\nconsole.log(result);\n`;
 }
 
-/** Quotes a word for a POSIX shell, if necessary. */
-export const quoted = (word: string): string =>
-  /^[\w@%+=:,./-]+$/.test(word)
-    ? word
-    : /["$`\\!]/.test(word)
-      ? `'${word.replaceAll("'", "'\\''")}'`
-      : `"${word}"`;
+export { quoted };
 
 /** Formats a value so that parsing it yields exactly the same number. */
 function valueText(value: unknown, dimension: Dimension = "one"): string {
@@ -228,7 +223,14 @@ function optionWords(
   return [settings, flags];
 }
 
-/** Writes each design as the text that commands accept. A label that the text cannot hold is left out. */
+const unwritableDesign = (label: string): UsageError =>
+  new UsageError(`result: the design ${show(label)} has no command-line equivalent; use toScript`);
+
+/**
+ * Writes each design as the text that commands accept.
+ *
+ * @throws UsageError if a command would read another design from it. A design's name is part of its seed.
+ */
 function designTexts(designs: Designs, fallback = ""): string[] {
   return Object.entries(designs).map(([label, { [SYSTEM]: name, ...own }]) => {
     const units = dimensionsOf([String(name ?? fallback)]);
@@ -236,7 +238,14 @@ function designTexts(designs: Designs, fallback = ""): string[] {
     const stated = name?.toString() ?? (settings.length === 0 ? fallback : undefined);
     const system = stated && (fileOf(stated)?.file ?? stated);
     const text = joinDesign({ label, system, settings });
-    return splitDesign(text).label === label ? text : joinDesign({ label: undefined, system, settings });
+    const read = splitDesign(text);
+    if (
+      (read.label ?? text) === label &&
+      read.system === system &&
+      literal(read.settings) === literal(settings)
+    )
+      return text;
+    throw unwritableDesign(label);
   });
 }
 
@@ -252,6 +261,9 @@ function searchCommand({ systems, designs, settings, faults }: Described, questi
     throw new UsageError(`result: a sweep of ${swept.names[0]} has no command-line equivalent; use toScript`);
   if ([model, tolerance, ...Object.values(models)].some((one) => typeof one === "object"))
     throw new UsageError("result: only a model's name and a relative tolerance can appear in a command");
+  // These commands take designs as arguments, and would read this one as an option.
+  const dashed = Object.keys(designs ?? {}).find((label) => label.startsWith("-"));
+  if (dashed !== undefined) throw unwritableDesign(dashed);
   const ranges = Object.entries(typeof over === "string" ? { [over]: "auto" } : over);
   const rangeText = ([key, range]: (typeof ranges)[number]): string => {
     if (typeof range === "string") return range === "auto" ? key : `${key}=${range}`;

@@ -2,7 +2,9 @@
  * Reads Prometheus histograms (`le`) and summaries (`quantile`) from query responses and from scraped
  * metrics.
  */
+
 import { DataError, show } from "../../core/errors.ts";
+import { quoted } from "../../core/shell-word.ts";
 import type { Format, Measurement, Recorded, ToolOutput } from "../latency/output.ts";
 import { type Entry, summaryOf } from "../latency/statistics-by-name.ts";
 import { unitIn, wordsOf } from "../tables/column-names.ts";
@@ -156,7 +158,7 @@ function recordedOf(
   const unit = unitIn(wordsOf(metric)) ?? given;
   if (unit === undefined)
     throw new DataError(
-      `${path}: unit must be given, because ${metric === "" ? "the response has no metric name" : `${show(metric)} does not state one`}: use ${path}#s if the buckets are in seconds, or #ms for milliseconds`,
+      `${path}: unit must be given, because ${metric === "" ? "the response has no metric name" : `${show(metric)} does not state one`}: use ${quoted(path)}#s if the buckets are in seconds, or #ms for milliseconds`,
     );
   if (quantiles.length > 0) {
     const summary = summaryOf(quantiles.map(([name, time]) => [name, time / unit]));

@@ -3,6 +3,7 @@
 import { type Fields, isFields } from "../../core/collections/records.ts";
 import { DataError, show } from "../../core/errors.ts";
 import { rejectDeepJson } from "../../core/limits.ts";
+import { quoted } from "../../core/shell-word.ts";
 import { type Format, numbered } from "../latency/output.ts";
 import {
   type Entry,
@@ -224,7 +225,7 @@ export const toolJson: Format = (path, text, given) => {
           unitIn(wordsOf(keys.at(-1) ?? "")) ?? tool?.unit ?? unitIn(keys.flatMap(wordsOf)) ?? given;
         if (unit === undefined)
           throw new DataError(
-            `${path}: unit must be given, because ${show(keys.join("."))} does not state one: use ${path}#ms, #us, #ns, or #s`,
+            `${path}: unit must be given, because ${show(keys.join("."))} does not state one: use ${quoted(path)}#ms, #us, #ns, or #s`,
           );
         return {
           summary: withCount(scaled(entries, unit), value),

@@ -1,9 +1,11 @@
 /**
  * Reads HdrHistogram interval logs and percentile tables, including the percentile tables that wrk2 prints.
  */
+
 import { createRequire } from "node:module";
 import type * as hdr from "hdr-histogram-js";
 import { DataError, show } from "../../core/errors.ts";
+import { quoted } from "../../core/shell-word.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { unitIn } from "../tables/column-names.ts";
 import { type Format, numbered, type Recorded } from "./output.ts";
@@ -82,7 +84,7 @@ function inferUnit(path: string, greatest: number, intervals: readonly Interval[
   if (greatest / us > end - begin) return ns;
   const [inUs, inNs] = [us, ns].map((unit) => formatQuantity(greatest / unit, "time"));
   throw new DataError(
-    `${path}: unit must be given because the log does not state one: use ${path}#us for microseconds (YCSB; highest latency ${inUs}) or #ns for nanoseconds (jHiccup; ${inNs})`,
+    `${path}: unit must be given because the log does not state one: use ${quoted(path)}#us for microseconds (YCSB; highest latency ${inUs}) or #ns for nanoseconds (jHiccup; ${inNs})`,
   );
 }
 

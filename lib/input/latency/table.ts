@@ -1,6 +1,8 @@
 /** Reads latencies from a table that has one row per sample, or one row per value with a count or a probability. */
+
 import { type Distribution, empirical } from "../../core/distributions.ts";
 import { DataError, show } from "../../core/errors.ts";
+import { quoted } from "../../core/shell-word.ts";
 import { type Failures, failedRowTest } from "../benchmarks/failed-requests.ts";
 import { toolTable } from "../benchmarks/tool-tables.ts";
 import { bareName, timeColumns, unitIn, wordsOf } from "../tables/column-names.ts";
@@ -88,7 +90,7 @@ export function latencyTable(
   const isGuessed = !numbers.inSeconds && stated === undefined;
   if (isGuessed && distribution.quantile(0.5) > MAX_PLAUSIBLE_MEDIAN)
     throw new DataError(
-      `${sheet.path}: unit of column ${show(name)} must be given, because a median of ${distribution.quantile(0.5) * MS} ms is implausible; use ${sheet.path}#us or #ns`,
+      `${sheet.path}: unit of column ${show(name)} must be given, because a median of ${distribution.quantile(0.5) * MS} ms is implausible; use ${quoted(sheet.path)}#us or #ns`,
     );
   return {
     distribution,
@@ -152,7 +154,7 @@ function latencyColumn(table: NumberTable, known: string | undefined): number {
   const [first] = table.body;
   if (table.names.length === 0 && table.width === 2 && table.sheet.separator === ",")
     throw new DataError(
-      `${table.sheet.path}:${first.line}: row could be two columns or one number with a decimal comma, got ${show(first.cells.join(","))}; add a header such as latency_ms, or choose ${table.sheet.path}#1 or #2`,
+      `${table.sheet.path}:${first.line}: row could be two columns or one number with a decimal comma, got ${show(first.cells.join(","))}; add a header such as latency_ms, or choose ${quoted(table.sheet.path)}#1 or #2`,
     );
   throw chooseColumn(table, "the latency", likely);
 }

@@ -1,5 +1,7 @@
 /** Locates the header and the numeric columns of a table, and reads their values. */
+
 import { DataError, show, unknownName } from "../../core/errors.ts";
+import { quoted } from "../../core/shell-word.ts";
 import { statisticOf } from "../latency/statistics-by-name.ts";
 import { bareName, cellsText, timeColumns, unitIn, wordsOf } from "./column-names.ts";
 import { isGap, Numerals, numberAndUnit } from "./numerals.ts";
@@ -186,7 +188,8 @@ export const columnsOf = (
 export function chooseColumn(table: NumberTable, what: string, likely: readonly number[] = []): DataError {
   const { sheet, names, width, line } = table;
   const some = likely.length > 1 ? likely.map((column) => nameOf(table, column)) : names;
-  const got = some.length > 0 ? cellsText(some) : `${width} without names (${sheet.path}#1 is the first)`;
+  const got =
+    some.length > 0 ? cellsText(some) : `${width} without names (${quoted(sheet.path)}#1 is the first)`;
   return new DataError(
     `${sheet.path}:${line}: one column must be chosen for ${what} (FILE#COLUMN), got ${got}`,
   );

@@ -1,6 +1,8 @@
 /** Parses delimited text into rows. Detects the separator and drops empty rows. */
+
 import { type Options, parse } from "csv-parse/sync";
 import { DataError } from "../../core/errors.ts";
+import { unescapeFormula } from "../../core/spreadsheet-text.ts";
 import { startOfText, type TextSource, wholeLines } from "../text-source.ts";
 import { tidy, unitIn, wordsOf } from "./column-names.ts";
 import { tabsForSpaces } from "./space-columns.ts";
@@ -242,7 +244,9 @@ function parseRows(path: string, given: string, separator: Separator, skipped: n
   const text = separator === "|" ? given.replace(/^[ \t]*\|/gm, "") : given;
   for (const record of recordsOf(path, text, separator, skipped)) {
     line++;
-    const cells = separator === "|" ? record.map((cell) => stripMarkdown(tidy(cell))) : record.map(tidy);
+    const cells = record.map((cell) =>
+      separator === "|" ? stripMarkdown(tidy(cell)) : tidy(unescapeFormula(cell)),
+    );
     while (cells.at(-1) === "") cells.pop();
     if (cells.length > 0 && !isRule(cells)) rows.push({ line, cells });
     // A quoted cell can span several lines.

@@ -1,7 +1,9 @@
 /** Renders the manual's Markdown pages and notebooks as HTML, and splits them into sections for the search. */
+
 import { dirname, join } from "node:path";
 import { Marked } from "marked";
 import { escapeHtml } from "../../core/html-text.ts";
+import { quoted } from "../../core/shell-word.ts";
 import { withoutProgress } from "../../notebook/cell-outputs.ts";
 import { joined, readNotebook } from "../../notebook/notebook-file.ts";
 import { highlight } from "../../notebook/report/code.ts";
@@ -59,7 +61,7 @@ function notebookHtml(source: string): string {
     const outputs = withoutProgress(cell.outputs).map((output) => renderer.render(output));
     return cell.outputs.some(summaryPartOf) ? outputs.join("") + code : code + outputs.join("");
   });
-  const command = `npx protolab notebook ${source} --report report`;
+  const command = `npx protolab notebook ${quoted(source)} --report report`;
   return `${cells.join("\n")}\n<h2>Run it yourself</h2>\n<pre><code>${escapeHtml(command)}</code></pre>`;
 }
 

@@ -1,4 +1,5 @@
 /** Names a sweep with both an event and a model, for each system whose defaults lack one of them. */
+import { quoted } from "../../core/shell-word.ts";
 import type { Comparison } from "./comparison.ts";
 
 export interface ComparableSweep {
@@ -54,7 +55,7 @@ export function sweepCommand(protocol: string, { settings, faults, nodes, model 
     `nodes=${nodes.join()}`,
     ...(model === undefined ? [] : ["--model", model]),
   ];
-  return `npx protolab sweep ${protocol} ${words.map((word) => (word.includes(" ") ? `"${word}"` : word)).join(" ")}`;
+  return `npx protolab sweep ${protocol} ${words.map(quoted).join(" ")}`;
 }
 
 /** Returns a line with that sweep's command, if its metric is wanted and has no comparison with an event and a prediction. */

@@ -1,5 +1,7 @@
 /** Reads a product's settings from its native configuration files, and accounts for every directive. */
+
 import { DataError, isRejection, UsageError, unknownName } from "../../core/errors.ts";
+import { quoted } from "../../core/shell-word.ts";
 import type { ConfigAccount, ConfigPlace } from "../../core/spec/origin.ts";
 import { canonicalValue } from "../origin.ts";
 import { type Assignments, type Product, simulationSettings } from "../product.ts";
@@ -140,7 +142,10 @@ function choose(
     sections
       .flatMap(({ entries }) => entries)
       .find((entry) => source.files.some((one) => one.path === entry.file))?.file ?? path;
-  const example = source.disk === undefined ? `configSection=${names[0]}` : `config=${file}#${names[0]}`;
+  const example =
+    source.disk === undefined
+      ? `configSection=${quoted(names[0])}`
+      : `config=${quoted(file)}#${quoted(names[0])}`;
   throw new UsageError(`${file}: choose one ${kind} of ${listed(names)}, as in ${example}`);
 }
 

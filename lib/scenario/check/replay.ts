@@ -1,5 +1,6 @@
 /** Replays failures that `protolab check` found, and formats the commands that replay them. */
 
+import { quoted } from "../../core/shell-word.ts";
 import { type CampaignResult, campaignSystem, walkJudge } from "../../fuzzing/campaign.ts";
 import type { CampaignTask } from "../../fuzzing/run-campaigns.ts";
 import { withErrorLocations } from "../../protocols/handler-error.ts";
@@ -62,8 +63,8 @@ export function faultFreeLines(task: CampaignTask, settings: readonly string[]):
 }
 
 function commandOf({ protocol, mutant, nodes }: CampaignTask, settings: readonly string[]): string {
-  const set = settings.map((text) => ` --set ${/\s/.test(text) ? `"${text}"` : text}`);
-  return `npx protolab check ${argumentOf(protocol)}${mutant === null ? "" : ` --mutant ${mutant}`} --nodes ${nodes}${set.join("")}`;
+  const set = settings.map((text) => ` --set ${quoted(text)}`);
+  return `npx protolab check ${quoted(argumentOf(protocol))}${mutant === null ? "" : ` --mutant ${mutant}`} --nodes ${nodes}${set.join("")}`;
 }
 
 function walkHash(task: CampaignTask, seed: number): string {

@@ -2,7 +2,9 @@
  * Finds the runs that are still missing from a study that is split into parts. To do so, it runs the study
  * against its journals without simulating anything.
  */
+
 import { existsSync, readFileSync } from "node:fs";
+import { quoted } from "../../core/shell-word.ts";
 import { studyRuns } from "../../measure/estimation/single-run.ts";
 import { splitIntoParts } from "../../measure/execution/part.ts";
 import type { PointPlan } from "../../measure/planning/plan.ts";
@@ -80,7 +82,7 @@ export class Inventory {
       foreign === 0
         ? this.logHint(unfinished[0])
         : `; ${foreign} recorded runs come from a different simulator version, whose results may differ (the study was started with Protolab ${protolab})`;
-    return `${folder}: ${missing.size} of ${plans.length} points are missing at least ${count} runs, in ${named}${why}; run "npx protolab collect ${folder} --finish" to simulate them on this machine`;
+    return `${folder}: ${missing.size} of ${plans.length} points are missing at least ${count} runs, in ${named}${why}; to simulate them on this machine, run: npx protolab collect ${quoted(folder)} --finish`;
   }
 
   /**

@@ -5,6 +5,7 @@
 import { readFileSync } from "node:fs";
 import { extname } from "node:path";
 import { show, UsageError } from "../../core/errors.ts";
+import { quoted } from "../../core/shell-word.ts";
 import { type ReadRunOptions, type RunOptions, readWarmUp } from "../../measure/planning/options.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import { loadUserModule } from "../../runs/code/user-module.ts";
@@ -44,7 +45,7 @@ function requireExport(path: string, file: string): void {
   if (EXPORT.test(text) || /;\s*export\b/.test(text)) return;
   const named = /\b(?:const|let|var)\s+([\w$]+)[^=;]*=\s*(?:await\s+)?study\s*[(<]/.exec(text)?.[1] ?? "load";
   throw new UsageError(
-    `${path}: must export its study, got no exports; write "export const ${named} = study(…)", or run the file directly with npx tsx ${path}`,
+    `${path}: must export its study, got no exports; write "export const ${named} = study(…)", or run the file directly with npx tsx ${quoted(path)}`,
   );
 }
 
@@ -72,7 +73,7 @@ export async function loadStudyFile(
       Object.values(module).some((one) => typeof one === "function" && "protocol" in one)
     )
       throw new UsageError(
-        `${path}: exports a system and no study; add --over with a setting and its values, such as --over rate=500/s,1000/s, or run one point with: npx protolab simulate ${path}`,
+        `${path}: exports a system and no study; add --over with a setting and its values, such as --over rate=500/s,1000/s, or run one point with: npx protolab simulate ${quoted(path)}`,
       );
     const exported = Object.keys(module).join(", ") || "nothing";
     throw new UsageError(`${path}: must export exactly one study, or one named "study", got ${exported}`);

@@ -1,5 +1,7 @@
 /** Formats a table's cells as Markdown or CSV. */
+
 import { markdownText } from "../../core/markdown-text.ts";
+import { escapeFormula } from "../../core/spreadsheet-text.ts";
 import type { TableColumn } from "./text-table.ts";
 
 /** Marks a cell of a printed table that has no value. */
@@ -17,15 +19,6 @@ export function headingRows(columns: readonly TableColumn[]): string[][] {
     return columns.map(({ groups = [] }, i) => (paths[i] === paths[i - 1] ? "" : (groups[level] ?? "")));
   });
   return [...above, columns.map(({ heading }) => heading)];
-}
-
-/**
- * Prefixes an apostrophe to strings that a spreadsheet would execute as formulas, such as `=1+2` or
- * `@SUM(A1)`. See OWASP, "CSV Injection".
- */
-function escapeFormula(text: string): string {
-  const isNumber = Number.isFinite(Number(text.replace(/%$/, "")));
-  return /^[=+\-@\t\r]./s.test(text) && !isNumber ? `'${text}` : text;
 }
 
 /** Formats one CSV field. Null is an empty field, and an empty string is `""`. */

@@ -1,8 +1,10 @@
 /** `protolab lab`: serves the browser workbench until Ctrl-C. */
+
 import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { DomainError, UsageError, unknownName } from "../../../lib/core/errors.ts";
+import { quoted } from "../../../lib/core/shell-word.ts";
 import { queryOf, STORIES } from "../../../lib/lab/explore/stories.ts";
 import { startLab } from "../../../lib/lab/server/server.ts";
 import { pagesOnDemand } from "../../../lib/lab/site/pages-on-demand.ts";
@@ -40,7 +42,7 @@ function protocolHints(folder: string): string[] {
   return readdirSync(folder)
     .map((name) => join(folder, name))
     .filter((file) => SOURCE_FILE.test(file) && definesProtocol(file))
-    .map((file) => `To explore your own protocol, run: npx protolab lab ${file}\n`);
+    .map((file) => `To explore your own protocol, run: npx protolab lab ${quoted(file)}\n`);
 }
 
 /** Returns the folder to serve and, if `given` is a notebook, the page to open first. */

@@ -4,6 +4,7 @@ import { dirname, relative, resolve } from "node:path";
 import { UsageError } from "../../../lib/core/errors.ts";
 import { readParameter } from "../../../lib/core/settings/parameters.ts";
 import { readSettings } from "../../../lib/core/settings/setting-texts.ts";
+import { quoted } from "../../../lib/core/shell-word.ts";
 import { writeAtomic } from "../../../lib/files/atomic-file.ts";
 import { readDesigns, systemsOf } from "../../../lib/scenario/designs.ts";
 import { readAxes, type StatedModel, type SweepPlan, studyFileOf } from "../../../lib/scenario/sweep-plan.ts";
@@ -74,7 +75,7 @@ async function designsOf(
   const unused = listed[1] ?? listed.find((name) => !systems.includes(name));
   if (unused !== undefined)
     throw new UsageError(
-      `${WHERE}: with --design, write every system as a design, such as --design ${unused}`,
+      `${WHERE}: with --design, write every system as a design, such as --design ${quoted(unused)}`,
     );
   return { systems, designs };
 }

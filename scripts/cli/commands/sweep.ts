@@ -5,6 +5,7 @@ import { existsSync } from "node:fs";
 import { UsageError } from "../../../lib/core/errors.ts";
 import { readParameter } from "../../../lib/core/settings/parameters.ts";
 import { readSettings } from "../../../lib/core/settings/setting-texts.ts";
+import { quoted } from "../../../lib/core/shell-word.ts";
 import { readPart } from "../../../lib/measure/execution/part.ts";
 import { mergeRunOptions, type RunOptions } from "../../../lib/measure/planning/options.ts";
 import { productIndex } from "../../../lib/products/index.ts";
@@ -196,7 +197,7 @@ async function sweepStudy(
     if (value !== undefined) throw new UsageError(`sweep: --${name} needs --on slurm`);
   if (flags.part !== undefined && out !== undefined) {
     const { part, into } = await preparePart(terminal, file, out, flags, stated);
-    const hint = `Part ${flags.part} is saved in ${into}. When all parts are done, run: npx protolab collect ${out}`;
+    const hint = `Part ${flags.part} is saved in ${into}. When all parts are done, run: npx protolab collect ${quoted(out)}`;
     await runStudy(terminal, progress, { file, ...part, json, verbose, hint });
     return 0;
   }

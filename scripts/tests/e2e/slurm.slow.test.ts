@@ -49,7 +49,7 @@ cd "\${script%/*}"; ${does}
 echo 41`;
 
 test("a failed part is reported with its last log line, and rerunning the command resubmits only that part", async () => {
-  const out = at("swept");
+  const out = at("was swept");
   const words = [
     "--on",
     "slurm",
@@ -66,7 +66,7 @@ test("a failed part is reported with its last log line, and rerunning the comman
   assert.equal(first.code, 1);
   assert.match(
     first.err,
-    /swept: 1 of 3 points are missing at least 5 runs, in part 2 of 2; part 2 ended with "no luck"; run "npx protolab collect .*swept --finish" to simulate them on this machine\n$/,
+    /swept: 1 of 3 points are missing at least 5 runs, in part 2 of 2; part 2 ended with "no luck"; to simulate them on this machine, run: npx protolab collect ".*was swept" --finish\n$/,
   );
   assert.deepEqual(readFileSync(at("words"), "utf8").split("\n").slice(0, -1), [
     "--parsable",
