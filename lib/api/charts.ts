@@ -62,7 +62,7 @@ export type { FigureWidth } from "../charts/page-width.ts";
 export type { SpaceTimeOptions } from "../charts/space-time/input.ts";
 export { type SpaceTimeDiagram, spaceTime } from "../charts/space-time/space-time.ts";
 export { staticSvg } from "../charts/svg/svg.ts";
-export { displayBundle, displayFigure, inNotebook, type ProgressDisplay } from "../notebook/display.ts";
+export { displayBundle, displayFigure, inNotebook } from "../notebook/display.ts";
 export { installKernel, uninstallKernel } from "../notebook/kernel/spec.ts";
 export type { EquationSource, ModelEquation, WrittenEquation } from "../notebook/main-equation.ts";
 export type { MimeBundle, PlotlyFigure, RichValue } from "../notebook/mime.ts";

@@ -94,4 +94,4 @@ export {
 } from "../statistics/quantiles.ts";
 export type { PrecisionDecision, PrecisionPlan, PrecisionTarget } from "../statistics/sequential.ts";
 export { relativeError, type Tolerance, type Verdict, verdict } from "../statistics/verdict.ts";
-export { type MserResult, mser, mser5, type WarmedUp, type WarmUpRule } from "../statistics/warm-up.ts";
+export { type MserResult, mser, mser5, type WarmUpRule } from "../statistics/warm-up.ts";

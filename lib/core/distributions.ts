@@ -114,7 +114,6 @@ function fromJson(where: string, text: string): Readonly<Record<string, unknown>
  *
  * @throws UsageError if the family or a parameter is unknown
  * @throws DomainError if a value is out of range
- * @example distributionFrom({ distribution: "exponential", mean: 0.001 }).variance; // => 1e-6
  */
 export function distributionFrom(spec: DistributionSpec): Distribution {
   if (spec === null || typeof spec !== "object" || Array.isArray(spec))

@@ -150,9 +150,6 @@ export const problemOf = (error: unknown): string =>
  * Formats a value for an error message, as the user would write it.
  *
  * Strings are quoted. Strings and JSON longer than 60 characters are truncated.
- *
- * @example
- * show("5 ms"); // => '"5 ms"'
  */
 export function show(value: unknown): string {
   if (typeof value === "string")
@@ -194,12 +191,7 @@ function editDistance(a: string, b: string): number {
   return d[rows * cols - 1];
 }
 
-/**
- * Returns the known name that is closest to a misspelled one, or `undefined` if none is close.
- *
- * @example
- * nearest("lamda", ["lambda", "mu"]); // => "lambda"
- */
+/** Returns the known name that is closest to a misspelled one, or `undefined` if none is close. */
 export function nearest(name: string, known: readonly string[]): string | undefined {
   let best: string | undefined;
   let least = Number.POSITIVE_INFINITY;
@@ -233,12 +225,7 @@ export function checkNames(
   }
 }
 
-/**
- * Returns a `UsageError` for an unknown name, listing the known names and suggesting the closest one.
- *
- * @example
- * unknownName("mm1", "parameter", "nu", ["mu"]).message; // => 'mm1: unknown parameter "nu" (known: mu; did you mean mu?)'
- */
+/** Returns a `UsageError` for an unknown name, listing the known names and suggesting the closest one. */
 export function unknownName(
   where: string,
   what: string,

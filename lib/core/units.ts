@@ -309,12 +309,6 @@ export const MiB = scale<Bytes>("MiB", 1024 ** 2);
  */
 export const kB = scale<Bytes>("kB", 1e3);
 /**
- * Alias of `kB` (1000 bytes). For 1024 bytes, use `KiB`.
- *
- * @example KB(1); // => 1000
- */
-export const KB = kB;
-/**
  * Converts MB (10⁶ bytes) to bytes.
  *
  * @example MB(1); // => 1000000

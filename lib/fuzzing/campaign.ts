@@ -82,8 +82,6 @@ const KEYS = ["walks", "schedules", "from", "nodes", "settings", "stopAtFirst", 
 /**
  * Builds the system on which `campaign` tests a protocol: a LAN with a 10 ms round-trip time and jitter, a 50
  * µs CPU cost per message, and a disk with a median fsync time of 1 ms. `nodes` defaults to 3.
- *
- * @example campaignSystem(protocolNamed("raft"), 5).network.placement.length; // => 5
  */
 export function campaignSystem(
   protocol: AnyProtocol,

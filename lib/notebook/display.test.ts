@@ -3,7 +3,7 @@ import { test } from "node:test";
 import * as math from "mathjs";
 import { RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { cdfFigure } from "../charts/figures/cdf.ts";
-import { displayBundle, displayFigure, inNotebook, progressDisplay } from "./display.ts";
+import { displayBundle, displayFigure, inNotebook, studyProgress } from "./display.ts";
 import { asMimeBundle, figureBundle, isPlotlyFigure, PLOTLY_MIME } from "./mime.ts";
 
 test("outside a notebook, a bundle is returned but not displayed", () => {
@@ -88,12 +88,12 @@ test("progress is one truncated line on a terminal, and silent otherwise", () =>
   };
   try {
     set(false);
-    const quiet = progressDisplay();
+    const quiet = studyProgress();
     quiet.update("1");
     quiet.done("2");
     assert.deepEqual(written, []);
     set(true);
-    const line = progressDisplay();
+    const line = studyProgress();
     line.update("1 of 2");
     line.update("within a tenth of a second");
     line.done("a text that is longer than the terminal");

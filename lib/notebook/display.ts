@@ -7,12 +7,7 @@
 import { randomUUID } from "node:crypto";
 import { createRequire } from "node:module";
 import { RICH_DISPLAY } from "../charts/display-symbols.ts";
-import {
-  onTerminal,
-  type ProgressLine,
-  terminalLine,
-  throttledLine,
-} from "../measure/progress/progress-line.ts";
+import { type ProgressLine, terminalLine, throttledLine } from "../measure/progress/progress-line.ts";
 import {
   asMimeBundle,
   figureBundle,
@@ -111,23 +106,6 @@ export function displayFigure(
   return displayBundle(withNarrowLayout(figure, figureBundle(figure, pictures)));
 }
 
-/** A progress line that updates in place. */
-export interface ProgressDisplay {
-  /** Replaces the text. Updates are throttled to ten per second. */
-  update(text: string): void;
-  /** Shows the final text and leaves it on screen. */
-  done(text: string): void;
-}
-
-/**
- * Creates a progress line that updates in place, in either a notebook or a terminal.
- *
- * Outside a notebook, it prints nothing if stderr is not a terminal, such as a pipe or a log file.
- */
-export function progressDisplay(): ProgressDisplay {
-  return throttledLine(notebookWriter() === undefined ? onTerminal : notebookLine());
-}
-
 /** Creates the progress line of a study. It disappears when the study ends. */
 export function studyProgress(): ProgressLine {
   if (notebookWriter() === undefined) return terminalLine();
@@ -143,11 +121,6 @@ export function studyProgress(): ProgressLine {
       show(text, { notice });
     },
   };
-}
-
-function notebookLine(): (text: string) => void {
-  const display = updatableDisplay();
-  return (text) => void display({ "text/plain": text });
 }
 
 /**

@@ -38,8 +38,6 @@ export interface RichValue {
 /**
  * Returns true if `value` looks like a Plotly figure: a layout and a list of traces, each with a type or
  * coordinates.
- *
- * @example isPlotlyFigure({ data: [{ type: "bar", y: [1] }], layout: {} }); // => true
  */
 export function isPlotlyFigure(value: unknown): value is PlotlyFigure {
   if (value === null || typeof value !== "object") return false;

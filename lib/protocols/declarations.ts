@@ -70,8 +70,6 @@ export function traitsOf({ protocol: name, settings, network }: SystemSpec): Tra
  * @param busiest the model's estimate of the highest CPU utilization, if it has one
  * @returns members of `FEATURES`, or an empty list if the model represents every feature in use
  * @throws UsageError if the model lists an unknown feature
- * @example
- * unrepresented({ id: "demo", ignores: ["reads", "disk"] }, raft({ network: network.lan({ nodes: 3, rtt: ms(1) }), disk: null }), workload.poisson(100, { reads: 0.5 })); // => ["reads"]
  */
 export function unrepresented(
   model: Parameters<typeof ignoredFeatures>[0],

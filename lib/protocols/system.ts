@@ -40,11 +40,7 @@ const MACHINE_KEYS = ["network", "cpu", "disk", "machines", "faults", "leaderIn"
 /** Builds systems that run one protocol, as in `raft({ network, disk, quorum: 3 })`. */
 export type SystemBuilder<Table extends ParameterTable> = (given: Machines & GivenFor<Table>) => SystemSpec;
 
-/**
- * Returns the system builder for a protocol, which is a function like `raft`.
- *
- * @example systemBuilder(protocolNamed("zab"))({ network: network.lan({ nodes: 3, rtt: ms(1) }) }).protocol; // => "zab"
- */
+/** Returns the system builder for a protocol, which is a function like `raft`. */
 export function systemBuilder<
   Table extends ParameterTable,
   Node extends object,
@@ -63,7 +59,6 @@ export function systemBuilder<
  * @param more further settings, whose names may also be those of the hardware
  * @throws UsageError if a setting is unknown
  * @throws DomainError if a value or a combination of values is invalid
- * @example buildSystem(protocolNamed("raft"), { network: network.lan({ nodes: 3, rtt: ms(1) }) }).settings.quorum; // => 2
  */
 export function buildSystem(
   protocol: AnyProtocol,

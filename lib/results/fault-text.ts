@@ -29,11 +29,7 @@ function targetText({ node, nodes, share: part }: Pick<CrashFault, "node" | "nod
   return node === "random" ? "a random node" : `node ${node}`;
 }
 
-/**
- * Describes a fault in one phrase, including its target and timing.
- *
- * @example faultText(fault.crash({ node: "leader", at: "5 s", lasts: "2 s" })); // => "crash of the leader at 5 s for 2 s"
- */
+/** Describes a fault in one phrase, including its target and timing. */
 export function faultText(spec: FaultSpec): string {
   return faultOn(spec, targetText(spec as CrashFault));
 }

@@ -154,8 +154,6 @@ export const isolationOf = ({ isolation }: AnyProtocol, settings: ValuesOf<Param
 /**
  * Erases a protocol's type parameters so that a driver can run it. This is safe because a driver only passes
  * a protocol its own state and messages.
- *
- * @example erased(protocolNamed("raft")).name; // => "raft"
  */
 export function erased<
   Table extends ParameterTable,

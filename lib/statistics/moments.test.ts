@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { sum } from "simple-statistics";
 import { cases } from "../cases.fixture.ts";
-import { CompensatedSum, compensatedSum, Moments } from "./moments.ts";
+import { Moments } from "./moments.ts";
 
 const near = (got: number, want: number, relative: number) =>
   assert.ok(
@@ -40,8 +41,8 @@ test("merging any split gives the moments of the whole", () => {
       const [i, j] = [a % (list.length + 1), b % (list.length + 1)].sort((x, y) => x - y);
       const merged = Moments.of(list.slice(0, i));
       merged.merge(Moments.of(list.slice(i, j))).merge(Moments.of(list.slice(j)));
-      const mean = compensatedSum(list) / list.length;
-      const variance = compensatedSum(list.map((x) => (x - mean) ** 2)) / (list.length - 1);
+      const mean = sum(list) / list.length;
+      const variance = sum(list.map((x) => (x - mean) ** 2)) / (list.length - 1);
       assert.equal(merged.count, list.length);
       assert.equal(
         merged.min,
@@ -74,17 +75,6 @@ test("Moments survives a JSON round trip exactly, even when empty", () => {
   }
 });
 
-test("compensated summation keeps the low-order bits that plain addition drops", () => {
-  assert.equal(compensatedSum([1, 1e100, 1, -1e100]), 2);
-  assert.equal(
-    [1, 1e100, 1, -1e100].reduce((a, b) => a + b, 0),
-    0,
-  );
-  const tenths = new CompensatedSum();
-  for (let i = 0; i < 1e6; i++) tenths.add(0.1);
-  assert.equal(tenths.value, 1e5);
-});
-
 test("rejects invalid input", () => {
   const empty = new Moments();
   assert.throws(() => empty.mean, { name: "DomainError", message: "Moments: needs at least 1 value, got 0" });
@@ -95,9 +85,6 @@ test("rejects invalid input", () => {
   assert.throws(() => empty.add(Number.NaN), { message: "Moments: value must be finite, got NaN" });
   assert.throws(() => empty.add("5" as never), { message: 'Moments: value must be finite, got "5"' });
   assert.equal(empty.count, 0);
-  assert.throws(() => compensatedSum([1, Number.POSITIVE_INFINITY]), {
-    message: "compensatedSum: values[1] must be finite, got Infinity",
-  });
   const good = Moments.of([1, 2]).toJSON();
   const bad = (change: object) => () => Moments.fromJSON({ ...good, ...change });
   assert.throws(bad({ count: 1.5 }), { message: "Moments.fromJSON: count must be an integer >= 0, got 1.5" });

@@ -6,7 +6,7 @@
  * 54, 1974 (summation).
  */
 import { DomainError } from "../core/errors.ts";
-import { checkEnough, checkFinite, checkInteger, checkSeries, type Series } from "./checks.ts";
+import { checkEnough, checkFinite, checkInteger } from "./checks.ts";
 
 /** The serialized form of `Moments`. `min` and `max` are null if it is empty. */
 export interface MomentsData {
@@ -131,39 +131,4 @@ export class Moments {
     moments.#max = max;
     return moments;
   }
-}
-
-/**
- * A running sum that compensates for rounding errors (Neumaier's variant of Kahan summation). The error stays
- * near one rounding of the result, regardless of the number of terms.
- */
-export class CompensatedSum {
-  #sum = 0;
-  #lost = 0;
-
-  add(value: number): void {
-    const next = this.#sum + value;
-    // The addition drops low-order bits of the smaller operand. This expression recovers them exactly.
-    this.#lost +=
-      Math.abs(this.#sum) >= Math.abs(value) ? this.#sum - next + value : value - next + this.#sum;
-    this.#sum = next;
-  }
-
-  get value(): number {
-    return this.#sum + this.#lost;
-  }
-}
-
-/**
- * Sums finite numbers with compensation, so the error is about one rounding of the result.
- *
- * @throws DomainError if a value is not finite
- * @example
- * compensatedSum([1, 1e100, 1, -1e100]); // => 2
- */
-export function compensatedSum(values: Series): number {
-  checkSeries("compensatedSum", "values", values);
-  const sum = new CompensatedSum();
-  for (let i = 0; i < values.length; i++) sum.add(values[i]);
-  return sum.value;
 }

@@ -129,10 +129,6 @@ function nextTotal(target: PrecisionPlan["target"], n: number, intervals: readon
  * that the current variance estimate shows to be too early, but never more than doubles the number of runs.
  *
  * @throws DomainError or UsageError if the target is invalid
- * @example
- * precisionPlan({ precision: 0.05, maxReplications: 100 }).decide([]); // => { done: false, next: 5, reason: "more replications" }
- * precisionPlan({ precision: 0.05, maxReplications: 100 }).decide([9.9, 10, 10.1, 10, 10]); // => { done: true, next: 0, reason: "precision reached" }
- * precisionPlan({ precision: 0.05, maxReplications: 100 }).decide([8, 10, 12, 9, 11]).next; // => 4
  */
 export function precisionPlan(given: PrecisionTarget): PrecisionPlan {
   const target = readTarget(given);

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../cases.fixture.ts";
 import { randomStreams } from "../core/random/random.ts";
-import { applyWarmUp, fixedWarmUp, mser, mser5, readWarmUpRule } from "./warm-up.ts";
+import { mser, mser5 } from "./warm-up.ts";
 
 /** Computes MSER directly from its definition, in O(k²) time. */
 function byDefinition(series: readonly number[], size: number) {
@@ -65,53 +65,16 @@ test("a run that has not reached steady state is flagged as too short", () => {
   const stream = randomStreams(22).stream("warm-up");
   const rising = Array.from({ length: 1000 }, (_, i) => i + stream.normal());
   assert.equal(mser5(rising).tooShort, true);
-  assert.equal(applyWarmUp(rising, { rule: "mser-5" }).tooShort, true);
   const late = Array.from({ length: 1000 }, (_, i) => (i < 700 ? 10 : 0) + stream.normal());
   assert.equal(mser5(late).tooShort, true);
   const settled = Array.from({ length: 1000 }, (_, i) => (i < 300 ? 10 : 0) + stream.normal());
   assert.equal(mser5(settled).tooShort, false);
 });
 
-test("applyWarmUp follows the fixed and MSER-5 rules", () => {
-  const series = Float64Array.from({ length: 203 }, (_, i) => (i < 20 ? 100 : i % 2));
-  const cut = applyWarmUp(series, { rule: "mser-5" });
-  assert.equal(cut.dropped, 20);
-  assert.equal(cut.kept.length, 183);
-  assert.equal(cut.kept.buffer, series.buffer, "a view, not a copy");
-  const fixed = applyWarmUp(Array.from(series), fixedWarmUp(202));
-  assert.deepEqual([...fixed.kept], [series[202]]);
-  assert.equal(applyWarmUp(series, fixedWarmUp(0)).kept.length, 203);
-});
-
 test("rejects invalid input", () => {
   const throws = (call: () => unknown, message: string, name = "DomainError") =>
     assert.throws(call, { name, message });
-  throws(
-    () => applyWarmUp([1, 2, 3], fixedWarmUp(3)),
-    "applyWarmUp: warm-up count 3 must be < the series length 3",
-  );
-  throws(() => applyWarmUp([], fixedWarmUp(0)), "applyWarmUp: warm-up count 0 must be < the series length 0");
   throws(() => mser5([1, 2, 3]), "mser5: needs at least 50 observations, got 3");
   throws(() => mser5([...Array(50).fill(1), Number.NaN]), "mser5: series[50] must be finite, got NaN");
   throws(() => mser([1], 0), "mser: batchSize must be an integer >= 1, got 0");
-  throws(() => fixedWarmUp(-1), "fixedWarmUp: count must be an integer >= 0, got -1");
-  throws(() => fixedWarmUp(0.5), "fixedWarmUp: count must be an integer >= 0, got 0.5");
-  throws(
-    () => readWarmUpRule("study", { rule: "mser5" }),
-    'study: unknown warm-up rule "mser5" (known: fixed, mser-5; did you mean mser-5?)',
-    "UsageError",
-  );
-  throws(
-    () => readWarmUpRule("study", { rule: "mser-5", count: 3 }),
-    'study: unknown key of warmUp "count" (known: rule)',
-    "UsageError",
-  );
-  throws(
-    () => readWarmUpRule("study", { rule: "fixed" }),
-    "study: warm-up count must be an integer >= 0, got undefined",
-  );
-  throws(
-    () => readWarmUpRule("study", 500),
-    'study: warmUp must be { rule: "fixed", count } or { rule: "mser-5" }, got 500',
-  );
 });

@@ -6,7 +6,6 @@
  * Cobb, and S. C. Spratt, A comparison of five steady-state truncation heuristics for simulation, Winter
  * Simulation Conference 2000).
  */
-import { checkNames, DomainError, show, unknownName } from "../core/errors.ts";
 import { checkEnough, checkInteger, checkSeries, type Series } from "./checks.ts";
 
 /** A rule for removing the warm-up: a fixed number of observations, or the number that MSER-5 selects. */
@@ -85,73 +84,4 @@ export function mser(series: Series, batchSize: number): MserResult {
  */
 export function mser5(series: Series): MserResult {
   return mser(series, 5);
-}
-
-/**
- * Creates a warm-up rule that drops the first `count` observations.
- *
- * @throws DomainError if `count` is not an integer >= 0
- * @example
- * fixedWarmUp(500); // => { rule: "fixed", count: 500 }
- */
-export function fixedWarmUp(count: number): WarmUpRule {
-  checkInteger("fixedWarmUp", "count", count, 0);
-  return { rule: "fixed", count };
-}
-
-/**
- * Validates a user-supplied warm-up rule and returns it.
- *
- * @throws UsageError if the rule or a key is unknown, and DomainError if the count is invalid
- * @example
- * readWarmUpRule("study", { rule: "mser-5" }); // => { rule: "mser-5" }
- */
-export function readWarmUpRule(where: string, given: unknown): WarmUpRule {
-  if (typeof given !== "object" || given === null)
-    throw new DomainError(
-      `${where}: warmUp must be { rule: "fixed", count } or { rule: "mser-5" }, got ${show(given)}`,
-    );
-  const { rule, count } = given as { rule?: unknown; count?: unknown };
-  const keys = Object.getOwnPropertyNames(given);
-  if (rule === "mser-5") {
-    checkNames(where, "key of warmUp", keys, ["rule"]);
-    return { rule };
-  }
-  if (rule !== "fixed") throw unknownName(where, "warm-up rule", String(rule), ["fixed", "mser-5"]);
-  checkNames(where, "key of warmUp", keys, ["rule", "count"]);
-  checkInteger(where, "warm-up count", count, 0);
-  return { rule, count: count as number };
-}
-
-/** A series with its warm-up removed. */
-export interface WarmedUp {
-  /** The remaining observations. This is a view if the input was a Float64Array, and a copy otherwise. */
-  readonly kept: Float64Array;
-  /** Number of observations dropped. */
-  readonly dropped: number;
-  /** True if MSER-5 found that the run has not reached steady state. Always false for a fixed count. */
-  readonly tooShort: boolean;
-}
-
-/**
- * Removes the warm-up from a series according to a rule.
- *
- * @throws DomainError if a fixed warm-up would remove the whole series, or if MSER-5 gets fewer than 50
- *   observations
- * @example
- * Array.from(applyWarmUp([9, 9, 1, 2, 3], fixedWarmUp(2)).kept); // => [1, 2, 3]
- */
-export function applyWarmUp(series: Series, given: WarmUpRule): WarmedUp {
-  const where = "applyWarmUp";
-  const rule = readWarmUpRule(where, given);
-  const all = series instanceof Float64Array ? series : Float64Array.from(series);
-  if (rule.rule === "fixed") {
-    if (rule.count >= all.length)
-      throw new DomainError(
-        `${where}: warm-up count ${rule.count} must be < the series length ${all.length}`,
-      );
-    return { kept: all.subarray(rule.count), dropped: rule.count, tooShort: false };
-  }
-  const { count, tooShort } = mser5(all);
-  return { kept: all.subarray(count), dropped: count, tooShort };
 }

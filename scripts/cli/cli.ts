@@ -107,7 +107,7 @@ function report(error: unknown, terminal: Terminal): number {
   return code;
 }
 
-// No trailing newline, because Commander appends one. `scripts/tests/compatibility/command-lines.ts` parses this string.
+// No trailing newline, because Commander appends one.
 const EXIT_CODES =
   "Exit codes: 0 success; 1 invalid value or file, or a failed run or check; 2 unknown name or\noption, or incorrect usage; 130 after Ctrl-C; 143 after SIGTERM.";
 

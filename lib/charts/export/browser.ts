@@ -79,8 +79,6 @@ function isExecutable(path: string): boolean {
  * @returns the browser's path and how it was found, or `undefined` if there is none or PROTOLAB_BROWSER is
  *   `none`
  * @throws UsageError if PROTOLAB_BROWSER is not the path of an executable
- * @example
- * findBrowser({ env: { PROTOLAB_BROWSER: "none" } }); // => undefined
  */
 export function findBrowser(place: BrowserPlace = {}): FoundBrowser | undefined {
   const { env = process.env, platform = process.platform } = place;

@@ -61,9 +61,6 @@ const NO_RUNG = new EventRung();
  *
  * A payload is any 32-bit integer, usually an index into the caller's event records. Times are finite numbers
  * in any unit. An event may be pushed with a time earlier than that of an event already popped.
- *
- * @example
- * ((queue) => [queue.push(2, 20), queue.push(1, 10), queue.push(1, 11), queue.pop(), queue.pop(), queue.peekTime()].slice(3))(new EventQueue()); // => [10, 11, 2]
  */
 export class EventQueue extends EventLists {
   /** Time of the most recently popped event. Callers must not modify it. */

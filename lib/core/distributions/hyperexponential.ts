@@ -151,7 +151,6 @@ export function hyperexponential(given: {
  * The phases have balanced means: p₁ m₁ = p₂ m₂.
  *
  * @throws DomainError if `mean` is not positive or `scv` is less than 1
- * @example hyperexponentialFrom({ mean: "1 ms", scv: 4 }).scv; // => 4
  */
 export function hyperexponentialFrom(given: {
   readonly mean: TimeInput;

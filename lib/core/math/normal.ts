@@ -1,5 +1,5 @@
 /**
- * The normal distribution and the error function, accurate to a few ulps in both tails.
+ * The normal distribution, accurate to a few ulps in both tails.
  *
  * A series covers the center, and a continued fraction covers the tails. Both methods compute the ratio of a
  * probability to the density φ, so a large exponent appears only in the density. That exponent is split into
@@ -51,40 +51,10 @@ function tailRatio(x: number): number {
  * Returns the Mills ratio of the standard normal distribution, (1 − Φ(x))/φ(x), for x ≥ −30.
  *
  * @throws DomainError if `x` is below −30 or NaN
- * @example
- * millsRatio(0); // => Math.sqrt(Math.PI / 2)
  */
 export function millsRatio(x: number): number {
   if (!(x >= -30)) throw new DomainError(`millsRatio: x must be >= -30, got ${show(x)}`);
   return x < TAIL_FROM ? normalSurvival(x) / normalDensity(x) : tailRatio(x);
-}
-
-/**
- * Returns the error function of `x`, with full relative precision near 0.
- *
- * @example
- * erf(1); // => 0.8427007929497149
- */
-export function erf(x: number): number {
-  const z = x * Math.SQRT2;
-  if (Math.abs(z) < TAIL_FROM) return 2 * INVERSE_SQRT_TWO_PI * expMinusSquare(x, 1) * centralRatio(z);
-  return x > 0 ? 1 - erfc(x) : erfc(-x) - 1;
-}
-
-/**
- * Returns the complementary error function, 1 − erf(x).
- *
- * The relative error is a few times 1e-15, even for very small results.
- *
- * @example
- * erfc(2); // => 0.004677734981047266
- */
-export function erfc(x: number): number {
-  const z = x * Math.SQRT2;
-  if (Number.isNaN(z)) return z;
-  if (z <= -TAIL_FROM) return 2 - erfc(-x);
-  if (z < TAIL_FROM) return 1 - erf(x);
-  return z > NO_TAIL ? 0 : 2 * INVERSE_SQRT_TWO_PI * expMinusSquare(x, 1) * tailRatio(z);
 }
 
 /**

@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
-  erf,
-  erfc,
   incompleteBeta,
   incompleteGammaP,
   incompleteGammaQ,
@@ -116,28 +114,7 @@ test("normal quantiles and CDF match tables and 40-digit arithmetic, and invert 
   near(millsRatio(0), Math.sqrt(Math.PI / 2), 1e-15, "Mills 0");
   near(millsRatio(-30) * normalDensity(30), 1, 1e-14, "Mills -30");
   near(millsRatio(1e8), 1e-8, 1e-14, "Mills far out");
-});
-
-test("erf and erfc match 40-digit arithmetic on both sides of each change of method", () => {
-  const known: readonly (readonly [number, number, number])[] = [
-    [0.1, 0.1124629160182849, 0.887537083981715],
-    [1, 0.8427007929497149, 0.15729920705028513],
-    [1.07, 0.8697732971635866, 0.13022670283641333],
-    [1.5, 0.9661051464753108, 0.033894853524689274],
-    [3, 0.9999779095030014, 2.209049699858544e-5],
-    [10, 1, 2.088487583762545e-45],
-    [26, 1, 5.663192408856143e-296],
-  ];
-  for (const [x, e, c] of known) {
-    near(erf(x), e, 1e-15, `erf(${x})`);
-    near(erfc(x), c, 4e-15, `erfc(${x})`);
-    near(erf(-x), -e, 1e-15, `erf(-${x})`);
-    near(erfc(-x), 1 + e, 1e-15, `erfc(-${x})`);
-  }
-  near(erf(1e-300), 2e-300 / Math.sqrt(Math.PI), 1e-15, "erf of almost nothing");
-  assert.ok(
-    Number.isNaN(erf(Number.NaN)) && Number.isNaN(erfc(Number.NaN)) && Number.isNaN(normalCdf(Number.NaN)),
-  );
+  assert.ok(Number.isNaN(normalCdf(Number.NaN)));
 });
 
 test("logGamma reproduces factorials, half-integer values, and the duplication formula", () => {

@@ -14,8 +14,6 @@ import { DomainError, show } from "../errors.ts";
 import { normalQuantile, normalSurvival } from "./normal.ts";
 
 export {
-  erf,
-  erfc,
   millsRatio,
   normalCdf,
   normalDensity,
@@ -87,8 +85,6 @@ function deviance(x: number, m: number): number {
  * (Abramowitz & Stegun 1964, 6.1.41 and 6.1.15).
  *
  * @throws DomainError if `x` is not positive and finite
- * @example
- * logGamma(5); // => Math.log(24)
  */
 export function logGamma(x: number): number {
   checkPositive("logGamma", "x", x);
@@ -145,8 +141,6 @@ function checkGamma(where: string, a: number, x: number): void {
  * This is the CDF of a gamma distribution with shape `a` and scale 1.
  *
  * @throws DomainError if `a` is not positive or `x` is negative
- * @example
- * incompleteGammaP(1, 2); // => 1 - Math.exp(-2)
  */
 export function incompleteGammaP(a: number, x: number): number {
   checkGamma("incompleteGammaP", a, x);
@@ -161,8 +155,6 @@ export function incompleteGammaP(a: number, x: number): number {
  * It is accurate even for very small results.
  *
  * @throws DomainError if `a` is not positive or `x` is negative
- * @example
- * incompleteGammaQ(1, 50); // => Math.exp(-50)
  */
 export function incompleteGammaQ(a: number, x: number): number {
   checkGamma("incompleteGammaQ", a, x);
@@ -212,8 +204,6 @@ function betaRatio(a: number, b: number, x: number, y: number): number {
  * Returns the regularized incomplete beta function, I_x(a, b), which is the CDF of the beta distribution.
  *
  * @throws DomainError if `a` or `b` is not positive, or `x` is outside [0, 1]
- * @example
- * incompleteBeta(2, 3, 0.5); // => 0.6875
  */
 export function incompleteBeta(a: number, b: number, x: number): number {
   checkPositive("incompleteBeta", "a", a);

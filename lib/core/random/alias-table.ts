@@ -8,12 +8,7 @@
 import { DomainError, show } from "../errors.ts";
 import type { RandomStream } from "./random.ts";
 
-/**
- * Samples an index from 0 to n − 1 with the given weights, using one uniform random number per sample.
- *
- * @example
- * new AliasTable([0, 1, 0]).draw(randomStreams(1).stream("keys")); // => 1
- */
+/** Samples an index from 0 to n − 1 with the given weights, using one uniform random number per sample. */
 export class AliasTable {
   readonly length: number;
   private readonly thresholds: Float64Array;

@@ -97,12 +97,7 @@ export interface PopularityBuilders extends Members {}
 /** Builders for key access distributions, such as uniform, Zipf, and hot set. */
 export const popularity: PopularityBuilders = builders("popularity", members);
 
-/**
- * Returns the number of keys in a popularity spec.
- *
- * @example
- * keysOf(popularity.zipf(1000)); // => 1000
- */
+/** Returns the number of keys in a popularity spec. */
 export function keysOf(spec: PopularitySpec): number {
   return "of" in spec ? keysOf(spec.of) : spec.keys;
 }
@@ -122,8 +117,6 @@ const FIELDS: Readonly<Record<PopularitySpec["kind"], readonly string[]>> = {
  *
  * @throws UsageError if the kind or a field is unknown
  * @throws DomainError if a value is out of range
- * @example
- * checkedPopularity({ kind: "uniform", keys: 10 }).kind; // => "uniform"
  */
 export function checkedPopularity(spec: PopularitySpec): PopularitySpec {
   const kind: unknown = typeof spec === "object" && spec !== null ? spec.kind : spec;

@@ -25,12 +25,7 @@ export interface NumberParameter {
 /** The valid values of a number. A parameter is one such range. */
 export type NumberRange = Omit<NumberParameter, "meaning"> & { readonly meaning?: string };
 
-/**
- * Describes a parameter's valid range, such as `an integer >= 1`, `> 0 s`, or `>= 0 and <= 1`.
- *
- * @example
- * domainText({ dimension: "time", above: 0, meaning: "timeout" }); // => "> 0 s"
- */
+/** Describes a parameter's valid range, such as `an integer >= 1`, `> 0 s`, or `>= 0 and <= 1`. */
 export function domainText(p: NumberRange): string {
   const unit = p.dimension === "one" ? "" : ` ${SI_UNIT[p.dimension]}`;
   const bounds = [
@@ -48,8 +43,6 @@ export function domainText(p: NumberRange): string {
  *
  * @param where prefix for the error message, such as the model's name
  * @throws DomainError if the value is not a finite number or is out of range
- * @example
- * checkNumber("demo", "nodes", 3, { dimension: "one", integer: true, min: 1, meaning: "group size" }); // => 3
  */
 export function checkNumber(where: string, name: string, value: unknown, p: NumberRange): number {
   const ok =

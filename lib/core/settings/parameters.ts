@@ -76,12 +76,7 @@ export type GivenFor<T extends ParameterTable> = {
 
 const isVarying = (p: Parameter): p is VaryingParameter => "varies" in p && p.varies;
 
-/**
- * Describes the values that a parameter accepts, for help text and reference tables.
- *
- * @example
- * valuesText({ kind: "boolean", default: false, meaning: "whether to batch" }); // => "true or false"
- */
+/** Describes the values that a parameter accepts, for help text and reference tables. */
 export function valuesText(p: Parameter): string {
   if (p.kind === "boolean") return "true or false";
   if (p.kind === "choice") return p.choices.join(", ");
@@ -98,8 +93,6 @@ export function valuesText(p: Parameter): string {
  * @param text true if values come from a command line, where `7` and `true` are strings
  * @throws DomainError if the value has the wrong type or is out of range
  * @throws UsageError if a choice is unknown
- * @example
- * readParameter("demo", "timeout", "2 s", { dimension: "time", meaning: "timeout" }); // => 2
  */
 export function readParameter(
   where: string,
@@ -140,11 +133,7 @@ function readDistribution(where: string, name: string, given: unknown, p: Number
   return distribution;
 }
 
-/**
- * Returns the distribution that was given for a setting, or null if the setting is a plain number.
- *
- * @example lawOfSetting(readParameters("demo", { work: { dimension: "time", varies: true, meaning: "work" } }, { work: "exponential(mean=2 ms)" }), "work")?.scv; // => 1
- */
+/** Returns the distribution that was given for a setting, or null if the setting is a plain number. */
 export function lawOfSetting(settings: Readonly<Record<string, unknown>>, name: string): Distribution | null {
   const text = settings[distributionKey(name)];
   return typeof text === "string" ? distributionFrom(JSON.parse(text)) : null;
@@ -177,8 +166,6 @@ function withImplied(table: ParameterTable, given: Readonly<Record<string, unkno
  *
  * @throws UsageError if a name is unknown or a required value is missing
  * @throws DomainError if a value is out of range
- * @example
- * readParameters("demo", { nodes: { dimension: "one", integer: true, min: 1, default: 3, meaning: "group size" } }, {}); // => { nodes: 3 }
  */
 export function readParameters<T extends ParameterTable>(
   where: string,

@@ -308,9 +308,6 @@ export interface WorkloadSpec {
 /**
  * Serializes a value as JSON with sorted keys and no whitespace, so that equal data gives equal hashes. It omits
  * the origin of a system or workload.
- *
- * @example
- * canonicalJson({ b: 1, a: 2 }); // => '{"a":2,"b":1}'
  */
 export function canonicalJson(value: unknown): string {
   if (value === null || typeof value !== "object") return JSON.stringify(value) ?? "null";

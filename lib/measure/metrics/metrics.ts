@@ -426,11 +426,7 @@ export interface MeasureReference {
   readonly statistic: string;
 }
 
-/**
- * Returns the label of a quantile, such as `p50`, `p99`, or `p99.9`.
- *
- * @example quantileLabel(0.999); // => "p99.9"
- */
+/** Returns the label of a quantile, such as `p50`, `p99`, or `p99.9`. */
 export function quantileLabel(p: number): string {
   return `p${Number((100 * p).toPrecision(12))}`;
 }

@@ -52,7 +52,7 @@ export function terminalLine(): ProgressLine {
 }
 
 /** Renders a progress line on standard error. Does nothing unless standard error is a terminal. */
-export function onTerminal(text: string, last: boolean): void {
+function onTerminal(text: string, last: boolean): void {
   const stderr = globalThis.process?.stderr;
   if (!stderr?.isTTY) return;
   const width = Math.max(1, (stderr.columns ?? 80) - 1);

@@ -35,7 +35,6 @@ export interface KernelEnvironment {
  * kernel from any folder and with any PATH.
  *
  * @param _platform ignored
- * @example kernelSpec().language; // => "typescript"
  */
 export function kernelSpec(_platform: NodeJS.Platform = process.platform): KernelSpec {
   rejectPlugAndPlay();

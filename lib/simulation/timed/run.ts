@@ -281,7 +281,7 @@ export interface RunResult
  * @throws DomainError if an option is out of range, an invariant is violated, or an audit fails
  * @throws LimitError if the run reaches `maxEvents`, or is so overloaded that a million operations are in
  *   flight
- * @example simulateRun(protocolNamed("raft"), campaignSystem(protocolNamed("raft")), workload.poisson(100), { seed: 1, operations: 20 }).seconds > 0; // => true
+ * @example simulateRun(protocolNamed("raft"), raft({ network: network.lan({ nodes: 3, rtt: ms(1) }) }), workload.poisson(100), { seed: 1, operations: 20 }).seconds > 0; // => true
  */
 export function simulateRun(
   protocol: AnyProtocol,

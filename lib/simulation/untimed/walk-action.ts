@@ -132,11 +132,7 @@ function callOf(name: string | undefined, call: string, given: string): { readon
   }
 }
 
-/**
- * Formats an action as one line of a script.
- *
- * @example formatAction({ verb: "deliver", from: 0, to: 1, kind: "append", nth: 0 }); // => "deliver 0>1 append"
- */
+/** Formats an action as one line of a script. */
 export function formatAction(action: WalkAction): string {
   switch (action.verb) {
     case "deliver":
@@ -224,7 +220,6 @@ const PATTERNS: readonly Pattern[] = [
  * @param where the location for error messages, such as `file:line`
  * @throws UsageError if the verb is unknown
  * @throws DataError if the rest of the line is malformed
- * @example parseAction("crash 2", "script:1").verb; // => "crash"
  */
 export function parseAction(line: string, where: string): WalkAction {
   const verb = line.split(" ", 1)[0];

@@ -1,4 +1,4 @@
-/** An export keeps the user's files, and writes the names that earlier releases used. */
+/** An export keeps the user's files. */
 import assert from "node:assert/strict";
 import {
   cpSync,
@@ -15,7 +15,6 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { parse } from "csv-parse/sync";
 import { BACKUPS } from "../../files/output-folder.ts";
 import { WRITTEN_FILES } from "../../files/written-files.ts";
 import { scenario } from "../../scenario/scenario.ts";
@@ -173,54 +172,23 @@ test("charts arrive in a linked folder, also on another file system", async (t) 
   symlinkSync(linked, join(folder, "figures"));
   await exported(raft, folder, { formats: ["svg"] });
   await exported(pair, folder, { formats: ["svg"] });
-  assert.deepEqual(chartsIn(folder), chartsIn(whole));
-  assert.equal(textOf(linked, "commitLatency.svg"), textOf(whole, "figures", "commitLatency.svg"));
+  assert.deepEqual(chartsIn(folder), ["clientLatency.svg", "commitLatency.svg", ...chartsIn(whole).slice(1)]);
+  assert.equal(textOf(linked, "clientLatency.svg"), textOf(whole, "figures", "clientLatency.svg"));
 });
 
-test("a sweep that leads with client latency also exports its commit latency", async () => {
-  const folder = join(root, "both");
-  await pair.export(join(root, "stored"), QUIET);
-  await readStoredResult(join(root, "stored", "result.json")).export(folder, QUIET);
-  assert.deepEqual(chartsIn(folder), chartsIn(join(root, "stored")));
-  assert.match(readFileSync(join(folder, "figures", "commitLatency.svg"), "utf8"), /commit latency/i);
-});
-
-for (const [system, settings, model] of [
-  ["raft", { arrivals: "closed:4" }, "rttPlusFsync"],
-  ["quorum-store", {}, "consistencyPrice"],
-] as const)
-  test(`exports of ${system} keep the columns, keys, and chart of ${model}, also from a stored result`, async () => {
-    const folder = join(root, model);
-    const again = join(root, `${model}-again`);
-    const subject = study(scenario(system, { ...SHORT, ...settings })).sweep({ nodes: [3, 5] });
-    await (await subject.run(RUN)).export(folder, QUIET);
-    await readStoredResult(join(folder, "result.json")).export(again, QUIET);
-    for (const one of [folder, again]) {
-      const text = (name: string): string => readFileSync(join(one, name), "utf8");
-      assert.ok(text("rows.csv").includes(`${model}_commitLatency_verdict`));
-      assert.ok(text("numbers.tex").includes(`result:nodes=3:commitLatency.${model}\\endcsname`));
-      assert.ok(chartsIn(one).includes(`comparison-${model}.svg`));
-    }
-  });
-
-test("a model that a fault rules out keeps its predictions in exports, without a verdict", async () => {
-  const folder = join(root, "crash");
-  const crashing = scenario("raft", { ...SHORT, rate: 100, timeout: "1 s" }, [
-    "crash node=2 at=0.5s lasts=0.5s",
-  ]);
-  const result = await study(crashing)
-    .sweep({ nodes: [3] })
+test("an export does not judge a model that the table rules out", async () => {
+  const folder = join(root, "ruled-out");
+  const batching = { fsync: "4 ms", groupCommit: false, batchMax: 32, rate: 800 };
+  const result = await study(scenario("raft", { ...SHORT, ...batching }))
+    .sweep({ pipeline: [2, 16] })
     .run(RUN);
   await result.export(folder, QUIET);
-  const [row] = parse(textOf(folder, "rows.csv"), { columns: true, bom: true }) as Record<string, string>[];
-  const cell = (name: string): string => row[`leaderCommitLatency_${name}`];
-  assert.equal(result.record().model, null);
-  assert.equal(
-    Number(cell("clientLatency_prediction")),
-    raft.record({ rate: 100 }, "clientLatency").prediction,
+  assert.equal(result.record({ pipeline: 2 }).model, null);
+  assert.deepEqual(
+    chartsIn(folder).filter((name) => name.startsWith("comparison")),
+    [],
   );
-  assert.deepEqual([cell("clientLatency_verdict"), /faults/.test(cell("notRepresented"))], ["", true]);
-  assert.match(textOf(folder, "numbers.tex"), /nodes=3:clientLatency\.leaderCommitLatency\\endcsname\{\d/);
+  assert.doesNotMatch(textOf(folder, "rows.csv"), /commitLatency_verdict/);
 });
 
 test("an export says why it omits a chart", async () => {

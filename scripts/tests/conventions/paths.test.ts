@@ -4,11 +4,10 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { filesIn } from "../../tools/test-runner/test-files.ts";
 
-/** Paths within other packages, within the built package or an earlier release, and those that tests make up. */
+/** Paths within other packages, within the built package, and those that tests make up. */
 const ELSEWHERE = [
   "lib/browser/math",
   "lib/lab/pages.json.gz",
-  "lib/study/results/stored-result.ts",
   "lib/cells.ts",
   "lib/package.json",
   "lib/node_modules",

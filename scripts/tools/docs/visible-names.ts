@@ -1,4 +1,4 @@
-/** Decides how the reference presents the public names. It omits those of `lib/api/legacy.ts`. */
+/** Decides how the reference presents the public names. */
 
 import { readFileSync } from "node:fs";
 import { groupBy } from "../../../lib/core/collections/records.ts";

@@ -1,54 +1,18 @@
-/** Generic code that compiled against the first release. `npm run check` fails if it no longer compiles. */
+/** Generic uses of the public types. `npm run check` fails if one no longer compiles. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
-  type AnyProtocol,
-  erased,
   extendProtocol,
   type MessageOf,
-  type MessageShape,
-  type NumberParameter,
-  type ParameterTable,
   type PointShape,
   type PointValue,
-  type Protocol,
-  protocolNamed,
-  readParameters,
   type ScenarioDefinition,
   type Study,
-  type SystemBuilder,
   scenario,
   study,
-  systemBuilder,
 } from "../../../lib/index.ts";
 
-const valuesOf = <T extends ParameterTable>(table: T): Readonly<Record<string, number | boolean | string>> =>
-  readParameters("x", table, {});
-
-const numberOf = <T extends Record<string, NumberParameter>>(table: T, key: keyof T): number =>
-  readParameters("x", table, {})[key];
-
-const both = <T extends ParameterTable, Node extends object, Message extends MessageShape>(
-  protocol: Protocol<T, Node, Message>,
-): [AnyProtocol, SystemBuilder<T>] => [erased(protocol), systemBuilder(protocol)];
-
-test("readParameters, erased, and systemBuilder keep their types for numbers, switches, and choices", () => {
-  const table = {
-    wait: { dimension: "time", default: 2, meaning: "" },
-    on: { kind: "boolean", default: true, meaning: "" },
-    mode: { kind: "choice", choices: ["a", "b"], default: "a", meaning: "" },
-  } as const;
-  const typed: { readonly wait: number; readonly on: boolean; readonly mode: "a" | "b" } = readParameters(
-    "x",
-    table,
-    {},
-  );
-  assert.deepEqual(valuesOf(table), typed);
-  assert.equal(numberOf({ wait: table.wait }, "wait"), 2);
-  assert.equal(both(protocolNamed("raft"))[0].name, "raft");
-});
-
-test("the study of a scenario still fits the released types", () => {
+test("the study of a scenario fits the general type of a study", () => {
   const settings: Record<string, PointValue> = { nodes: 3 };
   const axes: Record<string, PointValue[]> = { rtt: ["1 ms"] };
   const plain: Study<PointShape> = study(scenario(String("raft"), settings)).sweep(axes);
