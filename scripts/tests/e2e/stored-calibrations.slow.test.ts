@@ -41,10 +41,12 @@ function isRecognized(name: string, settings: object, stored: Stored): boolean {
 }
 
 test("every released system is still recognized by the digest that its release stored", () => {
-  for (const release of ["b19407f", "faf54f4", "a37526f7"]) {
+  for (const release of ["b19407f", "faf54f4", "a37526f7", "7044cb0a"]) {
     const lost = Object.entries(digestsOf(release)).filter(([name, digests]) =>
       digests.some(
-        (digest, i) => isRecognized(name, SETUPS[i], digest) === (i > 0 && CORRECTED.includes(name)),
+        (digest, i) =>
+          isRecognized(name, SETUPS[i], digest) ===
+          (i > 0 && release !== "7044cb0a" && CORRECTED.includes(name)),
       ),
     );
     assert.deepEqual(

@@ -6,8 +6,9 @@
  * that release's result and journal of the same study, an imported deployment, and a testbed file. `b19407f` has a
  * calibration, and the list of written files from its folder. `faf54f4` has calibrations with and without a
  * distribution, and the result of a user's simulation. `a37526f7` has a calibration of format 2, a result with closed
- * forms, and a recovery copy of the executed notebook. The last three have `experiments.json`, for
- * `stored-calibrations.slow.test.ts`.
+ * forms, and a recovery copy of the executed notebook. `7044cb0a` has a result with closed forms, its journal, an
+ * executed notebook, and results and calibrations with keys that have since been renamed. The last four have
+ * `experiments.json`, for `stored-calibrations.slow.test.ts`.
  */
 import assert from "node:assert/strict";
 import {
@@ -29,6 +30,7 @@ import { readDataFile } from "../../../lib/input/data-file.ts";
 import { RecoveryCopies } from "../../../lib/lab/server/recovery-copies.ts";
 import type { RunSummary } from "../../../lib/measure/estimation/task.ts";
 import { joined, notebookText, parseNotebook, readNotebook } from "../../../lib/notebook/notebook-file.ts";
+import { isOutOfDate } from "../../../lib/notebook/out-of-date.ts";
 import { notebookReport } from "../../../lib/notebook/report/report.ts";
 import { readJournal, storedRunAt } from "../../../lib/runs/journal.ts";
 import { scenario } from "../../../lib/scenario/scenario.ts";
@@ -205,18 +207,19 @@ test("a stored deployment and a stored testbed give the latencies that the relea
   }
 });
 
-test("calibrations of versions 0.3.0 to 0.5.0 give the values that they were fitted to, at their fitted points", async () => {
+test("stored calibrations give the values that they were fitted to, at their fitted points", async () => {
   const light = { rate: "10/s", rtt: "1 ms" };
   const stored = [
     ["b19407f/calibration.json", { users: 8, rtt: "1 ms" }],
     ["faf54f4/calibration.json", { users: 8, rtt: "1 ms" }],
     ["faf54f4/varying-calibration.json", light],
     ["a37526f7/varying-calibration.json", light],
+    ["7044cb0a/calibration.json", { ...light, rpcTimeout: "300 ms" }, "epaxos"],
   ] as const;
-  for (const [name, settings] of stored) {
+  for (const [name, settings, system = "raft"] of stored) {
     const calibration = join(STORED, name);
     const [{ format: _, ...fit }] = readJson(calibration) as unknown as (Calibration & Json)[];
-    const cluster = study(scenario("raft", { ...settings, calibration }));
+    const cluster = study(scenario(system, { ...settings, calibration }));
     const measured = await cluster.run({ ...SHORT, measure: fit.metric });
     assert.deepEqual([...measured.calibrations], [fit], name);
     assert.equal(measured.records()[0].estimate?.toPrecision(9), fit.simulated.toPrecision(9), name);
@@ -251,6 +254,32 @@ test("a result of version 0.5.0 keeps its closed forms, its lag, and its compute
   const [{ measures }] = stored["rows"] as { readonly measures: Record<string, { mean: number }> }[];
   for (const metric of ["replicaLag", "perNode"])
     assert.equal(result.record({ nodes: 3 }, metric).estimate, measures[metric].mean);
+});
+
+test("a result of version 0.6.0 keeps its rows and closed forms, and its journal keeps its runs", () => {
+  const path = join(STORED, "7044cb0a", "result.json");
+  const result = readStoredResult(path);
+  holds(JSON.parse(JSON.stringify(result)), readJson(path), "result");
+  holds(result.closedForms, readJson(path)["closedForms"], "closedForms");
+  const journal = join(STORED, "7044cb0a", "whole.journal");
+  const { places, damaged, isCut } = readJournal(journal, null);
+  const done = [...places.values()].filter((place) => storedRunAt(journal, place).is === "done");
+  assert.deepEqual([done.length, damaged, isCut], [10, 0, false]);
+});
+
+test("a notebook of version 0.6.0 keeps its outputs and its mark, and a save only joins the lines of its picture", () => {
+  const path = join(STORED, "7044cb0a", "executed.ipynb");
+  const saved = notebookText(readNotebook(path));
+  assert.equal(saved, readFileSync(path, "utf8").replace(/(?<="image\/png": )\[\s*(".*")\s*\]/, "$1"));
+  assert.match(saved, /"image\/png": "iVBOR/);
+  for (const notebook of [readNotebook(path), parseNotebook(saved, path)]) {
+    const marked = notebook.cells.filter((cell) => cell.cell_type === "code" && isOutOfDate(cell));
+    assert.deepEqual(
+      marked.map(({ id }) => id),
+      ["picture"],
+    );
+    assert.match(notebookReport(notebook, { folder: STORED }), /The default model agrees[\s\S]*base64,iVBOR/);
+  }
 });
 
 test("a recovery copy of version 0.5.0 is offered with its edit and its outputs", () => {
