@@ -8,11 +8,12 @@ import * as fs from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { groupBy } from "../core/collections/records.ts";
 import { listed } from "../core/words.ts";
-import { atPath, tempPathFor } from "./atomic-file.ts";
 import { copyDurably, isTaken } from "./copy.ts";
+import { type FileSource, sourceIn } from "./file-source.ts";
+import { atPath, tempPathFor } from "./temporary-file.ts";
 import {
-  type Author,
   attempt,
+  type Contents,
   checksumOf,
   readWritten,
   WRITTEN_FILES,
@@ -25,15 +26,36 @@ export const BACKUPS = "protolab-backups";
 /** The subfolder for the charts of an export. */
 export const FIGURES = "figures";
 
+/** The origin of some files. The source defaults to the running script, notebook, or command. */
+export interface Author extends Contents {
+  readonly source?: FileSource;
+}
+
 /** A complete file that waits to be put into the folder. */
 export interface StagedFile {
   /** Its future path in the folder, with forward slashes. */
   readonly name: string;
   /** Its present path, which `put` updates. */
   path: string;
+  /**
+   * Present if the file is the user's own, such as a notebook. It is then not recorded as Protolab's output. The value is
+   * its checksum when Protolab read it, or null if Protolab has not read it.
+   */
+  readonly read?: string | null | undefined;
 }
 
-/** Moves a staged file into the directory of its destination, from where a rename is atomic. */
+const PERMISSIONS = 0o777;
+
+/** Returns the permissions of a regular file. */
+function permissionsOf(path: string): number | undefined {
+  const state = attempt(() => fs.lstatSync(path));
+  return state?.isFile() ? state.mode & PERMISSIONS : undefined;
+}
+
+/**
+ * Moves a staged file into the directory of its destination, from where a rename is atomic. It gets the
+ * permissions of the file that it will replace.
+ */
 function moveNear(file: StagedFile, destination: string): void {
   fs.mkdirSync(dirname(destination), { recursive: true });
   if (attempt(() => fs.lstatSync(destination))?.isDirectory())
@@ -52,6 +74,8 @@ function moveNear(file: StagedFile, destination: string): void {
     fs.rmSync(file.path);
   }
   file.path = near;
+  const mode = permissionsOf(destination);
+  if (mode !== undefined) attempt(() => fs.chmodSync(near, mode));
 }
 
 /** Gives a file a second, temporary path, from which it can be restored. Returns undefined if there is no file. */
@@ -67,11 +91,11 @@ function spareOf(path: string): string | undefined {
   return spare;
 }
 
-/** Returns the path of a backup that has the present bytes of a folder's file, if there is one. */
-function equalBackup(folder: string, name: string): string | undefined {
+/** Returns the path of a backup with a name that has the bytes of a file, if there is one. */
+function equalBackup(folder: string, name: string, original: string): string | undefined {
   const sizeOf = (path: string): number | undefined => attempt(() => fs.lstatSync(path).size);
-  const size = sizeOf(join(folder, name));
-  const checksum = checksumOf(join(folder, name));
+  const size = sizeOf(original);
+  const checksum = checksumOf(original);
   if (checksum === undefined) return undefined;
   return attempt(() => fs.readdirSync(join(folder, BACKUPS)))
     ?.map((number) => join(folder, BACKUPS, number, name))
@@ -85,16 +109,19 @@ export class OutputFolder {
   readonly copies = new Map<string, string>();
   /** The names that a failed `put` could not return to their earlier state. */
   readonly unrestored: string[] = [];
-  readonly #author: Author;
+  readonly #author: Contents & { readonly source: string };
   #backups: string | undefined;
 
   constructor(path: string, author: Author = {}) {
     this.path = path;
-    this.#author = author;
+    this.#author = { ...author, source: sourceIn(path, author.source) };
   }
 
   /**
-   * Moves files to their names. It replaces nothing until all of them have arrived and all copies are made. If one
+   * Moves files to their names. This is the only function that replaces a file in a user's folder. It keeps a copy, unless
+   * the file is unchanged since Protolab read it, or is Protolab's own output of the same source.
+   *
+   * It replaces nothing until all of them have arrived and all copies are made. If one
    * cannot be replaced, as when a viewer has locked it, the earlier files return.
    *
    * @throws the system's error, whose `path` is the destination that failed
@@ -116,9 +143,10 @@ export class OutputFolder {
     forAll((file, destination) => {
       if (!isTaken(destination)) return;
       const found = checksumOf(destination);
-      const record = before?.get(file.name);
+      const record = file.read === undefined ? before?.get(file.name) : undefined;
       const isUnedited = record !== undefined && found === record.checksum;
       if (isUnedited && this.#supersedes(record)) return;
+      if (found !== undefined && found === file.read) return;
       if (found === undefined || found !== checksums.get(file.name)) this.keepCopy(file.name);
     });
     const spares = new Map<StagedFile, string | undefined>();
@@ -137,7 +165,8 @@ export class OutputFolder {
       throw error;
     } finally {
       for (const spare of spares.values()) if (spare !== undefined) attempt(() => fs.rmSync(spare));
-      this.#record(placed(), checksums);
+      const outputs = placed().filter(({ read }) => read === undefined);
+      if (outputs.length > 0) this.#record(outputs, checksums);
     }
   }
 
@@ -198,28 +227,40 @@ export class OutputFolder {
     return clauses.join(", and ") || undefined;
   }
 
-  /** Whether an unedited file may be overwritten without a copy. */
+  /** Whether an unedited file may be overwritten or removed without a copy. */
   #supersedes(record: WrittenFile): boolean {
-    const { result, fullExport } = this.#author;
-    if (result === undefined) return true;
-    return record.result === result || (fullExport !== undefined && record.fullExport === fullExport);
+    const { result, fullExport, source } = this.#author;
+    if (result !== undefined && record.result === result) return true;
+    if (record.source !== source) return false;
+    return result === undefined || (fullExport !== undefined && record.fullExport === fullExport);
   }
 
-  /** Backs up one of the folder's files, and returns the path of the copy. */
-  keepCopy(name: string): string {
-    const copy = equalBackup(this.path, name) ?? this.#newCopy(name);
+  /** Removes a file if it matches its record, and keeps a copy if it comes from another source. */
+  remove(name: string, record: WrittenFile): void {
+    if (record.checksum !== checksumOf(join(this.path, name))) return;
+    if (!this.#supersedes(record)) this.keepCopy(name);
+    fs.rmSync(join(this.path, name));
+  }
+
+  /**
+   * Backs up one of the folder's files, and returns the path of the copy.
+   *
+   * @param original the version to copy, if it is kept elsewhere
+   */
+  keepCopy(name: string, original: string = join(this.path, name)): string {
+    const copy = equalBackup(this.path, name, original) ?? this.#newCopy(name, original);
     this.copies.set(name, copy);
     return copy;
   }
 
-  #newCopy(name: string): string {
+  #newCopy(name: string, original: string): string {
     for (let number = 1; this.#backups === undefined; number++) {
       const free = join(this.path, BACKUPS, String(number));
       // The call returns undefined if another process has just created the folder.
       if (!isTaken(free) && fs.mkdirSync(free, { recursive: true }) !== undefined) this.#backups = free;
     }
     const copy = join(this.#backups, name);
-    copyDurably(join(this.path, name), copy);
+    copyDurably(original, copy);
     return copy;
   }
 }
@@ -234,31 +275,36 @@ function listedAs(path: string): readonly [folder: string, name: string] {
     : [folder, name];
 }
 
-/** Writes the files that a user asked for by name. It keeps a copy of an edited or unknown file that is in the way. */
+/** Writes the files that a user asked for by name. `OutputFolder.put` decides which ones need a copy. */
 export class FileSaver {
   readonly #folders = new Map<string, OutputFolder>();
 
   readonly #author: Author;
 
-  /** @param author the source of the files. An unedited file from another source is copied too. */
   constructor(author: Author = {}) {
     this.#author = author;
   }
 
-  /** Writes a file atomically. */
-  write(path: string, content: string | Uint8Array): void {
+  /**
+   * Writes a file atomically. Returns the path of the copy, if it kept one.
+   *
+   * @param read see `StagedFile`
+   */
+  write(path: string, content: string | Uint8Array, read?: StagedFile["read"]): string | undefined {
     const [folder, name] = listedAs(path);
     const into = this.#folders.get(folder) ?? new OutputFolder(folder, this.#author);
     this.#folders.set(folder, into);
-    const file = { name, path: tempPathFor(path) };
+    const file = { name, path: tempPathFor(path), read };
     try {
       fs.mkdirSync(dirname(path), { recursive: true });
-      fs.writeFileSync(file.path, content, { flush: true });
+      // A private file must not be readable even while it is written.
+      fs.writeFileSync(file.path, content, { flush: true, mode: permissionsOf(path) });
       into.put([file]);
     } catch (error) {
       attempt(() => fs.rmSync(file.path));
       throw atPath(error, path);
     }
+    return into.copies.get(name);
   }
 
   /** Says where the copies are. */
@@ -283,6 +329,33 @@ export function saveFile(
   } finally {
     saver.report(warn);
   }
+}
+
+/** Returns the path that a link leads to. */
+const followed = (path: string): string =>
+  attempt(() => fs.lstatSync(path).isSymbolicLink() && fs.realpathSync(path)) || path;
+
+/** Returns the checksum that `saveDocument` needs. Call it before reading the file. */
+export const checksumBeforeReading = (path: string): string | null => checksumOf(followed(path)) ?? null;
+
+/**
+ * Writes a file that belongs to the user, such as a notebook. A link stays, and its target gets the content.
+ *
+ * @param read the file's checksum when Protolab read it, or null if it has not read it
+ * @returns the path of the copy, if the file had changed since then
+ */
+export function saveDocument(
+  path: string,
+  content: string,
+  read: string | null,
+  warn: (line: string) => void = console.error,
+): string | undefined {
+  const copy = new FileSaver().write(followed(path), content, read);
+  const name = basename(path);
+  const earlier =
+    read === null ? `the previous ${name}` : `${name} changed after it was read, and that version`;
+  if (copy !== undefined) warn(`Note: ${earlier} is now ${copy}`);
+  return copy;
 }
 
 /** Returns the record of a file, or undefined if Protolab is not known to have written it. */

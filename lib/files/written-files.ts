@@ -7,18 +7,20 @@ import { FILE_FORMATS } from "../core/file-format.ts";
 /** The name of the list. */
 export const WRITTEN_FILES = ".protolab-files.json";
 
-/** The source of some files. A file that the user saved by name has at most `values`. */
-export interface Author {
+/** The contents of some files. A file that the user saved by name has at most `values`. */
+export interface Contents {
   /** A checksum of the result that the files show. */
   readonly result?: string;
-  /** The kind of result, if the files come from a full export. The next full export of that kind replaces them. */
+  /** The kind of result, if the files come from a full export. The next such export removes them. */
   readonly fullExport?: string;
   /** A checksum of the values that a saved chart shows. */
   readonly values?: string;
 }
 
 /** The record of one file. */
-export interface WrittenFile extends Author {
+export interface WrittenFile extends Contents {
+  /** A checksum of the script, notebook, or command that wrote the file. */
+  readonly source?: string;
   /** Null for a file that may come from an export, but was there before the list. */
   readonly checksum: string | null;
 }
@@ -59,7 +61,7 @@ export const checksumOf = (path: string): string | undefined =>
 
 /**
  * Returns a folder's records by their paths in it, which have forward slashes. Returns undefined if the list is
- * missing, damaged, or in another format. A list without a version is from 0.2.0, and may include users' files.
+ * missing, damaged, or in another format. A list without a version may include users' files.
  */
 export const readWritten = (folder: string): Map<string, WrittenFile> | undefined =>
   attempt(() => {

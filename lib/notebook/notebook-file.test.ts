@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -10,9 +10,7 @@ import {
   type Notebook,
   notebookText,
   parseNotebook,
-  publishFile,
   readNotebook,
-  writeNotebook,
 } from "./notebook-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-file-"));
@@ -290,29 +288,20 @@ test("unchanged numbers keep their original formatting", () => {
   assert.equal(notebookText(copy), text.replace('"height": 1.0', '"height": 2'));
 });
 
-test("writes files atomically", () => {
-  const path = join(folder, "sub", "big.ipynb");
-  publishFile(path, "old");
-  publishFile(path, "x".repeat(3_000_000));
-  assert.equal(readFileSync(path, "utf8").length, 3_000_000);
-  assert.deepEqual(readdirSync(join(folder, "sub")), ["big.ipynb"], "no temporary file is left");
-  writeFileSync(join(folder, "file"), "kept");
-  const inFile = join(folder, "file", "x"); // The error must name the requested path.
-  assert.throws(() => publishFile(inFile, "y"), { code: "EEXIST", path: inFile });
-  assert.equal(readFileSync(join(folder, "file"), "utf8"), "kept");
-  assert.throws(() => publishFile(join(folder, "sub"), "y"), { code: "EISDIR" });
-  assert.deepEqual(
-    readdirSync(folder).filter((name) => name.endsWith(".tmp")),
-    [],
-    "a failed write leaves no temporary file",
-  );
-  writeNotebook(path, {
-    nbformat: 4,
-    nbformat_minor: 5,
-    metadata: { kernelspec: { name: "protolab" } },
-    cells: [],
-  });
-  assert.deepEqual(readNotebook(path).cells, []);
+test("a picture is stored as one string, and text as lines, in whichever form they came", () => {
+  const stored = (data: object): unknown => {
+    const output = JSON.stringify({ output_type: "display_data", metadata: {}, data });
+    const cell = `{"cell_type": "code", "metadata": {}, "source": "", "outputs": [${output}]}`;
+    return JSON.parse(notebookText(parseNotebook(book(cell), "n"))).cells[0].outputs[0].data;
+  };
+  const expected = {
+    "application/json": ["a", "b"],
+    "application/pdf": "JV\nBE",
+    "image/png": "iV\nBO",
+    "image/svg+xml": ["<svg>\n", "</svg>"],
+    "text/plain": ["a\n", "b"],
+  };
+  assert.deepEqual(stored({ ...expected, "image/png": ["iV\n", "BO"], "text/plain": "a\nb" }), expected);
 });
 
 test("finds the line of every value in JSON text", () => {

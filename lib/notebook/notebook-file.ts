@@ -1,27 +1,14 @@
 /**
- * Reads, validates, and atomically writes `.ipynb` files. Errors include the line number.
+ * Reads, validates, and serializes `.ipynb` files. Errors include the line number.
  *
  * Source: Jupyter nbformat 4.5. Older 4.x files are upgraded to 4.5 by adding cell IDs.
  */
 import { createHash } from "node:crypto";
-import {
-  closeSync,
-  existsSync,
-  fchmodSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeSync,
-} from "node:fs";
-import { dirname } from "node:path";
+import { readFileSync } from "node:fs";
 import { DataError, show } from "../core/errors.ts";
 import { readFormat } from "../core/file-format.ts";
 import { type JsonPath, jsonLines } from "../core/json-lines.ts";
-import { atPath } from "../files/atomic-file.ts";
+import type { FileSource } from "../files/file-source.ts";
 import { kindOfFile } from "../input/file-text.ts";
 import { parseJson, sortedJson } from "./json-numbers.ts";
 import type { MimeBundle } from "./mime.ts";
@@ -295,43 +282,32 @@ export function notebookText(notebook: Notebook): string {
   return `${sortedJson({ ...notebook, cells })}\n`;
 }
 
-/** Converts an output to its stored form, with text as lists of lines. */
-export function storedOutput(output: Output): object {
+/** Whether Jupyter stores a media type as a list of lines. VS Code decodes a picture only if it is one string. */
+const isTextType = (mime: string): boolean =>
+  /^text\/|^image\/svg\+xml$|^application\/javascript$/.test(mime);
+
+const isText = (value: unknown): value is MultilineText =>
+  [value].flat().every((line) => typeof line === "string");
+
+/** Returns an output whose values are lists of lines if `isSplit` accepts their type, and otherwise strings. */
+export function withLines(output: Output, isSplit: (mime: string) => boolean): object {
   if (output.output_type === "stream") return { ...output, text: asLines(joined(output.text)) };
   if (output.output_type === "error") return output;
   const data = Object.entries(output.data).map(([mime, value]) => {
-    const json = mime === "application/json" || mime.endsWith("+json");
-    return [mime, !json && typeof value === "string" ? asLines(value) : value];
+    if (mime === "application/json" || mime.endsWith("+json") || !isText(value)) return [mime, value];
+    return [mime, isSplit(mime) ? asLines(joined(value)) : joined(value)];
   });
   return { ...output, data: { ...output.data, ...Object.fromEntries(data) } };
 }
 
-/** Writes a notebook atomically. */
-export function writeNotebook(path: string, notebook: Notebook): void {
-  publishFile(path, notebookText(notebook));
-}
+/** Converts an output to its stored form. */
+export const storedOutput = (output: Output): object => withLines(output, isTextType);
 
-const PERMISSIONS = 0o777;
-
-/** Writes a file atomically and synchronously: writes a temporary file, fsyncs it, and renames it. It keeps its permissions. */
-export function publishFile(path: string, content: string): void {
-  const temporary = `${path}.${process.pid}.tmp`;
-  try {
-    mkdirSync(dirname(path), { recursive: true });
-    const mode = statSync(path, { throwIfNoEntry: false })?.mode;
-    // A private file must not be readable even while it is written.
-    const file = openSync(temporary, "w", mode === undefined ? undefined : mode & PERMISSIONS);
-    try {
-      if (mode !== undefined) fchmodSync(file, mode & PERMISSIONS);
-      const bytes = Buffer.from(content, "utf8");
-      for (let at = 0; at < bytes.length; ) at += writeSync(file, bytes, at);
-      fsyncSync(file);
-    } finally {
-      closeSync(file);
-    }
-    renameSync(temporary, path);
-  } catch (error) {
-    if (existsSync(temporary)) rmSync(temporary);
-    throw atPath(error, path);
-  }
-}
+/**
+ * Returns a notebook as the source of files. Its first cell's ID tells it from an earlier notebook of the same name, because
+ * editors draw the IDs at random.
+ */
+export const notebookSource = (path: string, { cells }: Notebook): FileSource => ({
+  path,
+  detail: cells[0]?.id,
+});

@@ -15,7 +15,8 @@ import { dirname, parse, relative, resolve } from "node:path";
 import { checkKeys } from "../core/errors.ts";
 import { FILE_FORMATS } from "../core/file-format.ts";
 import { checkNumber } from "../core/settings/parameters.ts";
-import { removeIfUnedited, saveFile } from "../files/output-folder.ts";
+import { type FileSource, sourceEnvironment } from "../files/file-source.ts";
+import { checksumBeforeReading, removeIfUnedited, saveDocument, saveFile } from "../files/output-folder.ts";
 import { type CellOutputs, OutputCollector, withoutProgress } from "./cell-outputs.ts";
 import { isChecked } from "./compiler/checked-notebooks.ts";
 import { type CellFailure, errorContent, type FailureLines } from "./kernel/cell-failure.ts";
@@ -26,9 +27,9 @@ import {
   type ErrorOutput,
   joined,
   type Notebook,
+  notebookSource,
   notebookText,
   readNotebook,
-  writeNotebook,
 } from "./notebook-file.ts";
 import { injectParameters, type ParameterValue, resultNames } from "./notebook-parameters.ts";
 import { type FileUse, withFiles, withMark } from "./out-of-date.ts";
@@ -158,10 +159,12 @@ export async function runNotebook(path: string, options: RunOptions = {}): Promi
     meaning: "timeout per cell, in seconds",
   } as const;
   checkNumber("runNotebook", "cellTimeout", options.cellTimeout ?? DEFAULT_CELL_SECONDS, time);
+  const read = checksumBeforeReading(path);
   const stored = readNotebook(path);
   const { notebook, values } = injectParameters(stored, options.parameters ?? {}, path);
   const folder = projectRoot(dirname(resolve(path)));
-  const run = new Run(notebook, dirname(resolve(path)), options, resultNames(notebook, path));
+  const source = notebookSource(path, stored);
+  const run = new Run(notebook, source, options, resultNames(notebook, path));
   const failed = await run.execute(isChecked(stored, options.parameters));
   const { started, ended, seconds } = run.times();
   const executed = run.executed();
@@ -185,8 +188,8 @@ export async function runNotebook(path: string, options: RunOptions = {}): Promi
             },
           },
         };
-  if (output !== undefined && resolve(output) === resolve(path)) writeNotebook(output, copy);
-  else if (output !== undefined) saveFile(output, notebookText(copy));
+  if (output !== undefined && resolve(output) === resolve(path)) saveDocument(path, notebookText(copy), read);
+  else if (output !== undefined) saveFile(output, notebookText(copy), undefined, { source });
   if (options.output !== undefined && failed === undefined) removeIfUnedited(failedFile(options.output));
   return {
     notebook: copy,
@@ -209,8 +212,7 @@ class Run {
   results: NotebookRun["results"] = {};
   readonly #resultVariables: readonly string[];
   readonly #notebook: Notebook;
-  /** The notebook's own folder. */
-  readonly #folder: string;
+  readonly #source: FileSource;
   readonly #options: RunOptions;
   readonly #collector = new OutputCollector();
   readonly #done = new Map<string, { readonly index: number; readonly outputs: CellOutputs }>();
@@ -219,10 +221,15 @@ class Run {
   readonly #started = new Date();
   readonly #clock = performance.now();
 
-  constructor(notebook: Notebook, folder: string, options: RunOptions, resultVariables: readonly string[]) {
+  constructor(
+    notebook: Notebook,
+    source: FileSource,
+    options: RunOptions,
+    resultVariables: readonly string[],
+  ) {
     this.#resultVariables = resultVariables;
     this.#notebook = notebook;
-    this.#folder = folder;
+    this.#source = source;
     this.#options = options;
   }
 
@@ -233,8 +240,8 @@ class Run {
     );
     const { environment } = this.#options;
     const kernel = await KernelClient.start({
-      folder: this.#folder,
-      environment: { PROTOLAB_LIVE_CHARTS: "off", ...environment },
+      folder: dirname(resolve(this.#source.path)),
+      environment: { PROTOLAB_LIVE_CHARTS: "off", ...sourceEnvironment(this.#source), ...environment },
     });
     kernel.onMessage = this.#collector.take;
     try {

@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { statesOf } from "./kernel/read-files.ts";
-import { type CodeCell, readNotebook, writeNotebook } from "./notebook-file.ts";
+import { writeNotebook } from "./notebook-file.fixture.ts";
+import { type CodeCell, readNotebook } from "./notebook-file.ts";
 import { hasOldOutputs, withFiles, withMark } from "./out-of-date.ts";
 import { notebookReport } from "./report/report.ts";
 

@@ -8,14 +8,14 @@ import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import { sortedJson } from "./json-numbers.ts";
 import { fileState } from "./kernel/read-files.ts";
-import { type CodeCell, type Notebook, storedOutput } from "./notebook-file.ts";
+import { type CodeCell, type Notebook, withLines } from "./notebook-file.ts";
 
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 8);
 const shownBy = ({ execution_count, outputs }: CodeCell): unknown => [
   execution_count,
-  outputs.map(storedOutput),
+  outputs.map((output) => withLines(output, () => true)),
 ];
-/** Hashes the outputs as they are stored in the file, with sorted keys and the original number formatting. */
+/** Hashes the outputs with sorted keys, all text as lines, and the original number formatting. */
 const markOf = (cell: CodeCell): string => hashOf(sortedJson(shownBy(cell)));
 /** The legacy hash, which older notebooks may contain. */
 const legacyMarkOf = (cell: CodeCell): string => hashOf(JSON.stringify(shownBy(cell)));

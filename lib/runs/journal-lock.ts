@@ -6,21 +6,12 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { dirname, resolve } from "node:path";
 import { DataError } from "../core/errors.ts";
+import { isRunning } from "../files/is-running.ts";
 
 /**
  * Reference counts by lock path. Studies in one process share a lock, because their writes cannot interleave.
  */
 const lockCounts = new Map<string, number>();
-
-/** Returns whether a process is running on this machine. */
-function isRunning(pid: number): boolean {
-  try {
-    process.kill(pid, 0); // Signal 0 only tests for existence.
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === "EPERM";
-  }
-}
 
 /**
  * Locks a journal for this process. Takes over a stale lock left by a dead process.

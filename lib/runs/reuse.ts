@@ -6,19 +6,11 @@
  * change to any of them leads to another file.
  */
 import { createHash } from "node:crypto";
-import {
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { gunzipSync, gzipSync } from "node:zlib";
+import writeFileAtomic from "write-file-atomic";
 import { libraryVersion } from "./code/public-values.ts";
 import type { Executor } from "./executor.ts";
 import type { Outcomes, Task } from "./task.ts";
@@ -119,13 +111,11 @@ function read(file: string): unknown {
 }
 
 function write(folder: string, file: string, outcomes: unknown): void {
-  const partial = `${file}.${process.pid}`;
   try {
     mkdirSync(folder, { recursive: true });
-    writeFileSync(partial, gzipSync(serialize(outcomes), { level: 1 }));
-    renameSync(partial, file);
+    writeFileAtomic.sync(file, gzipSync(serialize(outcomes), { level: 1 }), { fsync: false });
   } catch {
-    // The study does not depend on the stored copy, and `prune` removes a partial file eventually.
+    // The study does not depend on the stored copy.
   }
 }
 

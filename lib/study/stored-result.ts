@@ -5,7 +5,7 @@
  * stub with each model's name, equations, and mapped outputs.
  */
 
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { groupBy, mapValues } from "../core/collections/records.ts";
 import { checkNames, DataError, show, UsageError } from "../core/errors.ts";
@@ -16,6 +16,7 @@ import type { Calibration } from "../core/spec/calibration.ts";
 import { withFileNotes } from "../core/spec/file-notes.ts";
 import { lockCode } from "../core/stored-code.ts";
 import type { Note } from "../core/warning.ts";
+import { isFolder } from "../files/is-file.ts";
 import { kindOfFile } from "../input/file-text.ts";
 import type { ComparableModel, Prediction } from "../measure/comparison/comparison.ts";
 import { readMetric } from "../measure/metrics/metrics.ts";
@@ -138,8 +139,7 @@ export interface LoadOptions {
 export function loadResult(path: string, options: LoadOptions | number = {}): StudyResult<AnyPoint> {
   // In `paths.map(loadResult)`, the options are an index, which has no keys.
   checkNames("loadResult", "option", Object.keys(options), ["allowCode"]);
-  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory();
-  const file = isFolder ? join(path, "result.json") : path;
+  const file = isFolder(path) ? join(path, "result.json") : path;
   if (!existsSync(file))
     throw new DataError(`${file}: cannot be read (no such file); await result.export(folder) writes it`);
   return readStoredResult(file, options as LoadOptions);

@@ -6,6 +6,7 @@
  */
 import { Command, CommanderError, Help, type Option } from "commander";
 import { DataError, UsageError } from "../../lib/core/errors.ts";
+import { useFileSource } from "../../lib/files/file-source.ts";
 import { useKillable } from "../../lib/runs/killable.ts";
 import type { ModelQuery } from "../../lib/scenario/model-query.ts";
 import { protolabVersion } from "../../lib/views/export/version.ts";
@@ -75,6 +76,8 @@ export async function runCli(argv: readonly string[], terminal: Terminal): Promi
       return 0;
     // With --help, Commander would print the general help instead of rejecting an unknown topic.
     program.parse(topic === undefined ? words : [topic], { from: "user" });
+    const [command = "", subject = ""] = program.args;
+    useFileSource({ path: subject, detail: command });
     const run = async (): Promise<number> => (await chosen?.(terminal)) ?? 0;
     const code = await (mayBlock(program.args) ? killable(terminal, run) : run());
     return terminal.signal.aborted ? interruptionCode(terminal.signal) : code;

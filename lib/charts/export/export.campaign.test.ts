@@ -10,7 +10,6 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { chromium, type Page } from "playwright-core";
 import { descendantsOf, leftOf } from "../../../scripts/tests/e2e/command.fixture.ts";
-import { writeAtomic } from "../../files/atomic-file.ts";
 import type { Figure } from "../figure.ts";
 import { panels } from "../figures/panels.ts";
 import { allFigures, payloadFigure } from "../figures.fixture.ts";
@@ -310,19 +309,6 @@ test("renames SVG IDs consistently, and differently for different figures", () =
   assert.notEqual(id(a), id(c));
   assert.equal(a.split(id(a)).length, 5);
   assert.doesNotMatch(a, /x1y/);
-});
-
-test("writes files atomically", async () => {
-  const path = join(folder, "atomic/file.txt");
-  await writeAtomic(path, "first");
-  await Promise.all([writeAtomic(path, "a".repeat(1e5)), writeAtomic(path, "b".repeat(1e5))]);
-  assert.match(readFileSync(path, "utf8"), /^(a{100000}|b{100000})$/);
-  await assert.rejects(writeAtomic(join(folder, "atomic"), "x"));
-  assert.deepEqual(readdirSync(join(folder, "atomic")), ["file.txt"]);
-  assert.deepEqual(
-    readdirSync(folder).filter((name) => name.endsWith(".tmp")),
-    [],
-  );
 });
 
 test("rejects invalid jobs before writing anything", async () => {

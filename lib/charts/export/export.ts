@@ -85,7 +85,7 @@ export async function exportFigures(
   const { warn = (line: string) => console.warn(line) } = options;
   const saver = new FileSaver();
   try {
-    const result = await renderFigures(jobs, (file, content) => saver.write(file, content), options);
+    const result = await renderFigures(jobs, (file, content) => void saver.write(file, content), options);
     const stale = result.skipped.filter(isTaken);
     if (stale.length > 0) warn(`Note: not updated, and possibly stale: ${listed(stale)}`);
     return result;

@@ -146,7 +146,9 @@ function checkDpi(where: string, dpi: number): void {
 async function exportOne(job: ExportJob, file: string, captioned?: Captioned): Promise<string> {
   const saver = new FileSaver({ values: valuesIn(captioned?.figure ?? job.figure) });
   try {
-    const { skipped, hint } = await renderFigures([job], saver.write.bind(saver), { warn: () => {} });
+    const { skipped, hint } = await renderFigures([job], (path, content) => void saver.write(path, content), {
+      warn: () => {},
+    });
     if (skipped.length > 0) throw new DataError(String(hint));
     if (hint !== undefined) console.warn(hint);
     const stale = staleFiles(job, captioned);

@@ -184,8 +184,8 @@ function handleCellEvent(event: Extract<NotebookEvent, { readonly cell: string }
     cell.isUnconfirmed ||= event.isPartial || event.result.source !== cell.result?.source;
     cell.show(event.html, event.result);
     if (!cell.isRunning) markCells();
-    if (event.by === notebook.page || event.isOrphaned) notebook.changed();
-    else notebook.changedElsewhere();
+    if (event.by === notebook.page) notebook.changed();
+    else notebook.changedElsewhere(event.isOrphaned === true);
   } else {
     cell.isSaved = false;
     cell.isUnconfirmed = false;
@@ -318,8 +318,12 @@ async function inNewTab(page: () => Promise<string>): Promise<void> {
 }
 
 async function report(): Promise<string> {
-  const { path: page } = await fetchJson<{ path: string }>("POST", urlOf("/api/report"));
+  const { path: page, backup } = await fetchJson<{ path: string; backup?: string }>(
+    "POST",
+    urlOf("/api/report"),
+  );
   status.textContent = `Report saved to ${page}`;
+  if (backup !== undefined) notice.show(`The previous ${page} is now ${backup}.`);
   return `/report?path=${encodeURIComponent(page)}`;
 }
 

@@ -1,10 +1,14 @@
 /**
  * Confines the workbench's file access to one folder. Symbolic links are resolved before paths are checked.
  */
-import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { DataError } from "../../core/errors.ts";
-import { BACKUPS } from "../../files/output-folder.ts";
+import { isTaken } from "../../files/copy.ts";
+import { BACKUPS, saveDocument } from "../../files/output-folder.ts";
+import { attempt } from "../../files/written-files.ts";
+import { type Notebook, notebookText, readNotebook } from "../../notebook/notebook-file.ts";
 import { HttpError } from "./http-error.ts";
 
 /** Hidden and generated directories, which are not searched for notebooks. */
@@ -59,15 +63,19 @@ export class Folder {
   }
 
   /**
-   * Returns an unused path, such as `raft.ipynb` or, if that exists, `raft-2.ipynb`.
+   * Saves a new notebook under an unused name, such as `raft.ipynb` or `raft-2.ipynb`, and returns its path for pages.
+   * Its first cell gets a random ID, so that it never counts as the source of another notebook's report.
    *
-   * @param text what will be written there. A file that has exactly this text counts as unused.
+   * @param options.reuses whether an unchanged file of this notebook serves instead
    */
-  unusedPath(name: string, ending: string, text?: string): string {
+  add(name: string, notebook: Notebook, { reuses = false } = {}): string {
+    const textOf = ({ cells, ...head }: Notebook, id: string): string =>
+      notebookText({ ...head, cells: cells.map((cell, i) => (i === 0 ? { ...cell, id } : cell)) });
     for (let i = 1; ; i++) {
-      const path = join(this.root, `${name}${i === 1 ? "" : `-${i}`}${ending}`);
-      if (!existsSync(path)) return path;
-      if (text !== undefined && lstatSync(path).isFile() && readFileSync(path, "utf8") === text) return path;
+      const path = join(this.root, `${name}${i === 1 ? "" : `-${i}`}.ipynb`);
+      if (!isTaken(path)) saveDocument(path, textOf(notebook, randomUUID().slice(0, 8)), null);
+      else if (!reuses || attempt(() => textOf(readNotebook(path), "")) !== textOf(notebook, "")) continue;
+      return this.nameOf(path);
     }
   }
 }

@@ -15,7 +15,7 @@ test("an edit to an imported file marks only the dependent cells, and rerunning 
   const freshness = new Freshness([]);
   const events = new EventEmitter();
   let shown = "";
-  const live = new LiveKernel(topic, (event) => {
+  const live = new LiveKernel({ path: join(topic, "n.ipynb") }, (event) => {
     if ("files" in event) events.emit("files", event.files);
     if ("html" in event) shown = event.html;
     if ("cell" in event && event.is === "finished" && event.ran) freshness.ran(cells, event.ran);

@@ -17,7 +17,7 @@ test("the kernel provides completions and help, and runs queued cells after a fa
   timeout: 120_000,
 }, async () => {
   const events: NotebookEvent[] = [];
-  const live = new LiveKernel(folder, (event) => events.push(event));
+  const live = new LiveKernel({ path: join(folder, "n.ipynb") }, (event) => events.push(event));
   const code = 'const mood = "🙂🙂"; mood.toUpperC';
   try {
     const found = await live.introspect("complete_request", code, code.length);
@@ -56,7 +56,7 @@ test("the kernel provides completions and help, and runs queued cells after a fa
 
 test("a sweep shows a live chart until it ends", { timeout: 300_000 }, async () => {
   const shown: string[] = [];
-  const live = new LiveKernel(folder, (event) => {
+  const live = new LiveKernel({ path: join(folder, "n.ipynb") }, (event) => {
     if ("html" in event) shown.push(String(event.html));
   });
   const code = `import { scenario, study } from "protolab";

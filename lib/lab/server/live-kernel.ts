@@ -2,7 +2,9 @@
  * A notebook's kernel: it queues and runs cells, and reports their outputs as events. It never reads or writes the
  * notebook's file, because the page owns the cells and their outputs.
  */
+import { dirname } from "node:path";
 import { messageOf } from "../../core/errors.ts";
+import { type FileSource, sourceEnvironment } from "../../files/file-source.ts";
 import { type CellOutputs, OutputCollector, withoutProgress } from "../../notebook/cell-outputs.ts";
 import { KernelClient, KernelDied } from "../../notebook/kernel/client.ts";
 import type { WireContent, WireMessage } from "../../notebook/kernel/jupyter-wire.ts";
@@ -58,7 +60,7 @@ const MAX_INTERRUPTS = 6;
 const MAX_HISTORY = 1000;
 
 export class LiveKernel {
-  readonly #folder: string;
+  readonly #source: FileSource;
   readonly #onRun: RunListener;
   readonly #emit: (event: NotebookEvent) => void;
   readonly #collector = new OutputCollector();
@@ -80,17 +82,17 @@ export class LiveKernel {
   #ending: Promise<void> | undefined;
 
   /**
-   * @param folder the notebook's folder
+   * @param source the notebook
    * @param emit called with each kernel, cell, and file event
    */
-  constructor(folder: string, emit: (event: NotebookEvent) => void, onRun: RunListener = () => {}) {
-    this.#folder = folder;
+  constructor(source: FileSource, emit: (event: NotebookEvent) => void, onRun: RunListener = () => {}) {
+    this.#source = source;
     this.#onRun = onRun;
     this.#emit = (event) => {
       if ("kernel" in event) this.#state = event.kernel;
       emit(event);
     };
-    this.#inputs = new InputFiles(projectRoot(folder), (files) => this.#emit({ files }));
+    this.#inputs = new InputFiles(projectRoot(dirname(source.path)), (files) => this.#emit({ files }));
   }
 
   /**
@@ -141,7 +143,10 @@ export class LiveKernel {
   async #launch(): Promise<KernelClient> {
     this.#history = [];
     this.#emit({ kernel: "starting" });
-    const kernel = await KernelClient.start({ folder: this.#folder });
+    const kernel = await KernelClient.start({
+      folder: dirname(this.#source.path),
+      environment: sourceEnvironment(this.#source),
+    });
     kernel.onMessage = (message) => this.#handleMessage(message);
     const warm = { code: 'import "protolab";', silent: true, store_history: false, allow_stdin: false };
     void kernel.request("execute_request", warm).then(

@@ -99,7 +99,7 @@ test("a run goes into its page's recovery copy, marked if other code made it, an
   const before = readFileSync(file, "utf8");
   const copies = new RecoveryCopies(file);
   const live = new LiveKernel(
-    folder,
+    { path: file },
     () => {},
     (...run) => copies.addRun(...run),
   );

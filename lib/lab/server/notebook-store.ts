@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import { accessSync, constants, existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, relative } from "node:path";
 import { DataError } from "../../core/errors.ts";
-import { OutputFolder } from "../../files/output-folder.ts";
+import { checksumBeforeReading, saveDocument } from "../../files/output-folder.ts";
 import { attempt } from "../../files/written-files.ts";
-import { type Notebook, notebookText, readNotebook, writeNotebook } from "../../notebook/notebook-file.ts";
+import { type Notebook, notebookText, readNotebook } from "../../notebook/notebook-file.ts";
 import { reasonOf } from "../../runs/file-error.ts";
 import type { SavedNotebook } from "../messages.ts";
 import { HttpError } from "./http-error.ts";
@@ -45,6 +45,7 @@ function isReadOnly(file: string): boolean {
  * @throws DataError if the file cannot be written
  */
 export function saveNotebook(file: string, notebook: Notebook, seen: string | null): SavedNotebook {
+  const read = seen === null ? null : checksumBeforeReading(file);
   if (fileHolds(file, notebook)) return { seen: hashOf(file) };
   const exists = existsSync(file);
   if (seen !== null && seen !== hashOf(file))
@@ -56,8 +57,7 @@ export function saveNotebook(file: string, notebook: Notebook, seen: string | nu
   const folder = dirname(file);
   const name = basename(file);
   try {
-    const backup = seen === null && exists ? new OutputFolder(folder).keepCopy(name) : undefined;
-    writeNotebook(file, notebook);
+    const backup = saveDocument(file, notebookText(notebook), read, () => {});
     return { seen: hashOf(file), backup: backup && relative(folder, backup) };
   } catch (error) {
     throw new DataError(`${name} cannot be written (${reasonOf(error)})`);

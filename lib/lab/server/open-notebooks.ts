@@ -10,8 +10,9 @@ import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
 import { messageOf } from "../../core/errors.ts";
 import { renameIfFree } from "../../files/copy.ts";
+import type { FileSource } from "../../files/file-source.ts";
 import { attempt } from "../../files/written-files.ts";
-import { readNotebook } from "../../notebook/notebook-file.ts";
+import { notebookSource, readNotebook } from "../../notebook/notebook-file.ts";
 import { filesOf } from "../../notebook/out-of-date.ts";
 import { reasonOf } from "../../runs/file-error.ts";
 import type { NotebookEvent, RunRequest, WrittenCell, WrittenCode } from "../messages.ts";
@@ -54,12 +55,17 @@ interface Open extends Session {
   end: NodeJS.Timeout | undefined;
 }
 
+const sourceOf = (file: string): FileSource =>
+  attempt(() => notebookSource(file, readNotebook(file))) ?? { path: file };
+
 export class OpenNotebooks {
   readonly #open = new Map<string, Open>();
   /** Each app has its own session, so that its sliders change nothing in an editor. */
   readonly #apps = new Set<Session>();
   /** The id of the page behind each editor's socket. */
   readonly #pages = new WeakMap<WebSocket, string>();
+  /** The pages whose work was discarded. Their remaining runs must not start a new recovery copy. */
+  readonly #discarded = new Set<string>();
   readonly #upgrades = new WebSocketServer({ noServer: true, maxPayload: MAX_MESSAGE_BYTES });
 
   /** Returns the kernel of a file, which all its editors share. */
@@ -73,6 +79,13 @@ export class OpenNotebooks {
     return sockets.flatMap((socket) => (socket.readyState === socket.OPEN && this.#pages.get(socket)) || []);
   }
 
+  /** Moves a page's unsaved work to the backups, and returns its path there. */
+  discard(file: string, page: string): string | undefined {
+    const backup = new RecoveryCopies(file).discard(page);
+    this.#discarded.add(page);
+    return backup;
+  }
+
   #openOf(file: string): Open {
     const found = this.#open.get(file);
     if (found !== undefined) return found;
@@ -82,7 +95,8 @@ export class OpenNotebooks {
       const text = JSON.stringify(isOrphaned ? { ...event, isOrphaned } : event);
       for (const socket of sockets) socket.send(text);
     };
-    const live = new LiveKernel(dirname(file), broadcast, (page, ran, results) => {
+    const live = new LiveKernel(sourceOf(file), broadcast, (page, ran, results) => {
+      if (this.#discarded.has(page)) return;
       // If this fails, so does the page's own update of the copy, which tells the user.
       attempt(() => new RecoveryCopies(open.file).addRun(page, ran, results));
     });
@@ -145,7 +159,7 @@ export class OpenNotebooks {
   }
 
   #joinApp(file: string, socket: WebSocket): Session {
-    const live = new LiveKernel(dirname(file), (event) => socket.send(JSON.stringify(event)));
+    const live = new LiveKernel(sourceOf(file), (event) => socket.send(JSON.stringify(event)));
     const app = { file, live, sockets: new Set([socket]) };
     this.#apps.add(app);
     // The app starts with saved outputs, whose input files this kernel has not read.

@@ -3,7 +3,7 @@ import { chmodSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { scratchFolder } from "../../../scripts/tests/laws/laws.fixture.ts";
-import { writeNotebook } from "../../notebook/notebook-file.ts";
+import { writeNotebook } from "../../notebook/notebook-file.fixture.ts";
 import { emptyNotebook, sweepNotebook } from "../explore/explored-notebook.ts";
 import { fileHolds, readBased, saveNotebook } from "./notebook-store.ts";
 

@@ -3,15 +3,17 @@
  * that tabs cannot overwrite each other's work. A copy is an ordinary notebook.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, statSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
+import writeFileAtomic from "write-file-atomic";
 import { DataError } from "../../core/errors.ts";
+import { OutputFolder } from "../../files/output-folder.ts";
 import { attempt } from "../../files/written-files.ts";
 import {
   type Cell,
   joined,
   type Notebook,
+  notebookText,
   readNotebook,
-  writeNotebook,
 } from "../../notebook/notebook-file.ts";
 import { filesOf, hasWritten, isOutOfDate, withFiles, withMark } from "../../notebook/out-of-date.ts";
 import { reasonOf } from "../../runs/file-error.ts";
@@ -75,10 +77,35 @@ export class RecoveryCopies {
   /** @throws DataError if the copy cannot be written */
   write(page: string, { notebook, seen }: BasedNotebook): void {
     const path = this.#pathOf(page);
+    const text = notebookText({ ...notebook, metadata: { ...notebook.metadata, [BASED_ON]: seen } });
     try {
-      writeNotebook(path, { ...notebook, metadata: { ...notebook.metadata, [BASED_ON]: seen } });
+      mkdirSync(this.#folder, { recursive: true });
+      // The notebook may be private.
+      writeFileAtomic.sync(path, text, { mode: 0o600 });
     } catch (error) {
       throw new DataError(`.protolab/recovery cannot be written (${reasonOf(error)})`);
+    }
+  }
+
+  /**
+   * Moves a page's work to the backups. Returns its new path within the notebook's folder, if there was any.
+   *
+   * @throws DataError if the backup cannot be written
+   */
+  discard(page: string): string | undefined {
+    const copy = this.read(page);
+    if (copy === undefined) return undefined;
+    const folder = dirname(this.#file);
+    try {
+      writeFileAtomic.sync(this.#pathOf(page), notebookText(copy.notebook));
+      const backup = new OutputFolder(folder).keepCopy(basename(this.#file), this.#pathOf(page));
+      this.drop(page);
+      return relative(folder, backup);
+    } catch (error) {
+      this.write(page, copy);
+      throw new DataError(
+        `the work was not discarded, because its backup cannot be written (${reasonOf(error)})`,
+      );
     }
   }
 
@@ -87,9 +114,12 @@ export class RecoveryCopies {
    * page, dependencies are unknown, so the outputs are marked if any cell above them is, and all outputs below
    * them are marked. A page that is still open replaces these marks with its own.
    */
-  addRun(page: string, { id, ok }: RanCode, results: ReadonlyMap<string, CellResult>): void {
-    const { notebook, seen } = this.read(page) ?? readBased(this.#file);
-    // The copy may have been discarded, together with the cell.
+  addRun(page: string, { id, ok, source }: RanCode, results: ReadonlyMap<string, CellResult>): void {
+    const copy = this.read(page);
+    const { notebook, seen } = copy ?? readBased(this.#file);
+    const ran = notebook.cells.find((cell) => cell.id === id);
+    // Without a copy, the page's code is known only if it is that of the file.
+    if (copy === undefined && (ran === undefined || joined(ran.source) !== source)) return;
     if (!notebook.cells.some((cell) => results.has(cell.id))) return;
     let isBelowMark = false;
     let isBelowRun = false;

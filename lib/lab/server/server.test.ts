@@ -16,7 +16,8 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { after, before, test } from "node:test";
-import { notebookText, writeNotebook } from "../../notebook/notebook-file.ts";
+import { writeNotebook } from "../../notebook/notebook-file.fixture.ts";
+import { notebookText } from "../../notebook/notebook-file.ts";
 import { exploredNotebook } from "../explore/explored-notebook.ts";
 import { readState } from "../explore/table.ts";
 import type { ListedNotebook, OpenedNotebook } from "../messages.ts";
@@ -333,4 +334,17 @@ test("a save sets and clears tags, and keeps them if it names none", async () =>
   for (const tags of [["parameters"], undefined, "invalid"])
     assert.deepEqual(await saved(tags), ["parameters"]);
   assert.deepEqual(await saved([]), []);
+});
+
+test("the report of a renamed notebook is copied when the next notebook of that name has one", async () => {
+  const post = async (route: string, body: object = {}): Promise<{ path: string; backup?: string }> =>
+    JSON.parse((await ask(route, { method: "POST", body })).text);
+  const { path } = await post("/api/new");
+  await post(`/api/report?path=${path}`);
+  writeFileSync(join(folder, path), readFileSync(join(folder, path), "utf8").replace("2 ms", "7 ms"));
+  assert.equal((await post(`/api/report?path=${path}`)).backup, undefined);
+  await post(`/api/rename?path=${path}`, { name: "first-study" });
+  assert.equal((await post("/api/new")).path, path);
+  const { backup = "" } = await post(`/api/report?path=${path}`);
+  assert.match(readFileSync(join(folder, backup), "utf8"), /7 ms/);
 });

@@ -14,9 +14,9 @@ import type { Duplex } from "node:stream";
 import { plotlyFile } from "../../charts/export/plotly-file.ts";
 import { DataError, DomainError, messageOf, UsageError } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
-import { saveFile } from "../../files/output-folder.ts";
+import { FileSaver } from "../../files/output-folder.ts";
 import { attempt } from "../../files/written-files.ts";
-import { notebookText, publishFile, readNotebook, writeNotebook } from "../../notebook/notebook-file.ts";
+import { notebookSource, readNotebook } from "../../notebook/notebook-file.ts";
 import { withFiles } from "../../notebook/out-of-date.ts";
 import { provenance } from "../../notebook/report/provenance.ts";
 import { notebookReport } from "../../notebook/report/report.ts";
@@ -261,8 +261,7 @@ class Routes {
         return json({});
       }
       case "DELETE /api/recovery":
-        this.#copies(path).drop(page ?? "");
-        return json({});
+        return json({ backup: this.#notebooks.discard(this.#folder.file(path, ".ipynb"), page ?? "") });
       case "POST /api/explored":
         return json(await this.#explored(await bodyOf(request)));
       case "POST /api/rename":
@@ -360,18 +359,14 @@ class Routes {
       throw new HttpError(400, "rates must be positive numbers");
     if (crash !== null && !arePositive([crash.seconds, crash.rate, crash.lasts, crash.retry ?? 1]))
       throw new HttpError(400, "crash times and rates must be positive numbers");
-    const file = this.#folder.unusedPath(explored.system.id, ".ipynb");
-    writeNotebook(file, exploredNotebook(explored, rates, crash));
-    return { path: this.#folder.nameOf(file) };
+    return { path: this.#folder.add(explored.system.id, exploredNotebook(explored, rates, crash)) };
   }
 
   /** Creates a notebook with a first sweep, or a blank one. */
   async #create(body: unknown): Promise<object> {
     const { emptyNotebook, sweepNotebook } = await import("../explore/explored-notebook.ts");
     const { isBlank = false } = (body ?? {}) as { readonly isBlank?: boolean };
-    const file = this.#folder.unusedPath("untitled", ".ipynb");
-    writeNotebook(file, isBlank ? emptyNotebook() : sweepNotebook());
-    return { path: this.#folder.nameOf(file) };
+    return { path: this.#folder.add("untitled", isBlank ? emptyNotebook() : sweepNotebook()) };
   }
 
   /** Copies a shipped notebook into the folder, unless an unchanged copy is there. */
@@ -382,10 +377,7 @@ class Routes {
     const notebook = readNotebook(shipped);
     // The recorded input files belong to Protolab's own folder. Here, they would count as deleted.
     const cells = notebook.cells.map((cell) => (cell.cell_type === "code" ? withFiles(cell, {}) : cell));
-    const text = notebookText({ ...notebook, cells });
-    const file = this.#folder.unusedPath(basename(path, ".ipynb"), ".ipynb", text);
-    if (!existsSync(file)) publishFile(file, text);
-    return { path: this.#folder.nameOf(file) };
+    return { path: this.#folder.add(basename(path, ".ipynb"), { ...notebook, cells }, { reuses: true }) };
   }
 
   /** Writes an HTML report of the notebook as it was last saved. */
@@ -397,8 +389,9 @@ class Routes {
       folder: dirname(file),
       provenance: provenance({ path: file, notebook }),
     });
-    saveFile(this.#folder.file(name, ".html"), page);
-    return { path: name.replaceAll("\\", "/") };
+    const saver = new FileSaver({ source: notebookSource(file, notebook) });
+    const backup = saver.write(this.#folder.file(name, ".html"), page);
+    return { path: name.replaceAll("\\", "/"), backup: backup && this.#folder.nameOf(backup) };
   }
 
   #page(path: string | null): string {

@@ -7,8 +7,9 @@
  * files are not cached.
  */
 import { createHash } from "node:crypto";
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import writeFileAtomic from "write-file-atomic";
 import { cachePath, modulePath } from "../../files/package-paths.ts";
 import type { PreparedCell } from "./cell-source.ts";
 import { sourcesOfCell } from "./typescript.ts";
@@ -135,9 +136,7 @@ export class CompiledCells {
 
   /** Writes a file atomically, because another kernel may be reading it. */
   #writeAtomic(name: string, text: string): void {
-    const tempPath = join(this.#cacheFolder, `${name}.${process.pid}`);
-    writeFileSync(tempPath, text);
-    renameSync(tempPath, join(this.#cacheFolder, name));
+    writeFileAtomic.sync(join(this.#cacheFolder, name), text, { fsync: false });
   }
 
   #prune(): void {

@@ -3,9 +3,10 @@
  * The built package does not need this, because it ships declaration files.
  */
 import { createHash } from "node:crypto";
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { mkdirSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
 import type ts from "typescript";
+import writeFileAtomic from "write-file-atomic";
 import { cachePath, codePath } from "../../files/package-paths.ts";
 import { moduleTypes } from "./module-types.ts";
 
@@ -62,9 +63,7 @@ function writeCache(file: string, types: TypeCache): void {
   try {
     mkdirSync(dirname(file), { recursive: true });
     // Write atomically, because another kernel may be reading the file.
-    const tempPath = join(dirname(file), `types.${process.pid}.json`);
-    writeFileSync(tempPath, JSON.stringify(types));
-    renameSync(tempPath, file);
+    writeFileAtomic.sync(file, JSON.stringify(types), { fsync: false });
   } catch {
     // The cache is not writable, so the next kernel will regenerate the types.
   }

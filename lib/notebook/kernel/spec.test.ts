@@ -50,6 +50,11 @@ test("refers to Node by a symlink that survives upgrades, if there is one", () =
   const path = (...names: readonly string[]): string => ["bin", ...names].join(delimiter);
   assert.equal(lastingPath(program, path(at("shell", "bin"), at("none"), at("bin"))), at("bin", "node"));
   assert.equal(lastingPath(program, path(at("shell", "bin"))), program);
+  assert.equal(
+    lastingPath(program, path(program, at("bin"))),
+    at("bin", "node"),
+    "a file on the PATH is skipped",
+  );
 });
 
 test("installs with absolute paths, and overwrites or removes only its own kernelspec", () => {

@@ -9,7 +9,8 @@ import { existsSync, lstatSync, readFileSync, realpathSync, rmdirSync, rmSync } 
 import { homedir } from "node:os";
 import { basename, delimiter, isAbsolute, join } from "node:path";
 import { DataError } from "../../core/errors.ts";
-import { publishFile } from "../notebook-file.ts";
+import { saveDocument } from "../../files/output-folder.ts";
+import { attempt } from "../../files/written-files.ts";
 import { KERNEL_LAUNCHER, rejectPlugAndPlay } from "./client.ts";
 
 /** The kernel's name in a notebook's `metadata.kernelspec.name`. */
@@ -36,7 +37,7 @@ export interface KernelEnvironment {
  *
  * @param _platform ignored
  */
-export function kernelSpec(_platform: NodeJS.Platform = process.platform): KernelSpec {
+export function kernelSpec(): KernelSpec {
   rejectPlugAndPlay();
   return {
     argv: [lastingPath(process.execPath), KERNEL_LAUNCHER, "{connection_file}"],
@@ -53,10 +54,8 @@ export function kernelSpec(_platform: NodeJS.Platform = process.platform): Kerne
  * managers install each version in its own folder and link to the current one.
  */
 export function lastingPath(program: string, path = process.env["PATH"] ?? ""): string {
-  const isLink = (candidate: string): boolean => {
-    const state = lstatSync(candidate, { throwIfNoEntry: false });
-    return state?.isSymbolicLink() === true && existsSync(candidate) && realpathSync(candidate) === program;
-  };
+  const isLink = (candidate: string): boolean =>
+    attempt(() => lstatSync(candidate).isSymbolicLink() && realpathSync(candidate) === program) === true;
   const folders = path.split(delimiter).filter((folder) => isAbsolute(folder));
   return folders.map((folder) => join(folder, basename(program))).find(isLink) ?? program;
 }
@@ -100,7 +99,7 @@ const isSet = (value: string | undefined): boolean =>
 export function installKernel(options: { readonly folder?: string } = {}): string {
   const path = join(options.folder ?? kernelFolder(), "kernel.json");
   rejectForeignSpec(path, "overwritten");
-  publishFile(path, `${JSON.stringify(kernelSpec(), null, 2)}\n`);
+  saveDocument(path, `${JSON.stringify(kernelSpec(), null, 2)}\n`, null);
   return path;
 }
 

@@ -2,10 +2,12 @@
  * Renders a report's Markdown cells. It typesets math, inlines images, and collects headings for the table of
  * contents.
  */
-import { readFileSync, statSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { extname, resolve, sep } from "node:path";
 import { Marked, type Token, type TokenizerAndRendererExtension } from "marked";
 import { typeset } from "../../charts/export/typeset.ts";
+import { isFile } from "../../files/is-file.ts";
+import { attempt } from "../../files/written-files.ts";
 import { joined, type TextCell } from "../notebook-file.ts";
 import { escapeStrayTags, sanitizeHtml } from "./sanitize-html.ts";
 
@@ -213,10 +215,10 @@ export class MarkdownRenderer {
     for (const name of spellings(href)) {
       const path = resolve(folder, name);
       // Read only from inside the folder, so that an untrusted notebook cannot embed arbitrary files.
-      if (!path.startsWith(folder + sep) || !statSync(path, { throwIfNoEntry: false })?.isFile()) continue;
-      const bytes = readFileSync(path);
-      const mime = pictureType(path, bytes);
-      if (mime !== undefined) return `data:${mime};base64,${bytes.toString("base64")}`;
+      if (!path.startsWith(folder + sep) || !isFile(path)) continue;
+      const bytes = attempt(() => readFileSync(path));
+      const mime = bytes && pictureType(path, bytes);
+      if (bytes && mime !== undefined) return `data:${mime};base64,${bytes.toString("base64")}`;
     }
     return /^[a-z]+:/i.test(href) ? href : "";
   }

@@ -63,18 +63,12 @@ function beforeFlagsChange(keep) {
 }
 
 /**
- * Writes a file atomically by renaming a temporary file, because other processes may read or write it
+ * Writes a file atomically, because other processes may read or write it
  * concurrently. It is flushed before the rename, because a power failure could otherwise leave zeros in it.
  */
 function writeWhole(path, content) {
-  const half = `${path}.${process.pid}`;
-  try {
-    fs.writeFileSync(half, content, { flush: true });
-    fs.renameSync(half, path);
-  } catch (error) {
-    fs.rmSync(half, { force: true });
-    throw error;
-  }
+  // Most starts write nothing, so the library is loaded on demand.
+  require("write-file-atomic").sync(path, content);
 }
 
 module.exports = { runCached, writeWhole };

@@ -7,18 +7,10 @@
  * of getters.
  */
 import { createHash } from "node:crypto";
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
+import writeFileAtomic from "write-file-atomic";
 import { DataError } from "../../core/errors.ts";
 import { cachePath, codePath } from "../../files/package-paths.ts";
 import { loadEsbuild } from "./esbuild.ts";
@@ -180,23 +172,13 @@ export function keepBundle(
   const file = `${nameOf(contents)}.${ending}`;
   mkdirSync(folder, { recursive: true });
   prune(folder);
-  writeAtomically(join(folder, file), contents);
+  writeFileAtomic.sync(join(folder, file), Buffer.from(contents));
   if (inputs.every((input) => statSync(input).mtimeMs < begun - JUST_CHANGED)) {
     const hashes = Object.fromEntries(inputs.map((input) => [input, hashOf(readFileSync(input))]));
     const manifest: Manifest = { file, inputs: hashes };
-    writeAtomically(manifestPath(source, folder), Buffer.from(`${JSON.stringify(manifest, null, 1)}\n`));
+    writeFileAtomic.sync(manifestPath(source, folder), Buffer.from(`${JSON.stringify(manifest, null, 1)}\n`));
   }
   return join(folder, file);
-}
-
-/**
- * Writes a file atomically by renaming a temporary file, because other processes may read or write the same
- * path concurrently.
- */
-function writeAtomically(path: string, content: Uint8Array): void {
-  const tempPath = `${path}.${process.pid}`;
-  writeFileSync(tempPath, content);
-  renameSync(tempPath, path);
 }
 
 /** Deletes cached files older than a day. A study that is still running has already loaded its bundle. */

@@ -10,7 +10,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { DataError, show } from "../../core/errors.ts";
 import { FILE_FORMATS, readFormat } from "../../core/file-format.ts";
-import { writeAtomic } from "../../files/atomic-file.ts";
+import { saveFile } from "../../files/output-folder.ts";
 import type { RunOptions } from "../../measure/planning/options.ts";
 import { redefining } from "../../protocols/registry.ts";
 import { reasonOf } from "../../runs/file-error.ts";
@@ -49,6 +49,12 @@ export interface StudyInParts extends Pick<StudyFile, "study"> {
 const MAX_DEFAULT_PARTS = 100;
 
 export const inParts = (folder: string, name: string): string => join(folder, "parts", name);
+
+/** Writes a working file of a study in parts, and returns its path. All commands that serve the study are one source. */
+export function savePartsFile(folder: string, name: string, text: string): string {
+  saveFile(inParts(folder, name), text, undefined, { source: { path: folder } });
+  return inParts(folder, name);
+}
 
 /**
  * Returns the path of a part's journal. The special part `"rest"` holds the missing runs that are simulated
@@ -136,7 +142,7 @@ export async function initParts(folder: string, file: string, wanted: PartsReque
   const loaded = await loadCopy(file, async (path) => {
     if (path === copy) return copy;
     const text = await copyOfStudy(path);
-    if (found === undefined) await writeAtomic(copy, text);
+    if (found === undefined) savePartsFile(folder, "study.mjs", text);
     else if (text !== readFileSync(copy, "utf8"))
       rejectMismatch(folder, `a different study, or an earlier version of ${found.file}`);
     return copy;
@@ -151,7 +157,7 @@ export async function initParts(folder: string, file: string, wanted: PartsReque
       );
   }
   if (found !== undefined) {
-    await writeManifest(folder, found);
+    writeManifest(folder, found);
     return prepared(loaded, found);
   }
   const asked: PartsManifest = {
@@ -161,15 +167,15 @@ export async function initParts(folder: string, file: string, wanted: PartsReque
     parts: parts ?? Math.min(MAX_DEFAULT_PARTS, loaded.study.points().length),
     protolab: protolabVersion(),
   };
-  await writeManifest(folder, asked);
+  writeManifest(folder, asked);
   return prepared(loaded, asked);
 }
 
 /** Writes the manifest, unless the folder already has one with the same number of parts. */
-async function writeManifest(folder: string, asked: PartsManifest): Promise<void> {
+function writeManifest(folder: string, asked: PartsManifest): void {
   if (readManifest(folder)?.parts === asked.parts) return;
   const text = JSON.stringify({ format: FILE_FORMATS.parts, ...asked }, null, 2);
-  await writeAtomic(inParts(folder, "asked.json"), `${text}\n`);
+  savePartsFile(folder, "asked.json", `${text}\n`);
 }
 
 /**

@@ -2,7 +2,6 @@
 
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { writeAtomic } from "../../files/atomic-file.ts";
 import {
   type ArrayJob,
   ArraySizeError,
@@ -12,7 +11,7 @@ import {
   stateOfArray,
   submitArray,
 } from "../../runs/slurm.ts";
-import { inParts, journalOf } from "./parts-folder.ts";
+import { inParts, journalOf, savePartsFile } from "./parts-folder.ts";
 
 /** A job array whose task `i` simulates part `offset + i`. */
 export interface PartsJob extends ArrayJob {
@@ -96,9 +95,10 @@ export function recordedJobs(folder: string): PartsJob[] {
     });
 }
 
-const recordJobs = (folder: string, jobs: readonly PartsJob[]): Promise<void> =>
-  writeAtomic(
-    inParts(folder, JOBS_FILE),
+const recordJobs = (folder: string, jobs: readonly PartsJob[]): string =>
+  savePartsFile(
+    folder,
+    JOBS_FILE,
     jobs
       .map(({ id, cluster, offset }) => {
         const job = cluster === undefined ? id : `${id};${cluster}`;
@@ -181,7 +181,7 @@ async function submitBlocks(submission: Submission, size: number): Promise<Parts
       );
       break;
     }
-    await recordJobs(folder, jobs);
+    recordJobs(folder, jobs);
   }
   return jobs;
 }
@@ -204,8 +204,8 @@ async function submitBlock(
   after: readonly PartsJob[],
 ): Promise<PartsJob> {
   const { folder, name, atOnce, words } = submission;
-  const script = inParts(folder, offset === 0 ? "slurm.sh" : `slurm-${offset}.sh`);
-  await writeAtomic(script, scriptOf(submission, offset));
+  const scriptName = offset === 0 ? "slurm.sh" : `slurm-${offset}.sh`;
+  const script = savePartsFile(folder, scriptName, scriptOf(submission, offset));
   const logFolder = resolve(inParts(folder, "")).replaceAll("%", "%%");
   // For example, task 7 of the array with offset 3000 writes 3007.log.
   const log = offset === 0 ? "%a" : `${offset / size}%${Math.log10(size)}a`;

@@ -1,9 +1,9 @@
 /** Decides what becomes of the files that earlier exports left in a folder. */
-import { readdirSync, rmdirSync, rmSync } from "node:fs";
+import { readdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { isTaken } from "../../files/copy.ts";
-import { FIGURES, type OutputFolder } from "../../files/output-folder.ts";
-import { type Author, attempt, checksumOf, readWritten } from "../../files/written-files.ts";
+import { type Author, FIGURES, type OutputFolder } from "../../files/output-folder.ts";
+import { attempt, checksumOf, readWritten } from "../../files/written-files.ts";
 
 /** The file that records, among other things, whether a folder's result is complete. */
 export const PROVENANCE = "provenance.json";
@@ -85,7 +85,7 @@ export class EarlierFiles {
         const isEarlier = isTaken(file) && !written.includes(name) && record.result !== undefined;
         const isReplaced =
           isEarlier && replaces && record.fullExport === fullExport && EXPORTED_PATH.test(name);
-        if (isReplaced && record.checksum === checksumOf(file)) attempt(() => rmSync(file));
+        if (isReplaced) attempt(() => this.#folder.remove(name, record));
         if (!isTaken(file)) records.delete(name);
         if (isEarlier && !isTaken(file)) removed.push(name);
         else if (isEarlier && record.result !== result) stale.push(name);

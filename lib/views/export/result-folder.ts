@@ -5,13 +5,14 @@
  * already holds a complete result, the new files wait in a hidden subfolder until all of them are ready. If they
  * are incomplete, they go to the subfolder `unfinished`, so that the complete result stays.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { DataError, messageOf } from "../../core/errors.ts";
 import { listed } from "../../core/words.ts";
-import { writeAtomic } from "../../files/atomic-file.ts";
-import { OutputFolder, type StagedFile } from "../../files/output-folder.ts";
-import { type Author, asOutput, attempt } from "../../files/written-files.ts";
+import { type Author, OutputFolder, type StagedFile } from "../../files/output-folder.ts";
+import { createStaging, removeStaging } from "../../files/staging.ts";
+import { writeStaged } from "../../files/temporary-file.ts";
+import { asOutput, attempt } from "../../files/written-files.ts";
 import { reasonOf } from "../../runs/file-error.ts";
 import { EarlierFiles, type Leftovers, PROVENANCE, UNFINISHED } from "./earlier-files.ts";
 
@@ -80,9 +81,8 @@ export class ResultFolder {
       return;
     }
     try {
-      mkdirSync(this.#folder.path, { recursive: true });
-      this.#staging ??= mkdtempSync(join(this.#folder.path, ".protolab-new-"));
-      await writeAtomic(join(this.#staging, name), content);
+      this.#staging ??= createStaging(this.#folder.path);
+      await writeStaged(join(this.#staging, name), content);
     } catch (error) {
       this.#notWritten(name, error);
       return;
@@ -121,7 +121,7 @@ export class ResultFolder {
         for (const file of this.#staged.filter(({ name }) => !this.#written.includes(name)))
           this.#putAlone({ name: `${UNFINISHED}/${file.name}`, path: file.path });
     } finally {
-      if (this.#staging !== undefined) rmSync(this.#staging, { recursive: true, force: true });
+      if (this.#staging !== undefined) removeStaging(this.#staging);
     }
     const isWhole = !keeps && stopped === undefined && this.#missing.size === 0;
     const changes = this.#settle(isWhole && this.#author.fullExport !== undefined, keeps, warn);

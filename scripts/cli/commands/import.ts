@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { show, UsageError, unknownName } from "../../../lib/core/errors.ts";
 import { hasExtension } from "../../../lib/core/words.ts";
-import { writeAtomic } from "../../../lib/files/atomic-file.ts";
+import { saveDocument } from "../../../lib/files/output-folder.ts";
 import { importTraces } from "../../../lib/scenario/import-traces.ts";
 import { readSeed } from "../../../lib/scenario/settings/run-settings.ts";
 import { quoted } from "../../../lib/scenario/source.ts";
@@ -48,7 +48,7 @@ export async function importFiles(
   if (facts === undefined) {
     const template = out?.replace(/\.json$/i, ".facts.json") ?? "facts.json";
     const isNew = !existsSync(template);
-    if (isNew) await writeAtomic(template, `${JSON.stringify(result.facts, null, 2)}\n`);
+    if (isNew) saveDocument(template, `${JSON.stringify(result.facts, null, 2)}\n`, null);
     files.push(...(isNew ? [template] : []));
     const state = isNew
       ? `Wrote the template ${template}.`

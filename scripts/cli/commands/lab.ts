@@ -1,10 +1,11 @@
 /** `protolab lab`: serves the browser workbench until Ctrl-C. */
 
 import { spawn } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { DomainError, UsageError, unknownName } from "../../../lib/core/errors.ts";
 import { quoted } from "../../../lib/core/shell-word.ts";
+import { isFolder } from "../../../lib/files/is-file.ts";
 import { queryOf, STORIES } from "../../../lib/lab/explore/stories.ts";
 import { startLab } from "../../../lib/lab/server/server.ts";
 import { pagesOnDemand } from "../../../lib/lab/site/pages-on-demand.ts";
@@ -24,8 +25,7 @@ export interface LabFlags {
 const SOURCE_FILE = /\.[cm]?[jt]s$/;
 
 /** Whether an argument names a source file instead of a folder or a notebook. */
-const isSourceFile = (given: string): boolean =>
-  SOURCE_FILE.test(given) && !statSync(given, { throwIfNoEntry: false })?.isDirectory();
+const isSourceFile = (given: string): boolean => SOURCE_FILE.test(given) && !isFolder(given);
 
 /**
  * Returns a line for each file in the folder that defines a protocol or a simulation. The files are not loaded,

@@ -4,7 +4,12 @@ import { basename, extname, isAbsolute, join, relative, resolve } from "node:pat
 import { DomainError, UsageError } from "../../../lib/core/errors.ts";
 import { checkNumber } from "../../../lib/core/settings/parameters.ts";
 import { parseQuantity } from "../../../lib/core/units.ts";
-import { removeIfUnedited, saveFile } from "../../../lib/files/output-folder.ts";
+import {
+  checksumBeforeReading,
+  removeIfUnedited,
+  saveDocument,
+  saveFile,
+} from "../../../lib/files/output-folder.ts";
 import { packagePath } from "../../../lib/files/package-paths.ts";
 import { projectFile } from "../../../lib/input/project-file.ts";
 import { HINT } from "../../../lib/notebook/kernel/cell-failure.ts";
@@ -16,7 +21,12 @@ import {
   readParameters,
   runName,
 } from "../../../lib/notebook/notebook-batch.ts";
-import { type Notebook, readNotebook, writeNotebook } from "../../../lib/notebook/notebook-file.ts";
+import {
+  type Notebook,
+  notebookSource,
+  notebookText,
+  readNotebook,
+} from "../../../lib/notebook/notebook-file.ts";
 import {
   declaredParameters,
   FOLDER_PARAMETER,
@@ -172,11 +182,15 @@ async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promis
   const progress = progressOf(terminal, flags.quiet ?? false);
   const startTime = Date.now();
   try {
+    const read = checksumBeforeReading(file);
     const source = readNotebook(file);
     const run = await execute(terminal, file, source, flags, progress);
     // A failed run is saved under a separate name, so that it never overwrites the notebook or a successful
     // run's files.
-    if (flags.inPlace && run.ok) writeNotebook(file, withoutInjected(run.notebook));
+    if (flags.inPlace && run.ok)
+      saveDocument(file, notebookText(withoutInjected(run.notebook)), read, (line) =>
+        terminal.err(`${line}\n`),
+      );
     const files = [
       ...(flags.out === undefined ? [] : [run.ok ? flags.out : failedFile(flags.out)]),
       ...(flags.inPlace && run.ok ? [file] : []),
@@ -303,8 +317,7 @@ function writeReport(
     }),
   });
   const whole = join(folder, `${nameOf(file)}.html`);
-  // Two notebooks of one name must not replace each other's report without a copy.
-  saveFile(run.ok ? whole : failedFile(whole), page, undefined, { result: relative(folder, file) });
+  saveFile(run.ok ? whole : failedFile(whole), page, undefined, { source: notebookSource(file, source) });
   if (run.ok) removeIfUnedited(failedFile(whole));
   // Allow 2 s of slack, because file system timestamps can be coarse.
   return filesSince(folder, startTime - 2000);

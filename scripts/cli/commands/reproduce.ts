@@ -16,8 +16,7 @@ import {
   withTablesReplaced,
 } from "../../../lib/evidence/published/reproduced-table.ts";
 import { classify, GROUPS, tally } from "../../../lib/evidence/published/tally.ts";
-import { writeAtomic } from "../../../lib/files/atomic-file.ts";
-import { saveFile } from "../../../lib/files/output-folder.ts";
+import { checksumBeforeReading, saveDocument, saveFile } from "../../../lib/files/output-folder.ts";
 import { publishedTable } from "../../../lib/input/published-table.ts";
 import { fileLines } from "./file-list.ts";
 import { checkOutputFile } from "./output-paths.ts";
@@ -73,7 +72,7 @@ export async function reproduce(
     progress.end();
     // Save and print the finished tables even after Ctrl-C.
     if (out !== undefined && all.length > 0) saveFile(out, reproducedTable(all));
-    if (update !== undefined && all.length > 0) await updateFile(update, all);
+    if (update !== undefined && all.length > 0) updateFile(update, all);
     if (flags.json) terminal.out(`${JSON.stringify(all, null, 2)}\n`);
   }
   if (flags.json) return 0;
@@ -84,9 +83,14 @@ export async function reproduce(
 }
 
 /** Replaces the cases of some tables in a file. Keeps its line endings, so that a diff shows only those cases. */
-async function updateFile(path: string, fresh: readonly ReproducedCase[]): Promise<void> {
+function updateFile(path: string, fresh: readonly ReproducedCase[]): void {
+  const read = checksumBeforeReading(path);
   const text = reproducedTable(withTablesReplaced(readReproducedTable(path), fresh));
-  await writeAtomic(path, readFileSync(path, "utf8").includes("\r\n") ? text : text.replaceAll("\r\n", "\n"));
+  saveDocument(
+    path,
+    readFileSync(path, "utf8").includes("\r\n") ? text : text.replaceAll("\r\n", "\n"),
+    read,
+  );
 }
 
 function list(terminal: Terminal, chosen: readonly Reproduction[], json: boolean): number {

@@ -1,14 +1,13 @@
 /** Turns `sweep raft,epaxos --over nodes=3,5` into a study, or into a file that exports it. */
 
-import { dirname, relative, resolve } from "node:path";
+import { relative, resolve } from "node:path";
 import { UsageError } from "../../../lib/core/errors.ts";
 import { readParameter } from "../../../lib/core/settings/parameters.ts";
 import { readSettings } from "../../../lib/core/settings/setting-texts.ts";
 import { quoted } from "../../../lib/core/shell-word.ts";
-import { writeAtomic } from "../../../lib/files/atomic-file.ts";
 import { readDesigns, systemsOf } from "../../../lib/scenario/designs.ts";
 import { readAxes, type StatedModel, type SweepPlan, studyFileOf } from "../../../lib/scenario/sweep-plan.ts";
-import { inParts } from "../../../lib/study/backends/parts-folder.ts";
+import { inParts, savePartsFile } from "../../../lib/study/backends/parts-folder.ts";
 import { modelArgument, splitModel } from "./model-argument.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 
@@ -93,8 +92,5 @@ export function scriptIn(folder: string, plan: SweepPlan, run: object = {}): str
  * Writes the sweep to a study file in the output folder, so that all parts can load it. Returns the file's
  * path.
  */
-export async function fileForParts(folder: string, plan: SweepPlan): Promise<string> {
-  const file = inParts(folder, "sweep.ts");
-  await writeAtomic(file, scriptIn(dirname(file), plan));
-  return file;
-}
+export const fileForParts = (folder: string, plan: SweepPlan): string =>
+  savePartsFile(folder, "sweep.ts", scriptIn(inParts(folder, ""), plan));

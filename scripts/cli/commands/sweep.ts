@@ -105,8 +105,7 @@ export async function sweep(terminal: Terminal, target: string, flags: SweepFlag
   const given = seed === undefined ? flags : { ...flags, seed };
   const { out, on, part } = flags;
   checkOutputFolder(out);
-  const file =
-    out !== undefined && (on === SLURM || part !== undefined) ? await fileForParts(out, plan) : "sweep";
+  const file = out !== undefined && (on === SLURM || part !== undefined) ? fileForParts(out, plan) : "sweep";
   return sweepStudy(terminal, file, given, async () => ({ study: studyOf(plan), run: {} }));
 }
 

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
-import { type CodeCell, joined, readNotebook, writeNotebook } from "../../../lib/notebook/notebook-file.ts";
+import { writeNotebook } from "../../../lib/notebook/notebook-file.fixture.ts";
+import { type CodeCell, joined, readNotebook } from "../../../lib/notebook/notebook-file.ts";
 import { isOutOfDate } from "../../../lib/notebook/out-of-date.ts";
 import type { LabInBrowser } from "./lab.fixture.ts";
 

@@ -16,7 +16,7 @@ import { findBrowser } from "../../../lib/charts/export/browser.ts";
 import { queryOf, STORIES, subjectOf } from "../../../lib/lab/explore/stories.ts";
 import { readState } from "../../../lib/lab/explore/table.ts";
 import { writeSite } from "../../../lib/lab/site/site.ts";
-import { writeNotebook } from "../../../lib/notebook/notebook-file.ts";
+import { writeNotebook } from "../../../lib/notebook/notebook-file.fixture.ts";
 import { madePages, pagesWith } from "../../cli/commands/site.ts";
 
 const found = findBrowser();

@@ -401,6 +401,60 @@ while (!has("${name}.go")) await new Promise((go) => setTimeout(go, 20)); k.n = 
     await two.close();
   });
 
+  /** Presses a button that discards work, and returns the sources in the backup that the page names. */
+  async function discarded(page: Page, button: string): Promise<string[]> {
+    await press(page, button);
+    const notice = await page.getByText("The discarded work is now").textContent();
+    await press(page, "Close");
+    return inFile(pathOf(/now (.*)\.$/.exec(notice ?? "")?.[1] ?? "")).map(([source]) => source);
+  }
+
+  test("discarded work goes to the backups, with what was typed last", async () => {
+    const page = await newEditor(lab, "discards.ipynb", { a: "1" });
+    page.on("dialog", (dialog) => void dialog.accept());
+    await write(page, 0, "2");
+    await page.reload();
+    await page.getByText("Restored your unsaved changes").waitFor();
+    await cellAt(page, 0).press("b");
+    await page.keyboard.insertText("3");
+    assert.deepEqual(await discarded(page, "Discard changes and reload"), ["2", "3"]);
+    assert.deepEqual(await onPage(page), [["1", "", false]]);
+
+    // This edit reaches only the browser's draft.
+    await loseRecoveryRequests(page);
+    await write(page, 0, "4");
+    await page.goto(page.url());
+    assert.deepEqual(await discarded(page, "Discard"), ["4"]);
+    assert.equal(await isOffering(page), false);
+    await page.close();
+  });
+
+  for (const choice of ["Restore", "Discard"])
+    test(`the outputs of a closed tab's edit are never offered below the saved code, after ${choice}`, async () => {
+      const name = `${choice}.ipynb`;
+      const waits = `import { existsSync as has } from "node:fs"; while (!has("${choice}")); a * 2`;
+      const one = await newEditor(lab, name, { a: "const a = 10", b: waits });
+      await write(one, 0, "const a = 100");
+      await press(one, "Run all");
+      await one.waitForSelector(".cell:first-child:not(.running) ~ .cell.running");
+      await close(one);
+      const two = await openEditor(lab, name);
+      await two.waitForSelector(".cell.running");
+      if (choice === "Discard") await discarded(two, choice);
+      writeFileSync(pathOf(choice), "");
+      await two.waitForSelector('.cell:not(.running) .outputs:has-text("200")');
+      if (choice === "Restore") {
+        await restore(two);
+        await save(two);
+        assert.deepEqual(inFile(pathOf(name))[0][0], "const a = 100");
+      }
+      await close(two);
+      const three = await openEditor(lab, name);
+      assert.equal(await isOffering(three), false);
+      assert.deepEqual(copiesOf(name), []);
+      await three.close();
+    });
+
   test("a cell with CRLF line ends splits at the cursor", async () => {
     const page = await newEditor(lab, "crlf.ipynb", { a: "1;\r\n2;\r\n3;\r\n45" });
     await cellAt(page, 0).locator(".cm-content").focus();

@@ -39,6 +39,20 @@ const NO_FILE: OpenedNotebook = {
   at: 0,
 };
 
+const seenBy = ({ opened, draft }: Work): string => (draft === undefined ? opened.seen : (draft.seen ?? ""));
+
+/** Returns the cells of some work, with the draft's text. */
+function cellsOf({ opened, draft }: Work): readonly CellView[] {
+  if (draft === undefined) return opened.cells;
+  const read = new Map(opened.cells.map((cell) => [cell.id, cell]));
+  return draft.cells.map((cell): CellView => {
+    const before = read.get(cell.id);
+    // Text that has changed since it was rendered opens in its editor.
+    const html = cell.type === "code" || cell.source === before?.source ? before?.html : undefined;
+    return { tags: [], ...before, ...cell, html: html ?? "" };
+  });
+}
+
 export class NotebookDocument {
   readonly #id = new PageId();
   readonly status: HTMLElement = element("span", { role: "status", class: "state" });
@@ -50,8 +64,11 @@ export class NotebookDocument {
   readonly #view: DocumentView;
   #seen = "";
   #head = "";
-  /** The number of changes so far, and how many of them the file and the recovery copy have. */
-  readonly #changes = { made: 0, saved: 0, kept: 0 };
+  /**
+   * The number of changes so far, and how many of them the file and the recovery copy have. `own` is that number after
+   * this page's last edit or output.
+   */
+  readonly #changes = { made: 0, saved: 0, kept: 0, own: 0 };
   #timer: number | undefined;
   /** Requests run one at a time, so that an older state never replaces a newer one. */
   #lastRequest: Promise<unknown> = Promise.resolve();
@@ -75,8 +92,10 @@ export class NotebookDocument {
     return this.#changes.made > this.#changes.saved;
   }
 
+  /** Whether the recovery copy is behind. The outputs of other pages are in their copies, beneath the code that made them. */
   get #isUnkept(): boolean {
-    return this.#isUnsaved && this.#changes.made > this.#changes.kept;
+    const { made, saved, kept, own } = this.#changes;
+    return own > saved && made > kept;
   }
 
   #inTurn<Result>(request: () => Promise<Result>): Promise<Result> {
@@ -127,17 +146,11 @@ export class NotebookDocument {
     return { opened, draft };
   }
 
-  #show({ opened, draft }: Work): void {
-    const read = new Map(opened.cells.map((cell) => [cell.id, cell]));
-    const drafted = draft?.cells.map((cell): CellView => {
-      const before = read.get(cell.id);
-      // Text that has changed since it was rendered opens in its editor.
-      const html = cell.type === "code" || cell.source === before?.source ? before?.html : undefined;
-      return { tags: [], ...before, ...cell, html: html ?? "" };
-    });
-    this.#seen = draft === undefined ? opened.seen : (draft.seen ?? "");
+  #show(work: Work): void {
+    const { opened, draft } = work;
+    this.#seen = seenBy(work);
     this.#head = opened.head;
-    this.#view.fill(opened, drafted ?? opened.cells);
+    this.#view.fill(opened, cellsOf(work));
     this.#changes.saved = this.#changes.made;
     this.status.textContent = "";
     if (opened.isCopy || draft !== undefined) this.changed();
@@ -176,7 +189,7 @@ export class NotebookDocument {
     this.#offer.show(
       `This notebook has ${this.#isUnsaved ? "other " : ""}unsaved work${copy.time === 0 ? "" : ` from ${time}`}.`,
       choice("Restore", (page) => this.#restore(page)),
-      choice("Discard", (page) => this.#drop(page)),
+      choice("Discard", (page) => this.#discardOther(page)),
     );
   }
 
@@ -193,32 +206,53 @@ export class NotebookDocument {
   }
 
   async #discard(): Promise<void> {
-    // An id that no page has selects the file.
-    this.#show(await this.#read(crypto.randomUUID()));
-    await this.#drop(this.page);
+    // A new id has no copy, so it selects the file. Cells that are still running belong to the old one.
+    const next = crypto.randomUUID();
+    const file = await this.#read(next);
+    await this.#backUp(this.page, this.#body(this.#seen));
+    await this.#id.take(next);
+    this.#show(file);
   }
 
-  async #drop(page: string): Promise<void> {
+  async #discardOther(page: string): Promise<void> {
+    const work = await this.#read(page);
+    await this.#backUp(page, { seen: seenBy(work), head: work.opened.head, cells: cellsOf(work) });
+  }
+
+  /** Moves a page's work from its draft and its recovery copy to the backups. */
+  async #backUp(page: string, body: object): Promise<void> {
+    const url = this.#url("/api/recovery", page);
+    await fetchJson("PUT", url, body);
+    const { backup } = await fetchJson<{ backup?: string }>("DELETE", url);
     storeDraft(page, undefined);
-    await fetchJson("DELETE", this.#url("/api/recovery", page));
+    if (backup !== undefined) this.#notice.show(`The discarded work is now ${backup}.`);
   }
 
   /** Records an edit, or an output of a run that this page started. */
   changed(): void {
+    this.#count();
+    this.#changes.own = this.#changes.made;
+  }
+
+  #count(): void {
     this.#changes.made++;
     this.status.textContent = "Not saved";
     this.#timer ??= window.setTimeout(() => void this.keep(), KEEP_DELAY_MS);
   }
 
-  /** Records an output of another tab's run, which is that tab's unsaved work. */
-  changedElsewhere(): void {
-    if (this.#isUnsaved) this.changed();
+  /**
+   * Records an output of another tab's run, which is that tab's unsaved work.
+   *
+   * @param isOrphaned whether that tab has closed
+   */
+  changedElsewhere(isOrphaned: boolean): void {
+    if (this.#isUnsaved || isOrphaned) this.#count();
     else this.status.textContent = "";
   }
 
   /** Updates the recovery copy after a run, whose end also changes which cells are out of date. */
   keepRun(): Promise<void> {
-    if (this.#isUnsaved) this.changed();
+    if (this.#isUnsaved) this.#count();
     return this.keep();
   }
 
