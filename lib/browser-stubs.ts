@@ -2,7 +2,7 @@
  * Browser replacements for the modules that need Node. `lab/site/page-bundler.ts` lists them.
  *
  * Studies, models, and charts work unchanged in a browser. Functions that need a file system, threads, or a
- * compiler throw a UsageError.
+ * compiler throw an error.
  */
 
 import { svgImage } from "./charts/export/html.ts";
@@ -10,6 +10,7 @@ import type * as plotlyFiles from "./charts/export/plotly-file.ts";
 import type * as saving from "./charts/export/save-figure.ts";
 import type * as spaceTimePages from "./charts/space-time/html.ts";
 import { UsageError } from "./core/errors.ts";
+import { needsNode } from "./core/needs-node.ts";
 import type * as textTables from "./input/tables/headed-table.ts";
 import type * as modelFiles from "./measure/comparison/model-file.ts";
 import type * as protocolFormulas from "./measure/comparison/protocol-formulas.ts";
@@ -27,9 +28,6 @@ import type * as exporting from "./views/export/result-export.ts";
 import type * as rowExporting from "./views/export/row-export.ts";
 import type * as tableSaving from "./views/export/save-table.ts";
 
-const needsNode = (what: string) => (): never => {
-  throw new UsageError(`${what}: not available in a browser; run it in Node`);
-};
 const needsDisk = (what: string) => async (): Promise<never> => needsNode(what)();
 
 /** Runs the work on the calling thread, which should be a web worker so that the page stays responsive. */

@@ -14,6 +14,9 @@ mkdirSync(join(root, "paper"));
 const FILES = {
   "package.json": "{}",
   "where.ts": 'export const where = "root";',
+  "large.csv": "1\n".repeat(1e6),
+  "cores.ts": 'import os from "node:os";\nexport const cores = () => os.cpus();',
+  "algebra.ts": 'export { simplify } from "mathjs";',
   "shared.ts": "export const shared = 7;",
   "paper/where.ts": 'export const where = "paper";',
   "paper/wait.ts": 'export { wait } from "./queue.ts";',
@@ -72,8 +75,9 @@ test("a page evaluates formulas without generating code, and has published table
 });
 
 test("a page has every built-in table of round trips", async () => {
-  const source = 'import { scenario } from "protolab";\nscenario("raft", { rttMatrix: "epaxos-ec2-2013" });';
-  assert.ok((await bundle(source)).files.includes("epaxos-ec2-2013"));
+  const source =
+    'import { scenario } from "protolab";\nscenario("raft", { rttMatrix: "epaxos-ec2-2013", nodes: 5 });';
+  assert.doesNotMatch(await outputOf(await bundle(source)), /class="error"/);
 });
 
 test("an import that cannot run in a browser is named", async () => {
@@ -86,6 +90,18 @@ test("an import that cannot run in a browser is named", async () => {
   await assert.rejects(bundle('import { x } from "./none.ts";\nx'), {
     message: "a cell imports ./none.ts, which is missing or does not compile",
   });
+});
+
+test("a call that cannot run in a browser is named", async () => {
+  const reasons = {
+    'import { cores } from "./cores.ts";\ncores()': "cores.ts calls cpus from os",
+    'import { simplify } from "./algebra.ts";\nsimplify("x")': "algebra.ts imports mathjs",
+    'readRows("large.csv")': "it reads large.csv, and a page holds only files below 2 MB",
+    'study(x).compareWith("shared.ts")': "a cell loads shared.ts by its path, instead of importing it",
+    'study(x).run({ journal: "runs.jsonl" })': "a cell uses the option journal",
+  };
+  for (const [source, message] of Object.entries(reasons))
+    await assert.rejects(bundle(`import { readRows, study } from "protolab";\n${source}`), { message });
 });
 
 test("a scenario has its protocol, its testbed's round trips, and its default model", async () => {

@@ -17,7 +17,7 @@ export const libraryFile = (name: string): string => modulePath(`lib/${name}`);
 export const importPath = (name: string): string => JSON.stringify(libraryFile(name));
 
 /** Packages that require Node. `node-in-page.ts` replaces them and Node's own modules. */
-const ONLY_IN_NODE =
+export const ONLY_IN_NODE =
   /^(?:node:.*|esbuild|katex|marked|mathjs|piscina|playwright-core|tslab|tsx|typescript|write-file-atomic|ws|zeromq)(?:\/.*)?$/;
 /** The modules that need files or threads. `browser-stubs.ts` replaces them. */
 const STUBBED = [

@@ -7,16 +7,17 @@
  */
 
 import { existsSync, statSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import { formulaStyle } from "../../charts/export/typeset.ts";
 import { DataError, messageOf, UsageError } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
-import { FileSaver } from "../../files/output-folder.ts";
+import { quoted } from "../../core/shell-word.ts";
 import { readNotebook } from "../../notebook/notebook-file.ts";
 import { provenance } from "../../notebook/report/provenance.ts";
 import { notebookReport, provenanceSection } from "../../notebook/report/report.ts";
 import { atOnce } from "../../runs/yielding.ts";
 import { appBody, codeCells } from "../app/app-page.ts";
+import type { PageNotebook } from "../app/bundle-notebook.ts";
 import { exploreFigure } from "../explore/figure.ts";
 import { curveOf, Explored } from "../explore/study.ts";
 import { readState } from "../explore/table.ts";
@@ -24,6 +25,7 @@ import { manualFiles } from "../manual/manual.ts";
 import type { StoryCard } from "../messages.ts";
 import { summarize } from "../server/notebook-list.ts";
 import type { Pages } from "./pages.ts";
+import { type Leftovers, putSite } from "./site-folder.ts";
 import { systemScripts, systemsOf } from "./system-scripts.ts";
 
 export interface SiteOptions {
@@ -46,15 +48,14 @@ const POLICY = [
 /**
  * Writes the static site.
  *
- * @param folder the output directory, which is created if necessary. Other files in it are kept.
- * @returns the relative paths of the pages, and the notebooks that cannot run in a browser
+ * @param folder the output directory, which is created if necessary. The unedited files of an earlier site leave it.
  * @throws DataError if a notebook cannot be read or `folder` is a file
  * @throws UsageError if two notebooks have the same file name
  */
 export async function writeSite(
   folder: string,
   { notebooks = [], pages }: SiteOptions,
-): Promise<{ readonly files: readonly string[]; readonly fixed: readonly FixedNotebook[] }> {
+): Promise<WrittenSite> {
   if (existsSync(folder) && !statSync(folder).isDirectory())
     throw new DataError(`site: ${folder} must be a folder, got a file`);
   const reports: Report[] = [];
@@ -67,19 +68,26 @@ export async function writeSite(
     "explore.html": explorePage(pages),
     ...Object.fromEntries(reports.map(({ name, page }) => [name, page])),
   };
-  const saver = new FileSaver();
-  for (const [name, content] of Object.entries({ ...files, ...systemScripts(pages) }))
-    saver.write(join(folder, name), content);
-  for (const [name, render] of manualFiles(pages, { home: "index.html", explore: "explore.html" }))
-    saver.write(join(folder, "manual", name), render());
-  saver.report();
-  return { files: Object.keys(files), fixed: reports.flatMap(({ fixed }) => fixed ?? []) };
+  const manual = [...manualFiles(pages, { home: "index.html", explore: "explore.html" })].map(
+    ([name, render]) => [`manual/${name}`, render()] as const,
+  );
+  const leftovers = putSite(
+    folder,
+    new Map([...Object.entries({ ...files, ...systemScripts(pages) }), ...manual]),
+  );
+  return { files: Object.keys(files), notebooks: reports.map(({ published }) => published), ...leftovers };
 }
 
-/** A notebook that is published with static results, and the reason why it cannot run in a browser. */
-export interface FixedNotebook {
+export interface WrittenSite extends Leftovers {
+  /** The relative paths of the pages. */
+  readonly files: readonly string[];
+  readonly notebooks: readonly PublishedNotebook[];
+}
+
+export interface PublishedNotebook extends Omit<PageNotebook, "script"> {
   readonly notebook: string;
-  readonly why: string;
+  /** The reason why it cannot run in a browser, if its page has only the saved results. */
+  readonly whyFixed?: string;
 }
 
 interface Report {
@@ -87,7 +95,7 @@ interface Report {
   readonly title: string;
   readonly answer: string;
   readonly page: string;
-  readonly fixed?: FixedNotebook;
+  readonly published: PublishedNotebook;
 }
 
 /**
@@ -98,7 +106,7 @@ async function reportOf(file: string, pages: Pages): Promise<Report> {
   const notebook = readNotebook(file);
   const name = basename(file, ".ipynb");
   const about = { name: `notebooks/${name}.html`, ...summarize(notebook, basename(file)) };
-  const command = `npx protolab lab ${basename(file)} --app`;
+  const command = `npx protolab lab ${quoted(basename(file))} --app`;
   const from = provenance({ path: file, notebook });
   const cells = codeCells(notebook);
   const parameters = cells.find(({ isParameters }) => isParameters)?.id;
@@ -106,7 +114,7 @@ async function reportOf(file: string, pages: Pages): Promise<Report> {
     // Import the bundler lazily, because it loads all models. A site without notebooks does not need the
     // models.
     const { bundleNotebook } = await import("../app/bundle-notebook.ts");
-    const { script } = await bundleNotebook(cells, parameters, resolve(file));
+    const { script, ...contents } = await bundleNotebook(cells, parameters, resolve(file));
     const body = appBody(notebook, dirname(file), { command, after: provenanceSection(from) });
     const style = `${formulaStyle(body)}${pages["lab.css"]}`;
     const page = htmlDocument(
@@ -114,12 +122,12 @@ async function reportOf(file: string, pages: Pages): Promise<Report> {
       style,
       `${navigationBar("../")}\n${body}\n${scripts(script, pages["app.js"])}`,
     );
-    return { ...about, page };
+    return { ...about, page, published: { notebook: file, ...contents } };
   } catch (error) {
-    const why = messageOf(error);
-    const note = `<p class="old-note">This page shows saved results. To change the parameters, run this in a project that has Protolab installed: <code>${command}</code></p>`;
+    const published = { notebook: file, files: [], doubts: [], whyFixed: messageOf(error) };
+    const note = `<p class="old-note">This page shows saved results. To change the parameters, run this in a project that has Protolab installed: <code>${escapeHtml(command)}</code></p>`;
     const report = notebookReport(notebook, { folder: dirname(file), provenance: from });
-    return { ...about, page: report.replace("<main>", `<main>\n${note}`), fixed: { notebook: file, why } };
+    return { ...about, page: report.replace("<main>", () => `<main>\n${note}`), published };
   }
 }
 
@@ -187,7 +195,7 @@ function indexPage(pages: Pages, reports: readonly Report[]): string {
     .map(({ id, question }) => `<li><a href="explore.html#system=${id}">${escapeHtml(question)}</a></li>`);
   const notebooks = reports.map(
     ({ name, title, answer }) =>
-      `<li><a href="${encodeURI(name)}">${escapeHtml(title)}</a><p>${escapeHtml(answer)}</p></li>`,
+      `<li><a href="${name.split("/").map(encodeURIComponent).join("/")}">${escapeHtml(title)}</a><p>${escapeHtml(answer)}</p></li>`,
   );
   return htmlDocument(
     "Protolab: how fast is this distributed system?",

@@ -5,6 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { unzipSync } from "fflate";
+import { newNotebook } from "../../../lib/lab/explore/explored-notebook.ts";
+import { slow } from "../../../lib/slow.fixture.ts";
 import { archive } from "./archive.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 
@@ -21,7 +23,7 @@ const packed = () => ["protolab-1.tgz", new Uint8Array([1, 2, 3])] as const;
 async function archived(
   file: string,
   results: string[] = [],
-): Promise<{ names: string[]; readme: string; err: string }> {
+): Promise<{ names: string[]; readme: string; out: string; err: string }> {
   const terminal = recordingTerminal();
   const out = join(folder, "a.zip");
   assert.equal(await archive(terminal, file, results, { out }, packed), 0);
@@ -29,18 +31,18 @@ async function archived(
   return {
     names: Object.keys(files),
     readme: Buffer.from(files["README.md"]).toString(),
-    err: terminal.written.err,
+    ...terminal.written,
   };
 }
 
-test("an archive includes a study's transitive imports and the tables that it reads", async () => {
+slow("an archive includes a study's transitive imports and the tables that it reads", async () => {
   const outside = put("outside.csv", "1");
   put("s/load.ts", 'export { rate } from "./deep/rate.ts";');
   put("s/deep/rate.ts", "export const rate = 5;");
   put("s/rtt.csv", "from,to,rtt\n");
   const study = put(
     "s/study.ts",
-    `import { study } from "protolab"; import { rate } from "./load.ts";\nexport default study; const a = ["rtt.csv#ms", "${outside}", rate];`,
+    `import { study } from "protolab"; import { rate } from "./load.ts";\nexport default study(x).sweep({ rtt: ["rtt.csv#ms", "${outside}"], rate });`,
   );
   put("s/report/provenance.json", '{"seed":9}');
   put("s/report/rows.csv", "x");
@@ -66,8 +68,11 @@ test("an archive includes a study's transitive imports and the tables that it re
   assert.ok(err.includes(`skipping ${outside}`));
 });
 
-test("a script's archive runs it with tsx, and includes the files that its paper reads", async () => {
-  const script = put("p/build.mts", 'const paper = "paper.tex";\nawait Promise.resolve(paper);');
+slow("a script's archive runs it with tsx, and includes the files that its paper reads", async () => {
+  const script = put(
+    "p/build.mts",
+    'import { spawnSync } from "node:child_process";\n/*\nexport it */\nspawnSync("pdflatex", ["paper.tex"]);',
+  );
   const lines = [
     "\\documentclass[10pt]{venue}\\usepackage{booktabs, own}",
     "% \\input{draft}",
@@ -84,6 +89,33 @@ test("a script's archive runs it with tsx, and includes the files that its paper
   const rows = '"my results/rows.csv"';
   assert.ok(readme.includes(`cp ${rows} archived-1.csv\nnpx tsx build.mts\ndiff archived-1.csv ${rows}\n`));
 });
+
+slow(
+  "an archive lists its files, and has none that only a comment or an interrupted export left",
+  async () => {
+    for (const name of ["customer.csv", "c/hosts.env", "c/.env", "c/ping.csv", "c/extra.bin"]) put(name, "1");
+    const code = `import { scenario, study } from "protolab";
+    // const rtt = "../customer.csv";
+    // The addresses are in "hosts.env" and ".env".
+    const rtt = "ping.csv";
+    export default study(scenario("raft", { rtt }));`;
+    put("c/r/provenance.json", '{"seed":9}');
+    for (const name of [".protolab-new-a1B2c3", "protolab-backups/1", "figures/protolab-backups/1"])
+      put(`c/r/${name}/rows.csv`, "x");
+    const { names, out } = await archived(put("c/study.ts", code), [
+      join(folder, "c/r"),
+      join(folder, "c/extra.bin"),
+    ]);
+    assert.deepEqual(names.slice(3), ["ping.csv", "study.ts", "extra.bin", "r/provenance.json"]);
+    assert.ok(out.endsWith("\n  ping.csv\n  study.ts\n  extra.bin\n  r/provenance.json\n"), out);
+    const notebook = newNotebook([
+      { cell_type: "markdown", id: "a", metadata: {}, source: 'readRows("hosts.env")' },
+      { cell_type: "code", id: "b", metadata: {}, source: code, execution_count: null, outputs: [] },
+    ]);
+    const ofNotebook = await archived(put("c/n.ipynb", JSON.stringify(notebook)));
+    assert.deepEqual(ofNotebook.names.slice(3), ["n.ipynb", "ping.csv"]);
+  },
+);
 
 test("missing inputs and a bad output name are rejected before packing", async () => {
   const terminal = recordingTerminal();

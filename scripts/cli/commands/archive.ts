@@ -2,12 +2,15 @@
  * `protolab archive FILE [FOLDER…]`: builds a zip file from which others can reproduce the results byte for
  * byte.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, extname, join, relative, resolve, sep } from "node:path";
 import { type Zippable, zipSync } from "fflate";
 import { DataError, UsageError } from "../../../lib/core/errors.ts";
+import { isFile } from "../../../lib/files/is-file.ts";
 import { BACKUPS, saveFile } from "../../../lib/files/output-folder.ts";
+import { STAGING_PREFIX } from "../../../lib/files/staging.ts";
 import { neededBy } from "../../../lib/notebook/archive-files.ts";
+import { projectRoot } from "../../../lib/notebook/project-root.ts";
 import { reasonOf } from "../../../lib/runs/file-error.ts";
 import { quoted } from "../../../lib/scenario/source.ts";
 import { PROVENANCE } from "../../../lib/views/export/earlier-files.ts";
@@ -19,16 +22,18 @@ import type { Terminal } from "./terminal.ts";
 /** Fixed timestamp for all zip entries, so that the same contents always produce the same archive. */
 const MTIME = new Date(1980, 0, 1);
 
-/** Lists the files in a result folder, without the copies of replaced ones. */
+const isLeftOver = (name: string): boolean => name === BACKUPS || name.startsWith(STAGING_PREFIX);
+
+/** Lists the files in a result folder, without the copies of replaced ones and the remains of interrupted exports. */
 function filesIn(folder: string): string[] {
   if (!existsSync(join(folder, PROVENANCE)))
     throw new DataError(
       `${folder}: must be a folder written by sweep or result.export, but it has no ${PROVENANCE}`,
     );
   return readdirSync(folder, { recursive: true, encoding: "utf8" })
-    .filter((name) => !name.startsWith(BACKUPS + sep))
+    .filter((name) => !name.split(sep).some(isLeftOver))
     .map((name) => resolve(folder, name))
-    .filter((path) => statSync(path).isFile())
+    .filter(isFile)
     .sort((a, b) => (a < b ? -1 : 1));
 }
 
@@ -42,15 +47,12 @@ function commonFolder(paths: readonly string[]): string {
 
 const slashed = (path: string): string => path.split(sep).join("/");
 
-/** Returns how a file is run. A script runs its studies itself, whereas `sweep` needs an exported study. */
-function kindOf(file: string): "notebook" | "study" | "script" {
-  if (extname(file) === ".ipynb") return "notebook";
-  return /^\s*export\b|\bexports\s*[.=]/m.test(readFileSync(file, "utf8")) ? "study" : "script";
-}
+/** How a file is run. A script runs its studies itself, whereas `sweep` needs an exported study. */
+type Kind = "notebook" | "study" | "script";
 
 /** Returns the shell commands that run a file again and compare its results with the archived ones. */
 function commandsFor(
-  kind: ReturnType<typeof kindOf>,
+  kind: Kind,
   path: string,
   results: readonly string[],
   seeds: readonly number[],
@@ -102,23 +104,35 @@ export interface ArchiveFlags {
   readonly out?: string;
 }
 
-/** Writes the archive. Tests can replace `packed`, which produces Protolab's tarball. */
+/**
+ * Writes the archive.
+ *
+ * @param others result folders, and further files
+ * @param packed produces Protolab's tarball. Tests replace it.
+ */
 export async function archive(
   terminal: Terminal,
   file: string,
-  results: readonly string[],
+  others: readonly string[],
   flags: ArchiveFlags,
   packed: typeof packProtolab = packProtolab,
 ): Promise<number> {
   const out = flags.out ?? `${basename(file, extname(file))}.zip`;
   if (extname(out) !== ".zip") throw new UsageError(`archive: --out must end with .zip, got ${out}`);
   checkOutputFile(out);
-  const { files, elsewhere, packages } = await neededBy(file);
+  const { files, elsewhere, doubts, hasExports, packages } = await neededBy(file);
   for (const path of elsewhere)
     terminal.err(`archive: skipping ${path}; refer to it by a relative path to include it\n`);
-  const all = [...new Set([...files, ...results.flatMap(filesIn)])];
-  // The study runs in the working directory, or in its own folder if it is outside that directory.
-  const here = resolve(file).startsWith(process.cwd() + sep) ? process.cwd() : dirname(resolve(file));
+  for (const doubt of doubts)
+    terminal.err(`archive: ${doubt}; to include a file, name it after ${quoted(file)}\n`);
+  const results = others.filter((path) => !isFile(path));
+  const named = others.filter(isFile).map((path) => resolve(path));
+  const all = [...new Set([...files, ...named, ...results.flatMap(filesIn)])];
+  const kind = extname(file) === ".ipynb" ? "notebook" : hasExports ? "study" : "script";
+  // A notebook runs in its project's root. A study runs in the working directory, or in its own folder if it is
+  // outside that directory.
+  const folder = resolve(file).startsWith(process.cwd() + sep) ? process.cwd() : dirname(resolve(file));
+  const here = kind === "notebook" ? projectRoot(dirname(resolve(file))) : folder;
   const root = commonFolder([...all, join(here, "study")]);
   const inside = (path: string): string => slashed(relative(root, path));
   const fromHere = (path: string): string => slashed(relative(here, resolve(path)));
@@ -133,7 +147,7 @@ export async function archive(
     type: "module",
     dependencies: { protolab: `file:./${name}`, ...packages },
   };
-  const runs = commandsFor(kindOf(file), fromHere(file), results.map(fromHere), seeds);
+  const runs = commandsFor(kind, fromHere(file), results.map(fromHere), seeds);
   const contents: Zippable = {
     "README.md": Buffer.from(readme(inside(here), file, runs)),
     "package.json": Buffer.from(`${JSON.stringify(project, null, 2)}\n`),
@@ -145,6 +159,7 @@ export async function archive(
   terminal.out(
     `${out}: contains ${all.length} of your files and Protolab itself; its README.md explains how to reproduce the study\n`,
   );
+  for (const path of all) terminal.out(`  ${inside(path)}\n`);
   return 0;
 }
 

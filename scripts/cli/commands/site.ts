@@ -48,9 +48,23 @@ export async function pagesWith(
 export async function site(terminal: Terminal, folder: string, flags: SiteFlags): Promise<number> {
   const { build } = await pagesWith(flags.protocol ?? [], ".");
   const { writeSite } = await import("../../../lib/lab/site/site.ts");
-  const { files, fixed } = await writeSite(folder, { notebooks: flags.notebook, pages: await build() });
-  for (const { notebook, why } of fixed)
-    terminal.err(`protolab: ${notebook} needs Node, so its page has no sliders: ${why}\n`);
+  const { files, notebooks, removed, edited, unknown } = await writeSite(folder, {
+    notebooks: flags.notebook,
+    pages: await build(),
+  });
+  const warn = (line: string): void => terminal.err(`protolab: ${line}\n`);
+  for (const { notebook, files, doubts, whyFixed } of notebooks) {
+    if (whyFixed !== undefined) warn(`${notebook} needs Node, so its page has no sliders: ${whyFixed}`);
+    for (const doubt of doubts) warn(`${doubt}, so its page may lack a file; write the path as a string`);
+    terminal.out(`Published ${notebook}${files.length === 0 ? "" : ", with these files:"}\n`);
+    for (const file of files) terminal.out(`  ${file}\n`);
+  }
+  for (const path of removed) terminal.out(`Removed ${path}, which is no longer part of the site\n`);
+  for (const path of edited)
+    warn(
+      `${path} is no longer part of the site, but stays because you have changed it; delete it to withdraw it`,
+    );
+  for (const path of unknown) warn(`${path} is not part of this site, but stays; delete it to withdraw it`);
   terminal.out(
     `Wrote ${files.length} pages and the manual to ${folder}. Open ${folder}/index.html, or copy the folder to any web host.\n`,
   );

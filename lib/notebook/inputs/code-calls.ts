@@ -1,0 +1,463 @@
+/**
+ * Finds the calls that a user's code makes to Protolab, Node, and other packages, with the strings that it passes.
+ *
+ * The code is parsed and followed, but never run. Both sides of a condition count, unless it is a constant. A function
+ * counts if the code calls it or passes it on.
+ */
+import { dirname } from "node:path";
+import type ts from "typescript";
+import { loadCompiler } from "../../runs/code/compiler.ts";
+import {
+  ANCHOR,
+  BUILT_INS,
+  Closure,
+  Collection,
+  combined,
+  elementsOf,
+  entriesOf,
+  Foreign,
+  leavesOf,
+  type Scope,
+  type Text,
+  textOf,
+  UNKNOWN,
+  union,
+  type Value,
+  type Values,
+} from "./code-values.ts";
+import type { UserModule } from "./imports.ts";
+
+/** A call of a function that is not the user's. */
+export interface Call {
+  /** The package or Node module, without `node:`. It is empty if unknown. */
+  readonly module: string;
+  readonly name: string;
+  readonly args: readonly (readonly Text[])[];
+  /** The module or cell that was running. */
+  readonly during: UserModule;
+  /** The file that has the call. */
+  readonly file: string;
+  /** The call as it is written. */
+  readonly code: string;
+}
+
+/** The most times that the body of one function or loop is followed. */
+const MAX_VISITS = 2000;
+/** Globals whose members are known by the global's name. */
+const NAMESPACES = ["Array", "JSON", "Math", "Object", "Promise", "console", "process"];
+/** The methods of lists whose result has the same elements, or some of them. */
+const SELECTING = ["concat", "filter", "reverse", "slice", "sort", "toReversed", "toSorted", "values"];
+/** The methods of lists that return one element. */
+const PICKING = ["at", "find", "findLast", "pop", "shift"];
+/** The scope's entries for the value of `this`, and for what a function returns. No variable can have these names. */
+const THIS = "this";
+const RETURNED = "return";
+
+const scopeWith = (scope: Scope | undefined, name: string): Scope | undefined =>
+  scope === undefined || scope.names.has(name) ? scope : scopeWith(scope.outer, name);
+const inside = (outer: Scope): Scope => ({ names: new Map(), outer });
+
+function memberOf(values: Values, keys: Values): Values {
+  const one = (value: Value, key: string): Values => {
+    if (value instanceof Foreign) return [new Foreign(value.module, key)];
+    if (typeof value === "string" && ["href", "pathname"].includes(key)) return [value];
+    if (!(value instanceof Collection)) return [new Foreign("", key)];
+    if (key.includes(UNKNOWN)) return value.all();
+    return value.members.get(key) ?? value.members.get(UNKNOWN) ?? [new Foreign("", key)];
+  };
+  return union(...values.flatMap((value) => keys.map((key) => one(value, textOf(key)))));
+}
+
+export class CallFinder {
+  readonly calls: Call[] = [];
+  readonly #ts = loadCompiler();
+  readonly #modules: ReadonlyMap<string, UserModule>;
+  readonly #exports = new Map<string, Collection>();
+  readonly #sources = new Map<ts.SourceFile, UserModule>();
+  readonly #visits = new Map<ts.Node, number>();
+  /** The functions and loops that are being followed. */
+  readonly #open = new Set<ts.Node>();
+  #during: UserModule | undefined;
+
+  /** @param modules the user's modules, by path */
+  constructor(modules: ReadonlyMap<string, UserModule>) {
+    this.#modules = modules;
+  }
+
+  /**
+   * Follows a script, or the cells of a notebook, which share their variables. Protolab receives what they export.
+   *
+   * @returns whether they export anything
+   */
+  follow(parts: readonly UserModule[]): boolean {
+    const scope = { names: new Map() };
+    let hasExports = false;
+    for (const part of parts) {
+      this.#during = part;
+      const exports = this.#run(part, scope);
+      hasExports ||= exports.members.size > 0;
+      const objects = exports.all().filter((value) => typeof value === "object");
+      this.#callOut(new Foreign("protolab"), [objects], part.file, "export");
+    }
+    return hasExports;
+  }
+
+  #run(module: UserModule, scope: Scope): Collection {
+    const exports = new Collection();
+    this.#exports.set(module.file, exports);
+    const source = this.#ts.createSourceFile("code.ts", module.code, this.#ts.ScriptTarget.Latest, true);
+    this.#sources.set(source, module);
+    const commonJs = new Collection();
+    commonJs.add("exports", [exports]);
+    const own = { module: commonJs, exports, __filename: ANCHOR + module.file };
+    for (const [name, value] of Object.entries({ ...own, __dirname: dirname(own.__filename) }))
+      if (!scope.names.has(name)) scope.names.set(name, [value]);
+    this.#block(source.statements, scope);
+    for (const statement of source.statements) this.#export(statement, scope, exports);
+    const assigned = commonJs.all().filter((value) => value !== exports);
+    for (const [name, values] of entriesOf(assigned)) exports.add(name, values);
+    if (assigned.length > 0) exports.add("default", assigned);
+    return exports;
+  }
+
+  #moduleOf(node: ts.Node): UserModule {
+    return this.#sources.get(node.getSourceFile()) as UserModule;
+  }
+
+  #import(specifiers: Values, from: ts.Node): Values {
+    return specifiers.map(textOf).map((specifier) => {
+      const path = this.#moduleOf(from).imports.get(specifier) ?? specifier;
+      const module = this.#modules.get(path);
+      if (module === undefined)
+        return new Foreign(path.replace(/^node:/, "").replace(/^path\/posix$/, "path"));
+      return this.#exports.get(path) ?? this.#run(module, { names: new Map() });
+    });
+  }
+
+  #export(node: ts.Statement, scope: Scope, exports: Collection): void {
+    const is = this.#ts;
+    if (is.isExportAssignment(node)) exports.add("default", this.#value(node.expression, scope));
+    else if (is.isExportDeclaration(node)) {
+      const { moduleSpecifier: specifier, exportClause: clause } = node;
+      const from = specifier && this.#import(this.#value(specifier, scope), node);
+      if (clause === undefined) for (const entry of entriesOf(from ?? [])) exports.add(...entry);
+      else if (is.isNamespaceExport(clause)) exports.add(clause.name.text, from ?? []);
+      else
+        for (const { name, propertyName = name } of clause.elements)
+          exports.add(
+            name.text,
+            from ? memberOf(from, [propertyName.text]) : this.#value(propertyName, scope),
+          );
+    } else {
+      const declared = is.isVariableStatement(node) ? node.declarationList.declarations : [node];
+      for (const one of declared as readonly ts.NamedDeclaration[]) {
+        const flags = is.getCombinedModifierFlags(one);
+        if (!(flags & is.ModifierFlags.Export)) continue;
+        const name = flags & is.ModifierFlags.Default ? "default" : (one.name?.getText() ?? UNKNOWN);
+        exports.add(name, one.name ? this.#value(one.name, scope) : this.#value(one, scope));
+      }
+    }
+  }
+
+  #block(statements: readonly ts.Statement[], scope: Scope): void {
+    const isHoisted = (node: ts.Node): boolean =>
+      this.#ts.isFunctionDeclaration(node) || this.#ts.isImportDeclaration(node);
+    for (const statement of statements.filter(isHoisted)) this.#statement(statement, scope);
+    for (const statement of statements) if (!isHoisted(statement)) this.#statement(statement, scope);
+  }
+
+  #statement(node: ts.Node, scope: Scope): void {
+    const is = this.#ts;
+    if (is.isBlock(node)) this.#block(node.statements, inside(scope));
+    else if (is.isImportDeclaration(node)) {
+      const from = this.#import(this.#value(node.moduleSpecifier, scope), node);
+      const { name, namedBindings: named } = node.importClause ?? {};
+      if (name !== undefined) scope.names.set(name.text, memberOf(from, ["default"]));
+      if (named !== undefined && is.isNamespaceImport(named)) scope.names.set(named.name.text, from);
+      else
+        for (const { name, propertyName = name } of named?.elements ?? [])
+          scope.names.set(name.text, memberOf(from, [propertyName.text]));
+    } else if (is.isVariableDeclaration(node)) {
+      const values = node.initializer ? this.#value(node.initializer, scope) : [];
+      // A slider or a later assignment may flip a flag that is not a constant.
+      const isFixed = is.getCombinedNodeFlags(node) & is.NodeFlags.Const;
+      this.#bind(
+        node.name,
+        isFixed ? values : values.map((v) => (typeof v === "boolean" ? UNKNOWN : v)),
+        scope,
+      );
+    } else if (is.isFunctionDeclaration(node) || is.isClassDeclaration(node) || is.isEnumDeclaration(node))
+      scope.names.set(node.name?.text ?? UNKNOWN, this.#value(node, scope));
+    else if (is.isIfStatement(node))
+      for (const branch of this.#branches(node.expression, node.thenStatement, node.elseStatement, scope))
+        this.#statement(branch, scope);
+    else if (is.isForOfStatement(node) || is.isForInStatement(node)) this.#loop(node, scope);
+    else if (is.isForStatement(node)) {
+      const own = inside(scope);
+      for (const part of [node.initializer, node.incrementor, node.condition, node.statement])
+        if (part !== undefined) this.#statement(part, own);
+    } else if (is.isReturnStatement(node) && node.expression !== undefined)
+      this.#assign(RETURNED, this.#value(node.expression, scope), scope);
+    else if (is.isExpression(node)) this.#value(node, scope);
+    else if (!is.isExportAssignment(node)) node.forEachChild((child) => this.#statement(child, scope));
+  }
+
+  /** Returns the branches that a condition may select. */
+  #branches(condition: ts.Node, yes: ts.Node, no: ts.Node | undefined, scope: Scope): ts.Node[] {
+    const values = this.#value(condition, scope);
+    const isAlways = (flag: boolean): boolean => values.length > 0 && values.every((value) => value === flag);
+    return [isAlways(false) ? undefined : yes, isAlways(true) ? undefined : no].flatMap((one) => one ?? []);
+  }
+
+  #loop(node: ts.ForInOrOfStatement, scope: Scope): void {
+    const list = this.#value(node.expression, scope);
+    const items = this.#ts.isForInStatement(node) ? entriesOf(list).map(([key]) => key) : elementsOf(list);
+    for (const item of items.length > 0 ? items : [UNKNOWN]) {
+      const own = inside(scope);
+      if (this.#ts.isVariableDeclarationList(node.initializer))
+        this.#bind(node.initializer.declarations[0].name, [item], own);
+      this.#visit(node, () => this.#statement(node.statement, own));
+    }
+  }
+
+  /** Follows the body of a function or a loop, unless that would recurse or has happened too often. */
+  #visit(node: ts.Node, follow: () => void): void {
+    const visits = this.#visits.get(node) ?? 0;
+    if (this.#open.has(node) || visits >= MAX_VISITS) return;
+    this.#visits.set(node, visits + 1);
+    this.#open.add(node);
+    follow();
+    this.#open.delete(node);
+  }
+
+  #bind(name: ts.BindingName, values: Values, scope: Scope): void {
+    const is = this.#ts;
+    if (is.isIdentifier(name)) return void scope.names.set(name.text, values);
+    for (const [i, element] of name.elements.entries()) {
+      if (is.isOmittedExpression(element)) continue;
+      const { propertyName = element.name, dotDotDotToken, initializer } = element;
+      const key = is.isArrayBindingPattern(name) ? [i] : this.#key(propertyName, scope);
+      const given = dotDotDotToken ? values : memberOf(values, key);
+      this.#bind(element.name, this.#orDefault(given, initializer, scope), scope);
+    }
+  }
+
+  /** Adds a default to some values, unless they are known. */
+  #orDefault(given: Values, fallback: ts.Node | undefined, scope: Scope): Values {
+    const isKnown = given.length > 0 && !given.some((value) => value instanceof Foreign || value === UNKNOWN);
+    return fallback === undefined || isKnown ? given : union(given, this.#value(fallback, scope));
+  }
+
+  /** @param isCertain whether the assignment always happens, so that it replaces the earlier values */
+  #assign(name: string, values: Values, scope: Scope, isCertain = false): void {
+    const { names } = scopeWith(scope, name) ?? scope;
+    names.set(name, isCertain ? values : union(names.get(name) ?? [], values));
+  }
+
+  #key(node: ts.Node, scope: Scope): Values {
+    if (this.#ts.isComputedPropertyName(node)) return this.#value(node.expression, scope);
+    return [(node as ts.Identifier).text ?? UNKNOWN];
+  }
+
+  /** Returns the object and the keys of a property access. */
+  #access(node: ts.Node, scope: Scope): readonly [owners: Values, keys: Values] | undefined {
+    const is = this.#ts;
+    if (is.isPropertyAccessExpression(node)) return [this.#value(node.expression, scope), [node.name.text]];
+    if (!is.isElementAccessExpression(node)) return undefined;
+    return [this.#value(node.expression, scope), this.#value(node.argumentExpression, scope)];
+  }
+
+  #value(node: ts.Node, scope: Scope): Values {
+    const is = this.#ts;
+    const of = (inner: ts.Node): Values => this.#value(inner, scope);
+    if (is.isStringLiteralLike(node)) return [node.text];
+    if (is.isNumericLiteral(node)) return [Number(node.text)];
+    if (node.kind === is.SyntaxKind.TrueKeyword) return [true];
+    if (node.kind === is.SyntaxKind.FalseKeyword) return [false];
+    if (is.isIdentifier(node) || node.kind === is.SyntaxKind.ThisKeyword) {
+      const name = node.getText();
+      const global = NAMESPACES.includes(name) ? new Foreign(name) : new Foreign("", name);
+      return scopeWith(scope, name)?.names.get(name) ?? [global];
+    }
+    if (is.isTemplateExpression(node)) {
+      const spans = node.templateSpans.flatMap(({ expression, literal }) => [of(expression), [literal.text]]);
+      return combined([[node.head.text], ...spans], (...texts) => texts.join(""));
+    }
+    if (is.isMetaProperty(node)) {
+      const meta = new Collection();
+      const file = ANCHOR + this.#moduleOf(node).file;
+      for (const [key, path] of Object.entries({ url: file, filename: file, dirname: dirname(file) }))
+        meta.add(key, [path]);
+      return [meta];
+    }
+    const access = this.#access(node, scope);
+    if (access !== undefined) return memberOf(...access);
+    if (is.isCallExpression(node) || is.isNewExpression(node)) return this.#call(node, scope);
+    if (is.isBinaryExpression(node)) return this.#binary(node, scope);
+    if (is.isConditionalExpression(node))
+      return union(...this.#branches(node.condition, node.whenTrue, node.whenFalse, scope).map(of));
+    if (is.isPrefixUnaryExpression(node) || is.isPostfixUnaryExpression(node)) {
+      if (node.operator === is.SyntaxKind.ExclamationToken)
+        return of(node.operand).map((value) => (typeof value === "boolean" ? !value : UNKNOWN));
+      if ([is.SyntaxKind.PlusPlusToken, is.SyntaxKind.MinusMinusToken].includes(node.operator))
+        this.#store(node.operand, [UNKNOWN], scope);
+    }
+    if (is.isFunctionLike(node)) return [new Closure(node as ts.FunctionLikeDeclaration, scope)];
+    if (is.isArrayLiteralExpression(node)) {
+      const list = new Collection();
+      for (const values of this.#spread(node.elements, scope)) list.push(values);
+      return [list];
+    }
+    if (is.isObjectLiteralExpression(node)) return [this.#object(node.properties, scope)];
+    if (is.isClassLike(node) || is.isEnumDeclaration(node)) return [this.#object(node.members, scope)];
+    if (
+      is.isParenthesizedExpression(node) ||
+      is.isAwaitExpression(node) ||
+      is.isAsExpression(node) ||
+      is.isSatisfiesExpression(node) ||
+      is.isNonNullExpression(node)
+    )
+      return of(node.expression);
+    node.forEachChild((child) => this.#statement(child, scope));
+    return [UNKNOWN];
+  }
+
+  /** Returns the values of each element or argument. */
+  #spread(nodes: readonly ts.Expression[], scope: Scope): Values[] {
+    return nodes.flatMap((node) =>
+      this.#ts.isSpreadElement(node)
+        ? entriesOf(this.#value(node.expression, scope)).map(([, values]) => values)
+        : [this.#value(node, scope)],
+    );
+  }
+
+  /** A class and its instances are one object. */
+  #object(members: readonly ts.NamedDeclaration[], scope: Scope): Collection {
+    const is = this.#ts;
+    const object = new Collection();
+    const own: Scope = { names: new Map([[THIS, [object]]]), outer: scope };
+    for (const member of members) {
+      if (is.isSpreadAssignment(member)) {
+        for (const entry of entriesOf(this.#value(member.expression, scope))) object.add(...entry);
+        continue;
+      }
+      const { initializer = member.name } = member as ts.PropertyAssignment;
+      const values = is.isFunctionLike(member)
+        ? this.#value(member, own)
+        : this.#value(initializer ?? member, scope);
+      for (const key of member.name ? this.#key(member.name, scope) : ["constructor"])
+        object.members.set(textOf(key), values);
+    }
+    return object;
+  }
+
+  #binary(node: ts.BinaryExpression, scope: Scope): Values {
+    const operator = node.operatorToken.getText();
+    const left = this.#value(node.left, scope);
+    if (operator === "??" || operator === "||")
+      return this.#orDefault(
+        left.map((v) => v || UNKNOWN),
+        node.right,
+        scope,
+      );
+    if (operator === "&&" && left.length > 0 && left.every((value) => value === false)) return left;
+    const right = this.#value(node.right, scope);
+    const isText = [...left, ...right].some((value) => typeof value === "string");
+    let values: Values = [UNKNOWN];
+    if (["=", "??=", "||=", ","].includes(operator)) values = right;
+    else if (operator === "&&") values = union([false], right);
+    else if (["+", "+="].includes(operator) && isText) values = combined([left, right], (a, b) => a + b);
+    const { FirstAssignment, LastAssignment } = this.#ts.SyntaxKind;
+    const { kind } = node.operatorToken;
+    if (kind >= FirstAssignment && kind <= LastAssignment)
+      this.#store(node.left, values, scope, operator === "=" && this.#ts.isSourceFile(node.parent.parent));
+    return values;
+  }
+
+  #store(target: ts.Node, values: Values, scope: Scope, isCertain = false): void {
+    if (this.#ts.isIdentifier(target)) this.#assign(target.text, values, scope, isCertain);
+    const [owners, keys] = this.#access(target, scope) ?? [[], []];
+    for (const owner of owners)
+      if (owner instanceof Collection) for (const key of keys) owner.add(textOf(key), values);
+  }
+
+  #call(node: ts.CallExpression | ts.NewExpression, scope: Scope): Values {
+    const access = this.#access(node.expression, scope);
+    const called = access ? [] : this.#value(node.expression, scope);
+    const args = this.#spread(node.arguments ?? [], scope);
+    if (node.expression.kind === this.#ts.SyntaxKind.ImportKeyword) return this.#import(args[0] ?? [], node);
+    const apply = (value: Value): Values => {
+      if (value instanceof Closure) return this.#apply(value, args);
+      if (value instanceof Collection) {
+        for (const one of value.members.get("constructor") ?? []) apply(one);
+        return [value];
+      }
+      const foreign = value instanceof Foreign ? value : new Foreign("");
+      if (foreign.name === "require") return this.#import(args[0] ?? [], node);
+      const known = BUILT_INS[`${foreign.module}.${foreign.name}`];
+      return known?.(args) ?? this.#callOut(foreign, args, this.#moduleOf(node).file, node.getText());
+    };
+    const [owners, keys] = access ?? [[], []];
+    const methods = owners.flatMap((owner) =>
+      keys
+        .map(textOf)
+        .map((key) => this.#method(owner, key, args) ?? union(...memberOf([owner], [key]).map(apply))),
+    );
+    return union(...methods, ...called.map(apply));
+  }
+
+  /** Returns the result of a built-in method of a list or a string, or undefined for any other method. */
+  #method(owner: Value, name: string, args: readonly Values[]): Values | undefined {
+    if (typeof owner === "string" && name === "toString") return [owner];
+    if (!(owner instanceof Collection) || owner.members.has(name) || !(name in Array.prototype))
+      return undefined;
+    if (name === "push" || name === "unshift") for (const values of args) owner.push(values);
+    const items = name === "concat" ? union(owner.all(), elementsOf(args.flat())) : owner.all();
+    const results = args
+      .flat()
+      .flatMap((callback) =>
+        callback instanceof Closure
+          ? (items.length > 0 ? items : [UNKNOWN]).flatMap((item) =>
+              this.#apply(callback, [[item], [UNKNOWN]]),
+            )
+          : callback instanceof Foreign
+            ? this.#callOut(callback, [items], this.#during?.file ?? "", `${name}(${callback.name})`)
+            : [],
+      );
+    if (name === "map") return [Collection.of(results)];
+    if (name === "flatMap")
+      return [Collection.of(results.flatMap((one) => (one instanceof Collection ? one.all() : one)))];
+    return SELECTING.includes(name) ? [Collection.of(items)] : PICKING.includes(name) ? items : [UNKNOWN];
+  }
+
+  #apply({ node, scope }: Closure, args: readonly Values[]): Values {
+    const own: Scope = { names: new Map([[RETURNED, []]]), outer: scope };
+    this.#visit(node, () => {
+      for (const [i, { name, initializer, dotDotDotToken }] of node.parameters.entries()) {
+        const given = dotDotDotToken ? [Collection.of(args.slice(i).flat())] : (args[i] ?? []);
+        this.#bind(name, this.#orDefault(given, initializer, own), own);
+      }
+      if (node.body === undefined) return;
+      if (this.#ts.isBlock(node.body)) this.#block(node.body.statements, own);
+      else this.#assign(RETURNED, this.#value(node.body, own), own);
+    });
+    const returned = own.names.get(RETURNED) ?? [];
+    return returned.length > 0 ? returned : [UNKNOWN];
+  }
+
+  /** Records a call. The other side may call the functions that it receives, and use their results. */
+  #callOut({ module, name }: Foreign, given: readonly Values[], file: string, code: string): Values {
+    // Only Protolab returns objects whose methods matter.
+    const result = new Foreign(module === "protolab" ? module : "");
+    const textsOf = (values: Values, isReturned = false): Text[] =>
+      [...leavesOf(values)].flatMap((leaf) => {
+        if (!(leaf instanceof Closure)) return [leaf];
+        if (isReturned) return [];
+        const args = leaf.node.parameters.map(() => [result]);
+        return textsOf(this.#apply(leaf, args), true).filter(({ keys }) => keys.length > 0);
+      });
+    const args = given.map((values) => textsOf(values));
+    this.calls.push({ module, name, args, during: this.#during as UserModule, file, code });
+    return [result];
+  }
+}

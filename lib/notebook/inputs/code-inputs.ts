@@ -1,0 +1,185 @@
+/**
+ * Finds the files that a script or a notebook reads, for `archive` and `site`.
+ *
+ * A file counts only if the parsed code passes its path to something that reads it. If a part of the path is computed,
+ * the files that a notebook's cell read in its last run fill the gap. A record alone never counts, because the cell may
+ * have been edited since.
+ */
+import { existsSync, readFileSync } from "node:fs";
+import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { isFile, isFolder } from "../../files/is-file.ts";
+import { packagePath } from "../../files/package-paths.ts";
+import { attempt } from "../../files/written-files.ts";
+import { traceFiles } from "../../input/traces/json-stream.ts";
+import { prepareCell } from "../compiler/cell-source.ts";
+import type { FileUse } from "../out-of-date.ts";
+import { projectRoot } from "../project-root.ts";
+import { type Call, CallFinder } from "./code-calls.ts";
+import { ANCHOR, UNKNOWN } from "./code-values.ts";
+import { Imports, type UserModule } from "./imports.ts";
+import { type ReadPath, readPaths, settingPaths } from "./read-paths.ts";
+
+export interface CodeInputs {
+  readonly imports: Imports;
+  /** The script, or each cell. */
+  readonly parts: readonly UserModule[];
+  readonly calls: readonly Call[];
+  readonly hasExports: boolean;
+  /** The absolute paths of the data files. */
+  readonly files: ReadonlySet<string>;
+  /** The files that the code names by absolute paths, which will not work on other machines. */
+  readonly elsewhere: ReadonlySet<string>;
+  /** A sentence about each file that may be read, but is not among `files`. */
+  readonly doubts: ReadonlySet<string>;
+}
+
+/** A computed setting with such an ending is worth a warning. */
+const DATA_EXTENSION = /\.(?:[ct]sv|txt|jsonl?|ya?ml|log|conf|cfg)$/i;
+
+const isModule = (path: string): boolean => /^\.[cm]?[jt]s$/.test(extname(path));
+
+/** Returns a path, and then its shorter forms without selectors such as `#column`. */
+function withoutSelectors(path: string): string[] {
+  const hash = path.lastIndexOf("#");
+  return hash < 1 ? [path] : [path, ...withoutSelectors(path.slice(0, hash))];
+}
+
+/** Whether a text has the known parts of a pattern, in their order. */
+function fits(pattern: string, text: string): boolean {
+  const parts = pattern.split(UNKNOWN).map((part) => part.replace(/\W/g, "\\$&"));
+  return new RegExp(`^${parts.join(".*")}$`, "s").test(text);
+}
+
+/** Returns the files that a reader takes from a file or a folder. */
+function filesAt(path: string, { module, name }: Call, key: string | undefined): string[] {
+  if (name === "importTraces" && isFolder(path)) return attempt(() => traceFiles(path)) ?? [];
+  const file =
+    isFolder(path) && (name === "loadResult" || key === "calibration") ? join(path, "result.json") : path;
+  if (!isFile(file)) return [];
+  const hasUnits = module === "protolab" && basename(path) === "rows.csv";
+  const beside =
+    name === "loadResult" ? ["columns.json", "provenance.json"] : hasUnits ? ["columns.json"] : [];
+  return [file, ...beside.map((other) => join(dirname(file), other)).filter(isFile)];
+}
+
+class InputFinder implements CodeInputs {
+  readonly imports = new Imports();
+  readonly parts: UserModule[] = [];
+  readonly calls: Call[] = [];
+  hasExports = false;
+  readonly files = new Set<string>();
+  readonly elsewhere = new Set<string>();
+  readonly doubts = new Set<string>();
+  /** The files that each cell read in its last run. */
+  readonly recorded = new Map<UserModule, readonly string[]>();
+  /** The working directory. */
+  #folder: string;
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /** @param isScript whether a path may also start at the script's folder, where it may have been run */
+  async follow(parts: readonly UserModule[], isScript: boolean): Promise<void> {
+    const finder = new CallFinder(this.imports.modules);
+    const hasExports = finder.follow(parts);
+    if (parts === this.parts) this.hasExports = hasExports;
+    for (const call of finder.calls) {
+      this.calls.push(call);
+      const to = call.module === "process" && call.name === "chdir" ? call.args[0]?.[0]?.text : undefined;
+      if (to?.includes(UNKNOWN) === false) this.#folder = resolve(this.#folder, to.replace(ANCHOR, ""));
+      const folders = [this.#folder, ...(isScript ? [dirname(this.parts[0].file)] : [])];
+      for (const read of readPaths(call))
+        for (const path of this.#add(read, call, folders)) {
+          // Protolab loads models, protocols, and studies from the files that a call names.
+          if (call.module !== "protolab" || !isModule(path) || this.imports.modules.has(path)) continue;
+          const module = this.imports.modules.get(await this.imports.add(path, dirname(path)));
+          await this.follow(module === undefined ? [] : [module], isScript);
+        }
+    }
+  }
+
+  /** Adds the files that a path names, and returns them. */
+  #add({ text, isCertain, key }: ReadPath, call: Call, folders: readonly string[]): readonly string[] {
+    const names = withoutSelectors(text.replace(ANCHOR, ""));
+    const paths = names.flatMap((name) => folders.map((folder) => resolve(folder, name)));
+    const recorded = this.recorded.get(call.during) ?? [];
+    const isComputed = names.at(-1)?.includes(UNKNOWN) === true;
+    const isBlank = text.replaceAll(UNKNOWN, "") === "";
+    if (isBlank && !isCertain) return [];
+    const found = isComputed
+      ? recorded.filter((file) => paths.some((path) => fits(path, file)))
+      : filesAt(paths.find((path) => existsSync(path)) ?? "", call, key);
+    if (isComputed && found.length === 0 && (isCertain || DATA_EXTENSION.test(names.at(-1) ?? "")))
+      this.doubts.add(`${basename(call.file)} computes a path in ${brief(call.code)}`);
+    if (isAbsolute(text)) {
+      for (const path of found) this.elsewhere.add(path);
+      return [];
+    }
+    const fresh = found.filter((path) => !this.files.has(path));
+    for (const path of fresh) this.files.add(path);
+    // A testbed names files, and a configuration includes others.
+    for (const path of fresh) {
+      if (key === "testbed")
+        for (const [name, value] of Object.entries(
+          attempt(() => JSON.parse(readFileSync(path, "utf8"))) ?? {},
+        ))
+          for (const read of settingPaths({ text: String(value), keys: [name] }))
+            this.#add(read, call, [...folders, dirname(path)]);
+      if (key === "config")
+        for (const file of recorded) if (file.startsWith(dirname(path) + sep)) this.files.add(file);
+    }
+    return found;
+  }
+}
+
+/** Shortens a call to its last line, and to the width of a message. */
+const brief = (code: string): string =>
+  code
+    .slice(code.lastIndexOf("\n") + 1)
+    .trim()
+    .slice(-80);
+
+/**
+ * Finds the inputs of a script or a study file.
+ *
+ * @param file an absolute path
+ * @throws DataError if a module is missing or does not compile
+ */
+export async function scriptInputs(file: string): Promise<CodeInputs> {
+  const finder = new InputFinder(process.cwd());
+  const module = finder.imports.modules.get(await finder.imports.add(file, dirname(file)));
+  if (module !== undefined) finder.parts.push(module);
+  await finder.follow(finder.parts, true);
+  return finder;
+}
+
+/**
+ * Finds the inputs of a notebook's code cells.
+ *
+ * @param file the absolute path of the notebook
+ * @throws DataError if a module is missing or does not compile
+ */
+export async function cellInputs(
+  cells: readonly (FileUse & { readonly source: string })[],
+  file: string,
+): Promise<CodeInputs> {
+  const root = projectRoot(dirname(file));
+  const finder = new InputFinder(root);
+  for (const { source, files = {} } of cells) {
+    const part = await finder.imports.addCell(prepareCell(source).code, file);
+    const paths = Object.keys(files).map((path) => resolve(root, path));
+    finder.parts.push(part);
+    finder.recorded.set(
+      part,
+      paths.filter((path) => isFile(path) && !isModule(path) && !path.startsWith(packagePath("data/"))),
+    );
+  }
+  await finder.follow(finder.parts, false);
+  for (const path of [...finder.recorded.values()].flat())
+    if (!finder.files.has(path) && !finder.elsewhere.has(path) && !finder.imports.modules.has(path))
+      finder.doubts.add(
+        `${basename(file)} read ${relative(root, path)} in its last run, but its code does not show that`,
+      );
+  return finder;
+}
