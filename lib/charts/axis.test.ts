@@ -143,3 +143,17 @@ test("a narrow panel keeps the roundest labels and has no overlaps", () => {
   assert.deepEqual(textsAt(220), ["1,000", "2,000", "", "10,000"]);
   assert.equal(withoutOverlaps(axis, 145).ticks.length, 4, "grid lines remain");
 });
+
+test("the labels of a narrow axis differ", () => {
+  const labels = (low: number, high: number): string[] =>
+    linearTicks([low, high], 4).map((at, _, all) => tickText(at, all));
+  assert.deepEqual(labels(1_700_000_400, 1_700_000_439).slice(0, 2), ["1,700,000,400", "1,700,000,410"]);
+  assert.deepEqual(labels(0.9999991, 0.9999997).slice(0, 2), ["0.9999992", "0.9999994"]);
+  assert.deepEqual(labels(1.0001e-6, 1.0004e-6).slice(0, 2), ["1.0001×10⁻⁶", "1.0002×10⁻⁶"]);
+  for (const size of [1e-9, 1e-3, 1, 1.7e9, -1.7e12, 1.7e18])
+    for (const width of [1e-3, 1e-6, 1e-9, 1e-13]) {
+      const texts = labels(size, size + Math.abs(size) * width);
+      assert.ok(texts.length > 1 && new Set(texts).size === texts.length, texts.join());
+    }
+  assert.ok(linearTicks([1.7e18, 1.7e18 + 256]).length < 9);
+});

@@ -12,7 +12,7 @@ import { titleSize } from "./narrow.ts";
 import { DEFAULT_WIDTH } from "./page-width.ts";
 import { INK } from "./palette.ts";
 import { escapeText, joinLines, textWidth, wrapEvenly } from "./text.ts";
-import { extent, linearTicks, logTicks, requestedTickCount, tickText } from "./ticks.ts";
+import { areNarrow, extent, linearTicks, logTicks, requestedTickCount, tickText } from "./ticks.ts";
 
 /** Describes an axis. Values are in SI units: seconds, bytes, bits per second, or events per second. */
 export interface AxisInput {
@@ -184,7 +184,7 @@ export function makeAxis(
     range,
     title: titleWithUnit(input.name, unit),
     ticks: positions.map((at, _, all) => ({ at, text: tickText(at, all) })),
-    fixedTicks: log || (wanted ?? few) !== undefined,
+    fixedTicks: log || (wanted ?? few) !== undefined || areNarrow(positions),
   };
 }
 

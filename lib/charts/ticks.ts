@@ -11,17 +11,21 @@ export function extent(values: readonly number[]): [number, number] {
   return [low, high];
 }
 
+/** The significant digits that every double holds. */
+const MAX_DIGITS = 15;
+
 /**
  * Returns ticks that divide a range into at most `most` steps of 1, 2, or 5 times a power of ten, as Plotly
  * does.
  */
 export function linearTicks([low, high]: readonly [number, number], most = 8): number[] {
-  const raw = (high - low) / most;
+  // A smaller step would be lost in the rounding of the ticks.
+  const raw = Math.max((high - low) / most, 1e-14 * Math.max(Math.abs(low), Math.abs(high)));
   const power = 10 ** Math.floor(Math.log10(raw));
   const step = power * ([1, 2, 5].find((m) => m * power >= raw) ?? 10);
   const ticks: number[] = [];
   for (let i = Math.ceil(low / step - 1e-9); i * step <= high + step * 1e-9; i++)
-    ticks.push(Number((i * step).toPrecision(12)));
+    ticks.push(Number((i * step).toPrecision(MAX_DIGITS)));
   return ticks;
 }
 
@@ -91,9 +95,31 @@ const PREFIXES: readonly (readonly [string, number])[] = [
 
 const SUPERSCRIPT = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 
+/** The significant digits of a label, unless the ticks need more. */
+const USUAL_DIGITS = 6;
+
+/** Returns the fewest significant digits, from `least`, that write each value to a tenth of the gap to its neighbors. */
+export function digitsToTellApart(values: readonly number[], least: number): number {
+  const sorted = [...new Set(values)].filter(Number.isFinite).sort((a, b) => a - b);
+  const isClose = (digits: number): boolean =>
+    sorted.every((at, i) =>
+      [sorted[i - 1], sorted[i + 1]].every(
+        (next) =>
+          next === undefined || Math.abs(Number(at.toPrecision(digits)) - at) <= Math.abs(next - at) / 10,
+      ),
+    );
+  let digits = least;
+  while (digits < MAX_DIGITS && !isClose(digits)) digits++;
+  return digits;
+}
+
+/** Whether ticks are so close together that their labels are longer than usual. */
+export const areNarrow = (ticks: readonly number[]): boolean =>
+  digitsToTellApart(ticks, USUAL_DIGITS) > USUAL_DIGITS;
+
 /**
  * Formats a tick label. If any tick reaches 100,000, the whole axis uses SI prefixes: 1k, 10k, 100k. If any tick
- * needs a power of ten, all get one, except 1.
+ * needs a power of ten, all get one, except 1. Labels have as many digits as it takes to tell them apart.
  */
 export function tickText(value: number, all: readonly number[] = [value]): string {
   const size = Math.abs(value);
@@ -102,16 +128,19 @@ export function tickText(value: number, all: readonly number[] = [value]): strin
   if (size === 0) return "0";
   const isExtreme = (one: number): boolean => one !== 0 && (Math.abs(one) < 1e-4 || Math.abs(one) >= 1e13);
   if (size !== 1 && [value, ...all].some(isExtreme)) {
-    const power = Math.floor(Math.log10(size) + 1e-9);
-    const digits = Number((size / 10 ** power).toPrecision(3));
+    const [digits, power] = size
+      .toExponential(digitsToTellApart(all, 3) - 1)
+      .split("e")
+      .map(Number);
     const raised = [...String(power)].map((c) => (c === "-" ? "⁻" : SUPERSCRIPT[Number(c)])).join("");
     return `${sign}${digits === 1 ? "" : `${digits}×`}10${raised}`;
   }
-  if (largest >= 1e5 && size >= 1000) {
+  const digits = digitsToTellApart(all, USUAL_DIGITS);
+  if (largest >= 1e5 && size >= 1000 && digits === USUAL_DIGITS) {
     const [letter, unit] = PREFIXES.find(([, least]) => size >= least) ?? PREFIXES[PREFIXES.length - 1];
-    return `${sign}${Number((size / unit).toPrecision(6))}${letter}`;
+    return `${sign}${Number((size / unit).toPrecision(digits))}${letter}`;
   }
-  const [whole, fraction] = String(Number(size.toPrecision(6))).split(".");
+  const [whole, fraction] = String(Number(size.toPrecision(digits))).split(".");
   const grouped = whole.replace(/\B(?=(\d{3})+$)/g, ",");
   return `${sign}${grouped}${fraction === undefined ? "" : `.${fraction}`}`;
 }

@@ -43,8 +43,8 @@ export function unitsOfCells(rows: readonly object[], name: string): Record<"kep
   return { kept: [...kept], lost: [...lost] };
 }
 
-/** Matches a count per second or per operation, such as `txn/s`, whose number needs no conversion. `KB/s` is none. */
-const COUNTED = /^(?![kmgt]i?b)[a-z]+\/(?:s|sec|op|iter|req)$/i;
+/** Matches a count per operation, such as `allocs/op`, whose number needs no conversion. `KB/op` is none. */
+const COUNTED = /^(?![kmgt]i?b)[a-z]+\/(?:op|iter|req)$/i;
 
 /** Writes each number that carries a unit as text, such as `"600 us"`, which every setting and input accepts. */
 export function withUnitTexts<Row>(row: Row): Row {

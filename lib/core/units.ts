@@ -8,8 +8,10 @@
  * Round-trip time and one-way delay have different types, because converting between them is a modeling
  * decision.
  */
+
 import { DomainError, nearest, show, UsageError } from "./errors.ts";
 import { LIMITS } from "./limits.ts";
+import { rateFactor } from "./rates.ts";
 
 declare const brand: unique symbol;
 /** A number that is branded with its kind at compile time. */
@@ -81,20 +83,8 @@ export const UNITS: { readonly [D in Dimension]: Readonly<Record<string, number>
     "MiB/s": 8 * 1024 ** 2,
     "GiB/s": 8 * 1024 ** 3,
   },
-  rate: {
-    "1/s": 1,
-    "/s": 1,
-    Hz: 1,
-    kHz: 1e3,
-    "op/s": 1,
-    "ops/s": 1,
-    "kop/s": 1e3,
-    "Mop/s": 1e6,
-    "1/ms": 1e3,
-    "1/us": 1e6,
-    "1/min": 1 / 60,
-    "1/h": 1 / 3600,
-  },
+  // The grammar in rates.ts reads all other units of rates.
+  rate: { "1/s": 1 },
   timePerByte: {
     "s/B": 1,
     "ms/B": 1e-3,
@@ -116,12 +106,6 @@ const SPELLINGS: Readonly<Record<string, string>> = {
   "Mb/s": "Mbit/s",
   "Gb/s": "Gbit/s",
   "Tb/s": "Tbit/s",
-  "req/s": "1/s",
-  "requests/s": "1/s",
-  "operations/s": "1/s",
-  rps: "1/s",
-  qps: "1/s",
-  tps: "1/s",
 };
 
 /** The base unit of each dimension, as printed in tables and messages. */
@@ -201,10 +185,20 @@ function converted(value: number, factor: number): number {
   return Math.abs(decimal - product) <= 2 * Number.EPSILON * Math.abs(product) ? decimal : product;
 }
 
-/** Returns the factor of a count or rate such as `5k` or `2M/s`. A size or bandwidth needs its full unit. */
+/** Returns the factor of a rate's unit, or of a count such as `5k`. A size or bandwidth needs its full unit. */
 function multipleOf(unit: string, dimension: Dimension): number | undefined {
-  const prefix = dimension === "rate" ? unit.replace(/\/s$/, "") : dimension === "one" ? unit : "";
-  return /^k$/i.test(prefix) ? 1e3 : prefix === "M" ? 1e6 : undefined;
+  if (dimension !== "rate" && dimension !== "one") return undefined;
+  if (/^[kKM]$/.test(unit)) return rateFactor(`${unit}/s`);
+  return dimension === "rate" ? rateFactor(unit) : undefined;
+}
+
+/** Returns the dimension whose units an error should offer for a quantity with an unknown unit. */
+export function dimensionHint(text: string): Dimension {
+  const unit = /\d\s*([^\d\s.,)][^,)]*)/.exec(text)?.[1].toLowerCase() ?? "";
+  const alike = (Object.keys(UNITS) as Dimension[]).find((dimension) =>
+    Object.keys(UNITS[dimension]).some((known) => known !== "" && known.toLowerCase() === unit),
+  );
+  return alike ?? (/\/|\bper\b/.test(unit) ? "rate" : "time");
 }
 
 function exampleOf(dimension: Dimension): string {
@@ -218,8 +212,10 @@ function exampleOf(dimension: Dimension): string {
   }[dimension];
 }
 
+const RATE_EXAMPLES = ["/s", "/min", "/h", "k/s", "req/s", "rps"];
+
 function unitError(where: string, value: unknown, unit: string, dimension: Dimension): UsageError {
-  const known = Object.keys(UNITS[dimension]).filter((u) => u !== "");
+  const known = dimension === "rate" ? RATE_EXAMPLES : Object.keys(UNITS[dimension]).filter((u) => u !== "");
   if (unit === "")
     return new UsageError(`${where} needs a unit (${known.slice(0, 6).join(", ")}), got ${show(value)}`);
   if (/(?:,|^\.+)\d/.test(unit))
@@ -227,13 +223,17 @@ function unitError(where: string, value: unknown, unit: string, dimension: Dimen
       `${where} must be one value, got ${show(value)}; to sweep it, give it its own --over`,
     );
   const other = (Object.keys(UNITS) as Dimension[]).find(
-    (d) => d !== dimension && Object.hasOwn(UNITS[d], unit),
+    (d) => d !== dimension && (d === "rate" ? rateFactor(unit) !== undefined : Object.hasOwn(UNITS[d], unit)),
   );
   if (other !== undefined) {
     return new UsageError(
       `${where} must be a ${DIMENSION_NAMES[dimension]}, got ${show(value)} which is a ${DIMENSION_NAMES[other]}`,
     );
   }
+  if (dimension === "rate")
+    return new UsageError(
+      `${where} has unknown unit ${show(unit)} (a rate is a count per time, such as ${known.join(", ")})`,
+    );
   const near = nearest(unit, known);
   return new UsageError(
     `${where} has unknown unit ${show(unit)} (known: ${known.join(", ")}${near ? `; did you mean ${near}?` : ""})`,

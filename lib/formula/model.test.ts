@@ -217,7 +217,7 @@ test("bad input gives the exact message", () => {
     [
       { arrivalRate: "5", serviceTime: 1 },
       "UsageError",
-      'mm1: arrivalRate needs a unit (1/s, /s, Hz, kHz, op/s, ops/s), got "5"',
+      'mm1: arrivalRate needs a unit (/s, /min, /h, k/s, req/s, rps), got "5"',
     ],
     [{ arrivalRate: null, serviceTime: 1 }, "DomainError", "mm1: arrivalRate must be > 0 1/s, got null"],
     [{ arrivalRate: -1, serviceTime: 1 }, "DomainError", "mm1: arrivalRate must be > 0 1/s, got -1"],

@@ -1,7 +1,10 @@
 /** Reads scalability measurements (throughput against node count) from tables. */
+
 import { checkNames, DataError, show, unknownName } from "../core/errors.ts";
+import { namesRequestRate, rateHeading, rateUnit } from "../core/rates.ts";
 import type { UslPoint } from "../models/queueing/usl-fit.ts";
-import { choicesIn } from "./file-text.ts";
+import { rejectReport } from "./benchmarks/runs.ts";
+import { choicesIn, readFileText } from "./file-text.ts";
 import { timeColumns, wordsOf } from "./tables/column-names.ts";
 import { readSheet } from "./tables/json-sheet.ts";
 import {
@@ -18,15 +21,16 @@ import { namesOfRows, rowsNamed, singleSeries } from "./tables/row-groups.ts";
 const SIZES =
   /^(?:n|p|nodes?|servers?|clients?|threads?|users?|cores?|cpus?|processes|processors?|load|concurrency|instances?|replicas?|workers?|vus|connections?|knoten)$/;
 const RATES =
-  /^(?:x|throughput|[km]?(?:tps|rps|qps|ops|iops|reqs?)|requests?|operations?|transactions?|queries|rate|tput|speedup|durchsatz)$/;
+  /^(?:x|throughput|[km]?(?:ops|reqs?)|requests?|operations?|transactions?|queries|rate|tput|speedup|durchsatz)$/;
 /**
  * Fallback names for the column of system sizes (nodes, clients, or threads). They are used if no column
  * matches `SIZES`.
  */
 const OTHER_SIZES =
   /^(?:hosts?|machines?|brokers?|shards?|partitions?|pods?|containers?|vms?|parallelism|size)$/;
-/** Matches rate units such as `messages/s` and `jobs per hour`. */
-const PER_TIME = /(?:\/ ?|per[ _])(?:s|sec|second|min|minute|h|hour)\b/i;
+
+/** Whether a name has a period, as `messages/s` and `jobs per hour` do. */
+const isPerTime = (name: string): boolean => rateHeading(name).period !== undefined;
 
 /** Column names for `scalingPoints`, needed if they cannot be inferred from the header. */
 export interface ScalingOptions {
@@ -70,7 +74,9 @@ interface ChosenTable {
 function scalingTable(path: string, options: ScalingOptions): ChosenTable {
   checkNames("scalingPoints", "option", Object.getOwnPropertyNames(options), ["nodes", "throughput"]);
   const [file, choices] = choicesIn(path);
-  let table = numberTable(readSheet(file));
+  const text = readFileText(file);
+  rejectReport({ path: file, start: text }, "a table of throughputs");
+  let table = numberTable(readSheet(file, text));
   const columns = choices.filter((choice) => table.names.includes(choice));
   const rows = choices.filter((choice) => !columns.includes(choice));
   for (const wanted of rows) {
@@ -106,18 +112,19 @@ function expandSuffixes(table: NumberTable): NumberTable {
 }
 
 /**
- * Returns the factor that converts a column to events per second: 1000 for `k ops/s`, 1/60 for `requests per
- * minute`.
+ * Returns the factor that converts a cell of throughputs to an amount per second. A period in the cell takes precedence
+ * over the heading's. Bytes keep their multiple, because a fit of scalability works in any unit.
  */
-function rateFactor(name: string): number {
-  const thousands = /\b(?:k|thousands?|kops|ktps|krps|kqps|kiops|kreqs?)\b/i.test(name);
-  const millions = /\b(?:m|millions?|mops|mtps|mrps|mqps|miops|mreqs?)\b/i.test(name);
-  const time = /(?:per[ _]|\/ ?)min/i.test(name)
-    ? 60
-    : /(?:per[ _]|\/ ?)h(?:our|r)?\b/i.test(name)
-      ? 3600
-      : 1;
-  return (thousands ? 1e3 : millions ? 1e6 : 1) / time;
+function factorOf({ sheet, line }: NumberTable, name: string, cell: string): number {
+  const per = /(?:\/|\bper\b).*/.exec(cell)?.[0];
+  const own = rateUnit(per ?? cell.replace(/^[^\p{L}]+/u, ""))?.period;
+  const { scale, period, unknown } = rateHeading(name);
+  const [, size, inSize] = /^(\p{L}*(?:b|bits?|bytes?))(?:ps|(\/.*))?$/iu.exec(unknown ?? "") ?? [];
+  const odd = per !== undefined && own === undefined ? per : size === undefined ? unknown : undefined;
+  if (odd === undefined) return scale / (own ?? period ?? rateUnit(inSize ?? "")?.period ?? 1);
+  throw new DataError(
+    `${sheet.path}:${line}: column ${show(name)} has unknown unit ${show(odd)}; write one such as req/min`,
+  );
 }
 
 function pointsIn(given: NumberTable, options: ScalingOptions): UslPoint[] {
@@ -128,16 +135,21 @@ function pointsIn(given: NumberTable, options: ScalingOptions): UslPoint[] {
   checkRange(table, size, nodes, (value) => value >= 1, ">= 1");
   checkRange(table, rate, throughput, (value) => value > 0, "> 0");
   const name = nameOf(table, rate);
-  const isRate = PER_TIME.test(name) || wordsOf(name).some((word) => RATES.test(word));
+  const isRate = isPerTime(name) || wordsOf(name).some((word) => RATES.test(word));
   if (!isRate && timeColumns([name]).length > 0)
     throw new DataError(
       `${table.sheet.path}:${table.line}: column ${show(name)} must hold throughputs, got times; divide the amount of work by each time`,
     );
-  const unit = rateFactor(name);
-  const byRow = new Map(throughput.rows.map((row, i) => [row, throughput.values[i]]));
+  const written = new Map(table.body.map((row, i) => [row, given.body[i].cells[rate] ?? ""]));
+  const byRow = new Map(
+    throughput.rows.map((row, i) => [
+      row,
+      throughput.values[i] * factorOf(table, name, written.get(row) ?? ""),
+    ]),
+  );
   return nodes.values.flatMap((value, i) => {
     const measured = byRow.get(nodes.rows[i]);
-    return measured === undefined ? [] : [{ nodes: value, throughput: measured * unit }];
+    return measured === undefined ? [] : [{ nodes: value, throughput: measured }];
   });
 }
 
@@ -162,8 +174,11 @@ function sizeColumns(table: NumberTable, { nodes }: ScalingOptions): number[] {
 }
 
 function scalingColumns(table: NumberTable, options: ScalingOptions): readonly [size: number, rate: number] {
-  const called = named(table, options.throughput, RATES);
-  const perTime = table.names.flatMap((name, i) => (PER_TIME.test(name) ? [i] : []));
+  const spelled = named(table, options.throughput, RATES);
+  const isUnit = (name: string): boolean =>
+    options.throughput === undefined && wordsOf(name).some(namesRequestRate);
+  const called = table.names.flatMap((name, i) => (spelled.includes(i) || isUnit(name) ? [i] : []));
+  const perTime = table.names.flatMap((name, i) => (isPerTime(name) ? [i] : []));
   const rates = called.length > 0 ? called : perTime;
   // A name such as X(N) looks like both a system size and a throughput. Treat it as a throughput.
   const sizes = sizeColumns(table, options).filter(

@@ -8,7 +8,7 @@ import {
   readParameters,
 } from "../core/settings/parameters.ts";
 import { MACHINE_SETTINGS, RUN_SETTINGS, sharedRow } from "../core/settings/shared-settings.ts";
-import { dimensionOfText, parseQuantity, SI_UNIT } from "../core/units.ts";
+import { dimensionHint, dimensionOfText, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { type ProcessFacts, ProcessMistake, type ProcessModel } from "../simulation/processes/model.ts";
 import { sharedValueKey } from "../simulation/profile.ts";
 import type { UsualSettings } from "../simulation/shared-settings.ts";
@@ -72,7 +72,7 @@ function parameterOf(where: string, meaning: string, given: SettingDefault): Par
     );
   const isCall = /^\w+\(.*\)$/s.test(given);
   if (!isCall && !/^-?\d/.test(given)) return { kind: "text", meaning, default: given };
-  const dimension = dimensionOfText(given) ?? "time";
+  const dimension = dimensionOfText(given) ?? dimensionHint(given);
   return isCall
     ? { ...number, dimension, varies: true, default: toDistribution(where, given, dimension).mean }
     : { ...number, dimension, default: parseQuantity(where, given, dimension) };

@@ -133,6 +133,7 @@ slow("each common mistake gets one line when the simulation is defined", () => {
       String(expected),
     );
   assert.throws(() => simulation("mistaken", { wait: "10 mss" }, () => {}), /wait has unknown unit "mss"/);
+  assert.throws(() => simulation("mistaken", { mu: "10/month" }, () => {}), /unit "\/month" \(a rate is/);
 });
 
 test("an async handler of a protocol is rejected", () => {

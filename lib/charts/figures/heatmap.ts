@@ -19,7 +19,7 @@ import type { FigureText, Framed } from "../figure-text.ts";
 import { isNarrow, withEntries } from "../narrow.ts";
 import { colourAt, INK } from "../palette.ts";
 import { escapeText, joinLines, textWidth, wrap } from "../text.ts";
-import { extent, tickText } from "../ticks.ts";
+import { digitsToTellApart, extent, tickText } from "../ticks.ts";
 import { type ColourScale, colourScale } from "./heatmap-scale.ts";
 import {
   bounds,
@@ -172,7 +172,8 @@ function cellAxis(
   const [low, high] = extent(edges);
   const axis = makeAxis(where, { ...input, range: [low, high] }, centres);
   const shown = centres.map((centre) => centre / axis.factor);
-  const rounded = shown.map(shortened);
+  const digits = digitsToTellApart(shown, 3);
+  const rounded = shown.map((at) => (digits > 3 ? Number(at.toPrecision(digits)) : shortened(at)));
   return withTicks(
     axis,
     shown.map((at, i) => ({ at, text: tickText(rounded[i], rounded) })),

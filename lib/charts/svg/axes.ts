@@ -49,7 +49,7 @@ export function panelOf(x: AxisView, y: AxisView, plot: Box): PanelView {
 /** Returns the ticks within an axis's range: its fixed ticks if it has any, and otherwise round numbers. */
 function ticksOf(axis: AxisView): { at: number; text: string }[] {
   const [low, high] = axis.type === "log" ? axis.range.map((end) => 10 ** end) : axis.range;
-  const slack = 1e-9 * Math.max(Math.abs(low), Math.abs(high));
+  const slack = 1e-9 * Math.abs(high - low);
   if (axis.tickmode === "array")
     return axis.tickvals
       .map((at, i) => ({ at, text: axis.ticktext[i] ?? "" }))

@@ -38,7 +38,7 @@ test("invalid values are rejected with standard messages", () => {
   refuse({ rate: Number.POSITIVE_INFINITY }, "demo: rate must be > 0 1/s, got Infinity");
   refuse({ rate: null }, "demo: rate must be > 0 1/s, got null");
   refuse({ rate: 5n }, "demo: rate must be > 0 1/s, got 5n");
-  refuse({ rate: "5" }, 'demo: rate needs a unit (1/s, /s, Hz, kHz, op/s, ops/s), got "5"');
+  refuse({ rate: "5" }, 'demo: rate needs a unit (/s, /min, /h, k/s, req/s, rps), got "5"');
   refuse({ share: 1.5 }, "demo: share must be >= 0 and <= 1, got 1.5");
   refuse({ share: "0.5" }, 'demo: share must be >= 0 and <= 1, got "0.5"');
   refuse({ nodes: 2.5 }, "demo: nodes must be an integer >= 1, got 2.5");

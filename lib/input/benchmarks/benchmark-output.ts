@@ -1,8 +1,12 @@
 /** Extracts a single number, such as throughput or median latency, from the output of a benchmark tool. */
+
 import { DataError } from "../../core/errors.ts";
-import { choicesIn, readFileText } from "../file-text.ts";
+import { choicesIn, readFileText, withChoice } from "../file-text.ts";
 import { measuredLatency } from "../latency/file.ts";
-import { failureNotes, failuresInJson, failuresInText } from "./failed-requests.ts";
+import { toolOutput } from "../latency/formats.ts";
+import { measurementNamed } from "../latency/output.ts";
+import { type Failures, failureNotes, failuresInJson, failuresInText } from "./failed-requests.ts";
+import { runsOf } from "./runs.ts";
 import { jsonIn } from "./tool-json.ts";
 
 const NUMBER = String.raw`(\d[\d.]*(?:e[+-]?\d+)?)`;
@@ -18,9 +22,14 @@ const THROUGHPUT_PATTERNS: readonly RegExp[] = [
   new RegExp(`http_reqs[. ]*:\\s*\\d+\\s+${NUMBER}/s`, "g"), // k6
   new RegExp(`"http_reqs":\\s*\\{[^}]*?"rate":\\s*${NUMBER}`, "g"), // k6's JSON summary
   new RegExp(`^"?(?!test\\b)[A-Z][^",\\n]*"?,"${NUMBER}"`, "gm"), // redis-benchmark --csv
+  new RegExp(`\\[total, rate, throughput\\]\\s+\\d+, [\\d.]+, ${NUMBER}`, "g"), // vegeta
+  new RegExp(`"rate":\\s*[\\d.e+]+,\\s*"throughput":\\s*${NUMBER}`, "g"), // vegeta's JSON
+  new RegExp(`Throughput\\(ops/sec\\)(?:, |",\\s*"value"\\s*:\\s*"?)${NUMBER}`, "gi"), // YCSB
+  new RegExp(`^Totals +${NUMBER} `, "gm"), // memtier
+  new RegExp(`records sent, ${NUMBER} records/sec.* 50th`, "g"), // kafka-producer-perf-test
 ];
 
-const throughputsIn = (text: string): number[] =>
+export const throughputsIn = (text: string): number[] =>
   THROUGHPUT_PATTERNS.flatMap((pattern) => [...text.matchAll(pattern)].map(([, value]) => Number(value)));
 
 /** Patterns that capture the number of clients. */
@@ -32,6 +41,16 @@ const CLIENT_PATTERNS: readonly RegExp[] = [
   /using (\d+) connection\(s\)/, // bombardier
 ];
 
+/** Returns the number of clients that a run states. */
+export const clientsIn = (text: string): number | undefined =>
+  CLIENT_PATTERNS.flatMap((pattern) => pattern.exec(text)?.[1] ?? []).map(Number)[0];
+
+/** Counts the failures of one run, in text or in JSON. */
+export function failuresOfRun(path: string, text: string): Failures {
+  const json = jsonIn(path, text);
+  return json === undefined ? failuresInText(text) : failuresInJson(json);
+}
+
 /** For the tools that round latencies coarsely: a pattern that identifies the tool, and its step in seconds. */
 const RESOLUTIONS: readonly (readonly [RegExp, number])[] = [
   [/^\s*50(?:\.0+)?%+ in \d+\.\d{4} secs/m, 1e-4], // hey, oha, etcd's benchmark
@@ -39,6 +58,19 @@ const RESOLUTIONS: readonly (readonly [RegExp, number])[] = [
   [/^Percentage of the requests served/m, 1e-3], // ab
   [/parallel clients|"p50_latency_ms"/, 8e-6], // redis-benchmark
 ];
+
+/** Returns the text of the run that a path selects, or else of each run. */
+function chosenRuns(path: string): string[] {
+  const [file, { column }] = withChoice(path, {});
+  const text = readFileText(file);
+  const runs = runsOf(file, text).map((run) => run.text);
+  if (column === undefined || runs.length === 1) return runs;
+  const output = toolOutput(file, text);
+  const run = output && measurementNamed(file, output, column).run;
+  return run === undefined ? runs : [runs[run - 1]];
+}
+
+const chosenText = (path: string): string => chosenRuns(path).join("");
 
 /** What a benchmark's output says about how it was run. Each field is undefined if the output does not say. */
 export interface BenchmarkSetup {
@@ -53,9 +85,7 @@ export interface BenchmarkSetup {
 
 /** Reads how a benchmark was run, so that the caller can check that it is the benchmark that was asked for. */
 export function benchmarkSetup(path: string): BenchmarkSetup {
-  const text = readFileText(choicesIn(path)[0]);
-  const first = (patterns: readonly RegExp[]): number | undefined =>
-    patterns.flatMap((pattern) => pattern.exec(text)?.[1] ?? []).map(Number)[0];
+  const text = chosenText(path);
   const throughputs = throughputsIn(text);
   let inFlight: number | undefined;
   try {
@@ -65,9 +95,9 @@ export function benchmarkSetup(path: string): BenchmarkSetup {
     if (!(error instanceof DataError)) throw error;
   }
   return {
-    clients: first(CLIENT_PATTERNS),
+    clients: clientsIn(text),
     inFlight,
-    bytes: first([/(\d+) bytes payload/]),
+    bytes: /(\d+) bytes payload/.exec(text)?.slice(1).map(Number)[0],
     resolution: RESOLUTIONS.find(([pattern]) => pattern.test(text))?.[1],
   };
 }
@@ -82,25 +112,22 @@ const MAX_FAILED_FRACTION = 0.01;
  */
 export function benchmarkFailures(path: string): string[] {
   const [file] = choicesIn(path);
-  const text = readFileText(file);
-  const json = jsonIn(file, text);
-  return failureNotes(
-    path,
-    json === undefined ? failuresInText(text) : failuresInJson(json),
-    MAX_FAILED_FRACTION,
+  return chosenRuns(path).flatMap((text) =>
+    failureNotes(path, failuresOfRun(file, text), MAX_FAILED_FRACTION),
   );
 }
 
 /**
  * Reads the throughput of one benchmark run, in requests per second.
  *
- * Supports redis-benchmark, pgbench, hey, wrk, wrk2, oha, ab, bombardier, k6, and etcd's benchmark.
+ * Supports redis-benchmark, pgbench, hey, wrk, wrk2, oha, ab, bombardier, k6, vegeta, YCSB, memtier,
+ * kafka-producer-perf-test, and etcd's benchmark.
  *
  * @throws DataError unless the file reports exactly one positive throughput, and few failed requests
  */
 export function measuredThroughput(path: string): number {
   benchmarkFailures(path);
-  const found = throughputsIn(readFileText(choicesIn(path)[0]));
+  const found = throughputsIn(chosenText(path));
   if (found.length === 1 && found[0] > 0) return found[0];
   throw new DataError(
     found.length === 1
@@ -117,7 +144,7 @@ export function measuredThroughput(path: string): number {
  */
 export function typicalLatency(path: string): number {
   benchmarkFailures(path);
-  const text = readFileText(choicesIn(path)[0]);
+  const text = chosenText(path);
   const mean = /^latency average = ([\d.]+) ms/m.exec(text)?.[1];
   if (mean === undefined) return measuredLatency(path).distribution.quantile(0.5);
   const lag = /^rate limit schedule lag: avg ([\d.]+)/m.exec(text)?.[1] ?? 0;

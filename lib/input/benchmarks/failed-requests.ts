@@ -74,13 +74,11 @@ const TOOLS: readonly (readonly [marker: RegExp, count: (text: string) => Failur
   ],
   [
     /Success\s+\[ratio\]/, // vegeta
-    (text) => {
-      const totals = [...text.matchAll(/Requests\s+\[total.*?\]\s+(\d+)/g)].map(([, total]) => Number(total));
-      const runs = [...text.matchAll(/Success\s+\[ratio\]\s+([\d.]+)%/g)].map(([, percent], i) =>
-        fromRatio(1 - Number(percent) / 100, totals[i] ?? 0),
-      );
-      return runs.reduce((a, b) => ({ failed: a.failed + b.failed, total: a.total + b.total }));
-    },
+    (text) =>
+      fromRatio(
+        1 - sumOf(text, /Success\s+\[ratio\]\s+([\d.]+)%/g) / 100,
+        sumOf(text, /Requests\s+\[total.*?\]\s+(\d+)/g),
+      ),
   ],
   [
     /http_req_failed\.*: /, // k6
@@ -139,7 +137,7 @@ export function failuresInJson(value: unknown): Failures {
   return { failed, total };
 }
 
-/** Counts the failures in a tool's text output, over all of its runs. */
+/** Counts the failures in the text output of one run. */
 export const failuresInText = (text: string): Failures =>
   TOOLS.find(([marker]) => marker.test(text))?.[1](text) ?? { failed: 0, total: 0 };
 
@@ -167,6 +165,15 @@ export function failedRowTest({
   return (cells) => OUTCOMES[name].test(cells[column] ?? "") || (cells[column] ?? "") === noReply;
 }
 
+/** If a larger fraction of requests failed, even the median describes errors. */
+export const MOSTLY_FAILED = 0.5;
+
+/** Writes failures as in `10 of 200 requests (5%)`. */
+export function failuresText({ failed, total }: Failures): string {
+  const all = Math.max(failed, total);
+  return `${failed} of ${all} requests (${Number(((100 * failed) / all).toPrecision(3))}%)`;
+}
+
 /**
  * Returns a note about failed requests, if there are any.
  *
@@ -177,7 +184,7 @@ export function failedRowTest({
 export function failureNotes(path: string, { failed, total }: Failures, tolerated: number): string[] {
   if (!(failed > 0)) return [];
   const all = Math.max(failed, total);
-  const counts = `${failed} of ${all} requests (${Number(((100 * failed) / all).toPrecision(3))}%)`;
+  const counts = failuresText({ failed, total });
   const [file, choices] = choicesIn(path);
   if (failed <= tolerated * all || choices.includes(WITH_ERRORS))
     return [`${counts} failed, which may distort the results`];

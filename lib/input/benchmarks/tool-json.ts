@@ -104,6 +104,22 @@ const TOOLS: readonly Tool[] = [
   { name: "bombardier", fields: ["spec", "result"], unit: 1e6, kind: "measurement", help: "--latencies" },
 ];
 
+const toolOf = (value: Fields): Tool | undefined =>
+  TOOLS.find(({ fields }) => fields.every((field) => Object.hasOwn(value, field)));
+
+/** Returns the name of the load tester that wrote a JSON document, if any. */
+export function loadTesterOfJson(path: string, text: string): string | undefined {
+  // Most JSON is a user's table, which need not be parsed twice.
+  if (!TOOLS.some(({ fields }) => fields.every((field) => text.includes(`"${field}"`)))) return undefined;
+  const value = jsonIn(path, text);
+  if (!isFields(value)) return undefined;
+  const name = toolOf(value)?.name;
+  // A user's own JSON may also have a field `metrics`, and fio tests a disk.
+  if (name === "k6")
+    return isFields(value.metrics) && requestMetric(Object.keys(value.metrics)) ? name : undefined;
+  return name === "fio" || findQuantiles(value, []).length === 0 ? undefined : name;
+}
+
 interface Found {
   readonly path: readonly string[];
   readonly entries: readonly Entry[];
@@ -183,7 +199,7 @@ function findQuantiles(value: unknown, path: readonly string[]): Found[] {
 export const toolJson: Format = (path, text, given) => {
   const value = jsonIn(path, text);
   if (!isFields(value)) return undefined;
-  const tool = TOOLS.find(({ fields }) => fields.every((field) => Object.hasOwn(value, field)));
+  const tool = toolOf(value);
   const only = tool?.only;
   const found =
     only === undefined

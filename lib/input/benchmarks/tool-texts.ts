@@ -1,4 +1,4 @@
-/** Parses the text reports of fio, YCSB, vegeta, k6, memtier, redis-benchmark, ab, and cockroach workload. */
+/** Parses the text that one run printed, for fio, YCSB, vegeta, k6, memtier, redis-benchmark, ab, and cockroach workload. */
 
 import { type Format, numbered, type ToolOutput } from "../latency/output.ts";
 import { type Entry, shortNames, summaryOf } from "../latency/statistics-by-name.ts";
@@ -131,17 +131,14 @@ const ycsb: Format = (_path, text) => {
  * Parses vegeta's report, which lists statistic names in brackets and then their values in the same order.
  */
 const vegeta: Format = (_path, text) => {
-  const found = [...text.matchAll(/^\W*Latencies\s+\[([^\]]*)\]\s+(.*)$/gm)].map(
-    ([, names, times], i): Found => {
-      const values = times.split(/,\s*/).map(secondsIn);
-      const requests = [...text.matchAll(/^\W*Requests\s+\[total.*?\]\s+(\d+)/gm)][i];
-      const entries = names
-        .split(/,\s*/)
-        .map((name, at): Entry => [/^\d/.test(name) ? `${name}th` : name, values[at] ?? Number.NaN]);
-      return { name: [""], entries: [...entries, ["count", Number(requests?.[1] ?? Number.NaN)]] };
-    },
-  );
-  return outputOf("vegeta", "run", found);
+  const [, names, times] = /^\W*Latencies\s+\[([^\]]*)\]\s+(.*)$/m.exec(text) ?? [];
+  if (names === undefined) return undefined;
+  const values = times.split(/,\s*/).map(secondsIn);
+  const count = Number(/^\W*Requests\s+\[total.*?\]\s+(\d+)/m.exec(text)?.[1]);
+  const entries = names
+    .split(/,\s*/)
+    .map((name, at): Entry => [/^\d/.test(name) ? `${name}th` : name, values[at] ?? Number.NaN]);
+  return outputOf("vegeta", "run", [{ name: [""], entries: [...entries, ["count", count]] }]);
 };
 
 /** The k6 metrics that measure a request's total duration. */
@@ -210,27 +207,21 @@ function redisEntries(section: string): Entry[] {
 
 /** Parses redis-benchmark's report, or an excerpt without the command's title. */
 const redisBenchmark: Format = (_path, text) => {
-  const found = text.split(/^\W*====== (?=.* ======)/m).map((section): Found => {
-    const count = Number(/(?<!\d)(\d+) requests completed/.exec(section)?.[1] ?? Number.NaN);
-    return {
-      name: [/^(.*?) ======/.exec(section)?.[1] ?? ""],
-      entries: [...redisEntries(section), ["count", count]],
-    };
-  });
-  return outputOf("redis-benchmark", "command", found);
+  const count = Number(/(?<!\d)(\d+) requests completed/.exec(text)?.[1]);
+  const name = /====== (.*?) ======/.exec(text)?.[1] ?? "";
+  return outputOf("redis-benchmark", "command", [
+    { name: [name], entries: [...redisEntries(text), ["count", count]] },
+  ]);
 };
 
 /** Parses ApacheBench's percentile table, which is in whole milliseconds. */
 const apacheBench: Format = (_path, text) => {
-  const counts = [...text.matchAll(/Complete requests:\s+(\d+)/g)];
-  const tables = text.split(/^.*requests served within a certain time \(ms\).*$/m).slice(1);
-  const found = tables.map((table, i): Found => {
-    const entries = [...table.matchAll(/^\s*(\d+)%\s+(\d+)/gm)].map(
-      ([, share, time]): Entry => [`${share}%`, Number(time) / 1000],
-    );
-    return { name: [""], entries: [...entries, ["count", Number(counts[i]?.[1] ?? Number.NaN)]] };
-  });
-  return outputOf("ApacheBench", "run", found);
+  const table = text.split(/^.*requests served within a certain time \(ms\).*$/m)[1] ?? "";
+  const entries = [...table.matchAll(/^\s*(\d+)%\s+(\d+)/gm)].map(
+    ([, share, time]): Entry => [`${share}%`, Number(time) / 1000],
+  );
+  const count = Number(/Complete requests:\s+(\d+)/.exec(text)?.[1]);
+  return outputOf("ApacheBench", "run", [{ name: [""], entries: [...entries, ["count", count]] }]);
 };
 
 /** Parses the totals of `cockroach workload`, whose header separates the column names by underscores. */

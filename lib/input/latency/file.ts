@@ -2,7 +2,7 @@
 import { empirical } from "../../core/distributions.ts";
 import { checkNames, DataError } from "../../core/errors.ts";
 import { noteFile } from "../../core/spec/file-notes.ts";
-import { failureNotes } from "../benchmarks/failed-requests.ts";
+import { failureNotes, MOSTLY_FAILED } from "../benchmarks/failed-requests.ts";
 import { readFileText, withChoice } from "../file-text.ts";
 import { unitNamed } from "../tables/column-names.ts";
 import { sheetIn } from "../tables/json-sheet.ts";
@@ -37,14 +37,11 @@ export interface LatencyOptions {
  */
 export function measuredLatency(path: string, options: LatencyOptions = {}): MeasuredLatency {
   const { failures, ...parsed } = read(path, options);
-  const failed = failures === undefined ? [] : failureNotes(path, failures, MAX_FAILED_FRACTION);
+  const failed = failures === undefined ? [] : failureNotes(path, failures, MOSTLY_FAILED);
   const measured = { ...parsed, notes: [...parsed.notes, ...failed] };
   noteFile(measured.distribution.spec, path, measured.notes);
   return measured;
 }
-
-/** If a larger fraction of requests failed, even the median describes errors. */
-const MAX_FAILED_FRACTION = 0.5;
 
 function read(path: string, options: LatencyOptions): ParsedLatency {
   const where = "measuredLatency";

@@ -1,15 +1,17 @@
 /** The registry of supported latency formats, and parsers for the output of common HTTP load generators. */
-import { DataError } from "../../core/errors.ts";
+
+import { DataError, orElse } from "../../core/errors.ts";
 import { failuresInText } from "../benchmarks/failed-requests.ts";
 import { fioLog } from "../benchmarks/fio-log.ts";
 import { pings } from "../benchmarks/ping-format.ts";
 import { prometheusMetrics, prometheusResponse } from "../benchmarks/prometheus.ts";
+import { type RunText, runsOf } from "../benchmarks/runs.ts";
 import { toolJson } from "../benchmarks/tool-json.ts";
 import { namedQuantiles } from "../benchmarks/tool-texts.ts";
 import { DURATION, secondsIn } from "../tables/durations.ts";
 import { histogramLog, percentileTable } from "./histogram-formats.ts";
 import { namedTimes, timesInLines } from "./named-times.ts";
-import { type Format, numbered, type Recorded } from "./output.ts";
+import { type Format, type Measurement, numbered, type Recorded, type ToolOutput } from "./output.ts";
 
 /** Formats that are recognized but hold no usable latencies, each with advice for the user. */
 const UNSUPPORTED: readonly (readonly [sign: RegExp, what: string, help: string])[] = [
@@ -35,6 +37,12 @@ const UNSUPPORTED: readonly (readonly [sign: RegExp, what: string, help: string]
 export const toolOutput: Format = (path, text, unit) => {
   const other = UNSUPPORTED.find(([sign]) => sign.test(text));
   if (other !== undefined) throw new DataError(`${path}: ${other[1]} is not supported; ${other[2]}`);
+  const runs = runsOf(path, text);
+  return runs.length === 1 ? runOutput(path, text, unit) : joined(path, runs, unit);
+};
+
+/** Parses the output of one run. */
+export const runOutput: Format = (path, text, unit) => {
   for (const format of FORMATS) {
     const found = format(path, text, unit);
     if (found !== undefined) return { ...found, failures: found.failures ?? failuresInText(text) };
@@ -42,35 +50,55 @@ export const toolOutput: Format = (path, text, unit) => {
   return undefined;
 };
 
+/** Lists the measurements of several runs, each with the failures of its own run. */
+function joined(path: string, runs: readonly RunText[], unit: number | undefined): ToolOutput | undefined {
+  // One run without a reply must not hide the others.
+  const outputs = runs.map(({ text }) => orElse([DataError], undefined, () => runOutput(path, text, unit)));
+  const first = outputs.find((output) => output !== undefined);
+  if (first === undefined) return undefined;
+  const measurements = outputs.flatMap((output, i): Measurement[] => {
+    const missing = (): never => {
+      throw new DataError(`${path}:${runs[i].line}: run ${i + 1} must have latencies, got none`);
+    };
+    if (output === undefined) return [{ name: "", run: i + 1, isUsual: true, read: missing }];
+    return output.measurements.map(({ name, read }) => ({
+      // A parser numbers a measurement that has no name.
+      name: name === "1" ? "" : name,
+      run: i + 1,
+      isUsual: name === output.usual || output.measurements.length === 1,
+      read: () => ({ ...read(), ...(output.failures && { failures: output.failures }) }),
+    }));
+  });
+  const names = numbered(measurements.map(({ name }) => name));
+  return {
+    tool: first.tool,
+    kind: first.kind,
+    measurements: measurements.map((one, i) => ({
+      ...one,
+      name: one.name === "" ? String(one.run) : names[i],
+    })),
+  };
+}
+
 function timeAfter(text: string, label: string): number | undefined {
   const found = new RegExp(`${label}\\s+(${DURATION})`).exec(text);
   return found === null ? undefined : secondsIn(found[1]);
 }
 
-/** Matches the first line of each run's output. */
-const RUNS = /^\W*(?:Running .* test @ (\S+)|Summary:|Bombarding (\S+) .*)\s*$/gm;
+/** Returns the address that wrk or bombardier tested. */
+export const targetOf = (text: string): string | undefined =>
+  /^\W*(?:Running .* test @|Bombarding) (\S+)/m.exec(text)?.[1];
 
-/** Parses one or more runs of wrk, wrk2, bombardier, hey, oha, ghz, or etcd's benchmark. */
-const loadGenerator: Format = (_path, text) => {
-  const starts = [...text.matchAll(RUNS)];
-  const runs =
-    starts.length < 2 ? [text] : starts.map(({ index }, i) => text.slice(index, starts[i + 1]?.index));
-  const found = runs.flatMap((run, i) => {
-    const recorded = wrkRun(run) ?? heyRun(run);
-    return recorded === undefined
-      ? []
-      : [{ ...recorded, failures: failuresInText(run), name: starts[i]?.[1] ?? starts[i]?.[2] ?? "" }];
-  });
-  if (found.length === 0) return undefined;
-  const names = numbered(found.map(({ name }) => name));
-  return {
-    tool: found[0].tool,
-    kind: "run",
-    measurements: found.map(({ recorded, failures }, i) => ({
-      name: names[i],
-      read: () => ({ ...recorded, failures }),
-    })),
-  };
+/** Parses a run of wrk, wrk2, bombardier, hey, oha, ghz, or etcd's benchmark. */
+export const loadGenerator: Format = (_path, text) => {
+  const run = wrkRun(text) ?? heyRun(text);
+  return (
+    run && {
+      tool: run.tool,
+      kind: "run",
+      measurements: [{ name: targetOf(text) ?? "1", read: () => run.recorded }],
+    }
+  );
 };
 
 interface Run {

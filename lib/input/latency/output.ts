@@ -19,6 +19,10 @@ export interface Recorded {
 export interface Measurement {
   /** The tool's name for the measurement, such as a host or an operation. */
   readonly name: string;
+  /** The number of its run, from 1, if the output has several. */
+  readonly run?: number;
+  /** True if the number of its run selects it. */
+  readonly isUsual?: boolean;
   readonly read: () => Recorded;
 }
 
@@ -44,22 +48,35 @@ export interface ToolOutput {
 export type Format = (path: string, text: string, unit?: number) => ToolOutput | undefined;
 
 /**
- * Reads the measurement named `wanted`. If no name is given, reads the default measurement, or the only
+ * Finds the measurement named `wanted`, which may be the number of a run. If no name is given, finds the default measurement, or the only
  * measurement if there is just one.
  *
  * @throws DataError if no name is given and there are several measurements but no default
  * @throws UsageError if the requested name is unknown
  */
-export function chosenMeasurement(path: string, output: ToolOutput, wanted: string | undefined): Recorded {
-  const { tool, kind, measurements, usual } = output;
+export function measurementNamed(path: string, output: ToolOutput, wanted: string | undefined): Measurement {
+  const { kind, measurements, usual } = output;
   const names = measurements.map(({ name }) => name);
-  const name = wanted === undefined ? (usual ?? names[0]) : matchName(wanted, names);
+  const ofRun = measurements.filter(({ run }) => run !== undefined && String(run) === wanted);
+  const mustChoose = (among: readonly Measurement[]): never => {
+    const example = among.find(({ isUsual }) => isUsual) ?? among[0];
+    const got = cellsText(among.map(({ name }) => name));
+    throw new DataError(`${path}: one ${kind} must be chosen (FILE#${example.name}), got ${got}`);
+  };
+  if (wanted === undefined && usual === undefined && names.length > 1) mustChoose(measurements);
+  const inRun = ofRun.length === 0 ? undefined : (ofRun.find(({ isUsual }) => isUsual) ?? mustChoose(ofRun));
+  const name = inRun?.name ?? (wanted === undefined ? (usual ?? names[0]) : matchName(wanted, names));
   const measurement = measurements.find((one) => one.name === name);
   if (measurement === undefined) throw unknownName(path, kind, wanted ?? "", names);
-  if (wanted === undefined && usual === undefined && names.length > 1)
-    throw new DataError(`${path}: one ${kind} must be chosen (FILE#${names[0]}), got ${cellsText(names)}`);
-  const recorded = measurement.read();
-  const others = names.filter((one) => one !== name);
+  return measurement;
+}
+
+/** Reads the measurement that `measurementNamed` finds, and notes which others are left out. */
+export function chosenMeasurement(path: string, output: ToolOutput, wanted: string | undefined): Recorded {
+  const { tool, kind, measurements } = output;
+  const { name, read } = measurementNamed(path, output, wanted);
+  const recorded = read();
+  const others = measurements.map((one) => one.name).filter((one) => one !== name);
   const left = others.length === 0 ? [] : [`${kind} ${show(name)}; left out: ${cellsText(others)}`];
   return { ...recorded, notes: [tool, ...left, ...recorded.notes] };
 }

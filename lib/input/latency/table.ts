@@ -102,6 +102,9 @@ export function latencyTable(
       ...numbers.notes,
       ...(isGuessed ? ["times in ms"] : []),
       ...ownNotes,
+      ...(cdf === undefined && wordsOf(name).some((word) => /^(?:avg|mean|average|median)$/.test(word))
+        ? ["each value is an average by its column's name, so the tail of single requests is unknown"]
+        : []),
     ],
   };
 }

@@ -1,5 +1,8 @@
 /** Reads request arrival times from tables and logs. */
+
 import { checkNames, DataError, show } from "../../core/errors.ts";
+import { namesRequestRate } from "../../core/rates.ts";
+import { rejectReport } from "../benchmarks/runs.ts";
 import { toolTable } from "../benchmarks/tool-tables.ts";
 import { withChoice } from "../file-text.ts";
 import { unitIn, unitNamed, wordsOf } from "../tables/column-names.ts";
@@ -72,6 +75,7 @@ export function arrivalsByRow(path: string, options: ArrivalOptions, maxRows?: n
   const [file, chosen] = withChoice(path, options);
   const given = chosen.unit === undefined ? undefined : unitNamed(where, chosen.unit);
   const source = openText(file);
+  rejectReport(source, "a list of arrival times");
   const sheet = sheetIn(timesOfLog(source));
   const { table: whole, kind } = arrivalTable(sheet);
   const named = chosen.column === undefined ? requestRows(whole) : rowsNamed(whole, chosen.column);
@@ -240,12 +244,12 @@ function rejectNonTimestamps(table: NumberTable): void {
   );
 }
 
-const COUNTS =
-  /^(?:(?:number of )?(?:count|counts|requests|arrivals|hits|calls|queries)|n|rps|qps|requests s)$/;
+const COUNTS = /^(?:(?:number of )?(?:count|counts|requests|arrivals|hits|calls|queries)|n)$/;
 
 /** Throws if the table holds request counts per interval instead of individual arrivals. */
 function rejectCounts(table: NumberTable, column: number): void {
-  const counts = table.names.findIndex((name, i) => i !== column && COUNTS.test(wordsOf(name).join(" ")));
+  const isLoad = (name: string): boolean => COUNTS.test(wordsOf(name).join(" ")) || namesRequestRate(name);
+  const counts = table.names.findIndex((name, i) => i !== column && isLoad(name));
   if (counts < 0 || !columnsOf(table).includes(counts)) return;
   throw new DataError(
     `${table.sheet.path}: table must have one row per arrival, got counts in column ${show(table.names[counts])}; for a rate that varies over time, use workload.schedule`,

@@ -1,9 +1,11 @@
 /** Reads a time-varying load from a table of rates, counts per interval, or values of a cumulative counter. */
 
 import { DataError, show } from "../../core/errors.ts";
+import { secondsPer } from "../../core/time-words.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { counted } from "../../core/words.ts";
 import { rangeSheet } from "../benchmarks/prometheus.ts";
+import { rejectReport } from "../benchmarks/runs.ts";
 import { choicesIn } from "../file-text.ts";
 import { publishedNames } from "../published-table.ts";
 import { cellsText } from "../tables/column-names.ts";
@@ -19,7 +21,7 @@ import {
 } from "../tables/number-columns.ts";
 import { rowsNamed } from "../tables/row-groups.ts";
 import { type SheetRow, tooWide } from "../tables/sheet.ts";
-import { isTime, secondsPer, type TimeColumns, timeColumnsOf, timesOf } from "./schedule-times.ts";
+import { isTime, type TimeColumns, timeColumnsOf, timesOf } from "./schedule-times.ts";
 import { isAmount, loadColumn, MEANINGS, type Meaning, meaningOf } from "./schedule-values.ts";
 
 /** A recorded request rate over time. */
@@ -60,6 +62,7 @@ export function recordedRates(path: string): RecordedRates {
   const [given, choices] = choicesIn(path);
   const file = publishedNames().includes(given) ? `data/published/${given}.csv` : given;
   const source = openTable(file);
+  rejectReport(source, "a table of load over time");
   const range = rangeSheet(source);
   const sheet = range ?? sheetIn(source);
   const isQuery = range !== undefined;

@@ -1,25 +1,15 @@
 /** Finds the time of each row in a table of load over time. */
+
 import { DataError, show } from "../../core/errors.ts";
-import { cellsText, unitIn, wordsOf } from "../tables/column-names.ts";
+import { secondsPer } from "../../core/time-words.ts";
+import { cellsText, wordsOf } from "../tables/column-names.ts";
 import { clockTime, instantOf, isDay, isInstant, ORDERS } from "../tables/dates.ts";
 import { columnsOf, type NumberTable, nameOf } from "../tables/number-columns.ts";
 import { Numerals, numberAndUnit } from "../tables/numerals.ts";
 import type { SheetRow } from "../tables/sheet.ts";
+import { unixUnitOf } from "../tables/unix-times.ts";
 
 const DAY = 86_400;
-
-const LONG_UNITS: readonly (readonly [words: RegExp, seconds: number])[] = [
-  [/^(?:min|mins|minutes?|minuten?)$/, 60],
-  [/^(?:h|hrs?|hours?|stunden?)$/, 3600],
-  [/^(?:d|days?|tage?)$/, DAY],
-  [/^(?:weeks?|wochen?)$/, 7 * DAY],
-];
-
-/** Returns the length in seconds of a unit of time, such as `ms` or `hours`, or undefined for another word. */
-export function secondsPer(word: string): number | undefined {
-  const short = unitIn([word]);
-  return short === undefined ? LONG_UNITS.find(([words]) => words.test(word))?.[1] : 1 / short;
-}
 
 /** Returns the first unit in a column's name, so that `hour_of_day` is in hours. */
 const unitOfName = (name: string): number | undefined =>
@@ -159,14 +149,6 @@ function readClocks({ texts, error }: TimeCells, isAlone: boolean): RowTimes {
   return { times, areDates: false, notes: isShort ? ["times read as hours and minutes"] : [] };
 }
 
-/** Seconds per unit of a Unix timestamp, by its number of digits. */
-const EPOCH_UNITS: Readonly<Record<number, readonly [name: string, seconds: number]>> = {
-  10: ["s", 1],
-  13: ["ms", 1e-3],
-  16: ["us", 1e-6],
-  19: ["ns", 1e-9],
-};
-
 function readNumbers(
   { texts, error }: TimeCells,
   numerals: Numerals,
@@ -187,10 +169,10 @@ function readNumbers(
     notes,
   });
   if (hasUnits) return scaled(1, false);
-  const epoch = EPOCH_UNITS[Math.floor(Math.log10(values[0])) + 1];
+  const epoch = unixUnitOf(values[0]);
   // A column named `hour` may hold the Unix time at which each hour starts.
   if (epoch !== undefined && (stated === undefined || stated > 1))
-    return scaled(epoch[1], true, `Unix times in ${epoch[0]}`);
+    return scaled(epoch.seconds, true, `Unix times in ${epoch.name}`);
   if (stated !== undefined) return scaled(stated, epoch !== undefined);
   const second = Math.max(
     0,

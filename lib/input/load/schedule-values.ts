@@ -1,10 +1,11 @@
 /** Reads a column of load, and determines whether it holds rates, counts per row, or a cumulative counter. */
+
 import { DataError, show } from "../../core/errors.ts";
+import { type RateHeading, rateHeading, rateUnit } from "../../core/rates.ts";
 import { wordsOf } from "../tables/column-names.ts";
 import { type NumberTable, nameOf } from "../tables/number-columns.ts";
 import { isGap, Numerals } from "../tables/numerals.ts";
 import type { SheetRow } from "../tables/sheet.ts";
-import { secondsPer } from "./schedule-times.ts";
 
 /** The meaning of a column. A number is the length in seconds of the period that each value refers to. */
 export type Meaning = number | "counts" | "counter";
@@ -18,20 +19,7 @@ export const MEANINGS: Readonly<Record<string, Meaning>> = {
   counter: "counter",
 };
 
-const SCALES: Readonly<Record<string, number>> = {
-  k: 1e3,
-  K: 1e3,
-  M: 1e6,
-  Mil: 1e6,
-  B: 1e9,
-  Bil: 1e9,
-};
-
-const NOUN = "(?:requests?|reqs?|r|ops?|operations|queries|calls|hits|events|msgs?|messages|counts?|c)";
-const AMOUNT = /^((?:< ?)?[+\-−]?[.,]?\d[\d.,'’ ]*?(?:[eE][+-]?\d+)?) ?(?:(Mil|Bil|[kKMB])(?!\/) ?)?(\D*)$/;
-const UNIT = new RegExp(`^(?:${NOUN}? ?(?:/|per ) ?(\\p{L}+)|(?:r|q|t|o|io|req)p([smh])|${NOUN}?)$`, "iu");
-
-const periodOf = (word: string): number | undefined => (word === "m" ? 60 : secondsPer(word));
+const AMOUNT = /^((?:< ?)?[+\-−]?[.,]?\d[\d.,'’ ]*?(?:[eE][+-]?\d+)?) ?((?:(?<= )1(?=\/)|[^\d.,'’ ]).*)?$/;
 
 /** A cell such as `1.20K req/s`. */
 interface Amount {
@@ -43,39 +31,33 @@ interface Amount {
 
 function amountOf(text: string): Amount | undefined {
   if (/^\d+$/.test(text)) return { number: text, scale: 1, period: undefined };
-  const [, number, suffix, unit] = AMOUNT.exec(text) ?? [];
-  const parts = number === undefined ? null : UNIT.exec(unit);
-  if (parts === null) return undefined;
-  const per = (parts[1] ?? parts[2])?.toLowerCase();
-  const period = per === undefined ? undefined : periodOf(per);
-  if (per !== undefined && period === undefined) return undefined;
-  return { number: number.trim(), scale: SCALES[suffix] ?? 1, period };
+  const [, number, written] = AMOUNT.exec(text) ?? [];
+  if (number === undefined) return undefined;
+  // In Grafana's exports, `B` is a billion, and `ops` is per second.
+  const spelled = written?.replace(/^B(?= |$)/, "billion").replace(/ops$/, "ops/s");
+  const unit = spelled === undefined ? { scale: 1 } : rateUnit(spelled);
+  return unit && { number: number.trim(), scale: unit.scale, period: unit.period };
 }
 
 /** Returns true if a cell holds a number of requests or a rate. */
 export const isAmount = (text: string): boolean => amountOf(text) !== undefined;
 
-/** Returns the period in a name such as `rps`, `Requests per 5 min`, or `sum(rate(http_requests_total[5m]))`. */
-function periodIn(name: string): number | undefined {
-  if (/\bi?rate\(/.test(name))
+/** Returns the period of a Prometheus query or rule, such as `sum(rate(http_requests_total[5m]))`. */
+function queryPeriod(name: string): number | undefined {
+  if (/\bi?rate\(.*\[/.test(name) || /\bi?rate\(\w+_\w+/.test(name))
     return Number(/\*\s*(60|3600)\b|\b(60|3600)\s*\*/.exec(name)?.slice(1).join("") ?? 1);
-  const window = /\bincrease\(.*\[(\d+)([smhd])\]/.exec(name);
-  if (window !== null) return Number(window[1]) * (periodOf(window[2]) as number);
-  // Prometheus recording rules are named like `job:http_requests:rate5m`.
-  if (/:\w*rate\d*[smhd]?\b/.test(name)) return 1;
-  const words = wordsOf(name.replace(/\{.*\}/, "").replaceAll("/", " per ")).join(" ");
-  for (const [, count, unit] of words.matchAll(/\b(?:per|pro) (?=(\d*) ?(\p{L}+)\b)/gu)) {
-    const period = periodOf(unit);
-    if (period !== undefined) return Number(count || 1) * period;
-  }
-  const short = /\bk?(?:r|q|t|io|req)p([smh])\b|\b(?:req|reqs|requests|ops) (s|sec)$/.exec(words);
-  return short === null ? undefined : periodOf(short[1] ?? short[2]);
+  const window = /\bincrease\(.*\[(\d+[smhd])\]/.exec(name);
+  if (window !== null) return rateUnit(`/${window[1]}`)?.period;
+  // Recording rules are named like `job:http_requests:rate5m`.
+  return /:\w*rate\d*[smhd]?\b/.test(name) ? 1 : undefined;
 }
 
-function scaleIn(name: string): number {
-  const words = wordsOf(name.replace(/\{.*\}/, ""));
-  if (words.some((word) => /^(?:k|k[rqt]ps|kreqs?|kops|thousands?)$/.test(word))) return 1e3;
-  return words.some((word) => /^millions?$/.test(word)) ? 1e6 : 1;
+/** Returns the unit in a name such as `rps` or `Requests per 5 min`, or in a query. */
+function unitInName(name: string): RateHeading {
+  const period = queryPeriod(name);
+  // Punctuation and a series' labels are no part of a unit.
+  const plain = name.replace(/\{.*\}|[:;,.](?!\d)/g, " ");
+  return period === undefined ? rateHeading(plain) : { name, scale: 1, period };
 }
 
 /** A column of load. Missing values are NaN. */
@@ -97,7 +79,7 @@ export function loadColumn(table: NumberTable, rows: readonly SheetRow[], column
   });
   const periods = [...new Set(amounts.flatMap((amount) => amount?.period ?? []))];
   const areRates = periods.length > 0;
-  const scale = scaleIn(name);
+  const { scale } = unitInName(name);
   const values = amounts.map((amount, i) => {
     const text = rows[i].cells[column] ?? "";
     if (amount === undefined && isGap(text)) return Number.NaN;
@@ -138,15 +120,24 @@ const COUNTER_NAME = /_total\b|\bcum(?:ulative)?(?:\b|_)|_cum|counter|running to
 /**
  * Infers a column's meaning. `isAssumed` is true if no name states it.
  *
- * @throws DataError if the names and values fit several meanings
+ * @throws DataError if a name has an unknown unit, or if the names and values fit several meanings
  */
 export function meaningOf(evidence: Evidence): { readonly meaning: Meaning; readonly isAssumed: boolean } {
   const { path, labels, values, interval, isQuery } = evidence;
-  const period = labels.map(periodIn).find((seconds) => seconds !== undefined);
-  if (period !== undefined) return { meaning: period, isAssumed: false };
   const words = labels.flatMap(wordsOf);
   const has = (pattern: RegExp): boolean => words.some((word) => pattern.test(word));
-  if (has(/^(?:rate|throughput)$/)) return { meaning: 1, isAssumed: true };
+  const isNamedRate = has(/^(?:rate|throughput)$/);
+  const [own, ...others] = labels.map(unitInName);
+  const stated = [own, ...others].find(({ period }) => period !== undefined);
+  const unknown = own.unknown ?? (stated ? stated.unknown : isNamedRate ? own.remark : undefined);
+  if (unknown !== undefined)
+    throw new DataError(
+      `${path}: column ${show(labels[0])} has unknown unit ${show(unknown)}; write one such as req/min, or add #per-second, #per-minute, or #counts to the file name`,
+    );
+  // The values already have the factor of the column's own name.
+  if (stated?.period !== undefined)
+    return { meaning: stated.period / (own.scale === 1 ? stated.scale : 1), isAssumed: false };
+  if (isNamedRate) return { meaning: 1, isAssumed: true };
   const ambiguous = (choices: string): DataError =>
     new DataError(`${path}: column ${show(labels[0])} may hold ${choices} to the file name`);
   const isNamedCounter = labels.some(

@@ -1,54 +1,7 @@
 /** Infers a column's content and unit from its name. */
-import { show, UsageError } from "../../core/errors.ts";
 
-/**
- * The number of each time unit in one second. Values are divided by these numbers, so that 35 ms becomes
- * exactly 0.035 s. Multiplying by 0.001 would add rounding error.
- */
-const PER_SECOND: Readonly<Record<string, number>> = {
-  s: 1,
-  sec: 1,
-  secs: 1,
-  second: 1,
-  seconds: 1,
-  sek: 1,
-  sekunden: 1,
-  secondes: 1,
-  segundos: 1,
-  ms: 1e3,
-  msec: 1e3,
-  msecs: 1e3,
-  millis: 1e3,
-  millisec: 1e3,
-  millisecs: 1e3,
-  millisecond: 1e3,
-  milliseconds: 1e3,
-  millisekunden: 1e3,
-  millisecondes: 1e3,
-  milisegundos: 1e3,
-  us: 1e6,
-  µs: 1e6,
-  μs: 1e6,
-  usec: 1e6,
-  usecs: 1e6,
-  micros: 1e6,
-  microsec: 1e6,
-  microsecs: 1e6,
-  microsecond: 1e6,
-  microseconds: 1e6,
-  mikrosekunden: 1e6,
-  microsecondes: 1e6,
-  microsegundos: 1e6,
-  ns: 1e9,
-  nsec: 1e9,
-  nsecs: 1e9,
-  nanos: 1e9,
-  nanosec: 1e9,
-  nanosecs: 1e9,
-  nanosecond: 1e9,
-  nanoseconds: 1e9,
-  nanosekunden: 1e9,
-};
+import { show, UsageError } from "../../core/errors.ts";
+import { PER_SECOND } from "../../core/time-words.ts";
 
 /** Matches names that join their words without a separator, such as `avgrtt` and `latencyms`. */
 const JOINED_WORDS =

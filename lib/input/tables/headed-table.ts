@@ -1,5 +1,8 @@
 /** Reads a table as a header and rows of text, for callers that interpret the columns themselves. */
+
 import { DataError } from "../../core/errors.ts";
+import type { Failures } from "../benchmarks/failed-requests.ts";
+import { reportTable } from "../benchmarks/report-table.ts";
 import { openText } from "../text-source.ts";
 import { sheetIn } from "./json-sheet.ts";
 import { isGap } from "./numerals.ts";
@@ -15,6 +18,8 @@ export interface HeadedTable extends Pick<Sheet, "path" | "separator" | "totals"
   readonly rows: () => Iterable<SheetRow>;
   /** The comments and titles above the header. They may state units. */
   readonly preamble: readonly string[];
+  /** The failed requests of each row, if the file is a load tester's report. */
+  readonly failures?: ReadonlyMap<SheetRow, Failures>;
   /** Whether the file writes a cell as a string. */
   readonly isQuoted: (cell: string) => boolean;
 }
@@ -35,6 +40,16 @@ function isData(cells: readonly string[], below: readonly string[]): boolean {
   return cells.every((cell, i) => isNumber(cell) || isGap(cell) || !isNumber(below[i] ?? ""));
 }
 
+/** Whether the first row holds merged cells above the header. A spreadsheet saves each as a title and empty cells. */
+function areGroupTitles([first, second, third]: readonly SheetRow[]): boolean {
+  if (third === undefined) return false;
+  const isName = (cell: string): boolean => !isGap(cell) && !/^[+-]?\.?\d[^%]*$/.test(cell);
+  // pandas leaves the first cell of a header empty.
+  const isMerged = second.cells.some((_, i) => i > 0 && !first.cells[i]);
+  const namesNumbers = second.cells.some((cell, i) => isName(cell) && isNumber(third.cells[i] ?? ""));
+  return isMerged && !first.cells.some(isNumber) && second.cells.slice(1).every(isName) && namesNumbers;
+}
+
 /** Splits a comment into column names. A unit in brackets stays with its name. Prose has no names. */
 function namesIn(comment: string): string[] {
   const separator = [/\t+/, /;/, /\|/, /,/].find((one) => one.test(comment)) ?? / +(?![ ([])/;
@@ -46,7 +61,7 @@ function namesIn(comment: string): string[] {
 }
 
 /**
- * Reads a table. Single-cell lines above the header are titles. If the first row is data, the header is a
+ * Reads a table, or a load tester's report. Single-cell lines and a row of merged cells above the header are titles. If the first row is data, the header is a
  * comment with a name for each column, as in gnuplot's files. Without one, the columns are numbered.
  *
  * @param isHeader recognizes a header by its names, even if some are numbers
@@ -59,11 +74,14 @@ export function readHeadedTable(
   onSkipped?: (row: SheetRow) => void,
 ): HeadedTable {
   const source = openText(path);
+  const report = reportTable(source);
+  if (report !== undefined) return report;
   const sheet = sheetIn(source, onSkipped !== undefined);
   let start = Math.max(
     0,
     sheet.rows.findIndex(({ cells }) => cells.length > 1),
   );
+  const groups = areGroupTitles(sheet.rows.slice(start, start + 3)) ? sheet.rows[start++] : undefined;
   const top = sheet.rows[start];
   const below = sheet.rows.slice(start + 1).filter(({ cells }) => !isComment(cells[0] ?? ""));
   const hasHeaderRow = !isData(top.cells, below[0]?.cells ?? []) || isHeader(top.cells);
@@ -103,7 +121,7 @@ export function readHeadedTable(
     throw new DataError(
       `${path}:${header.line + 1}: table must have at least 1 row below its header, got none`,
     );
-  const titles = sheet.rows.slice(0, start).map(({ cells }) => cells[0]);
+  const titles = sheet.rows.slice(0, start).flatMap((row) => (row === groups ? row.cells : row.cells[0]));
   const { separator, totals, comments, units, choice } = sheet;
   const isQuoted = (cell: string): boolean => separator === "json" || source.start.includes(`"${cell}"`);
   const preamble = [...comments.filter((text) => text !== comment), ...titles];

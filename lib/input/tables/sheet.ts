@@ -2,6 +2,7 @@
 
 import { type Options, parse } from "csv-parse/sync";
 import { DataError } from "../../core/errors.ts";
+import { rateFactor } from "../../core/rates.ts";
 import { unescapeFormula } from "../../core/spreadsheet-text.ts";
 import { startOfText, type TextSource, wholeLines } from "../text-source.ts";
 import { tidy, unitIn, wordsOf } from "./column-names.ts";
@@ -149,14 +150,15 @@ function takeTotals(rows: SheetRow[]): SheetRow[] {
 
 const timeUnit = (cell: string): string | undefined => {
   const words = wordsOf(cell);
-  return words.length === 1 && unitIn(words) !== undefined ? words[0] : undefined;
+  // `/s` is a rate.
+  return words.length === 1 && !cell.includes("/") && unitIn(words) !== undefined ? words[0] : undefined;
 };
 
-/** Matches the entries that a row of units may have for columns that are not times. */
-const OTHER_UNIT =
-  /^(?:[-–—%#]?|[([]?(?:count|text|bytes|[kmg]?i?b(?:\/s)?|(?:1|ops|req|requests)\/s)[)\]]?)$/i;
+/** Matches the entries that a row of units may have for columns that are neither times nor rates. */
+const OTHER_UNIT = /^(?:[-–—%#]?|[([]?(?:count|text|bytes|[kmg]?i?b(?:\/s)?)[)\]]?)$/i;
 
-const REQUEST_RATE = /(?:1|ops|req|requests)\/s/i;
+const unbracketed = (cell: string): string => cell.replace(/[()[\]]/g, "");
+const isRateUnit = (cell: string): boolean => rateFactor(unbracketed(cell)) !== undefined;
 
 /**
  * Removes a row of units below the header. If all times share one unit, adds that unit to the comments.
@@ -170,8 +172,8 @@ function takeUnits(rows: SheetRow[], comments: readonly string[]): Pick<Sheet, "
       !rows
         .slice(1, i)
         .some((row) => row.cells.length > 1 && row.cells.slice(1).every((cell) => /^[\d.,]+$/.test(cell))) &&
-      cells.some((cell) => timeUnit(cell) !== undefined) &&
-      cells.every((cell) => OTHER_UNIT.test(cell) || timeUnit(cell) !== undefined),
+      cells.some((cell) => timeUnit(cell) !== undefined || (/^[([]?1?\//.test(cell) && isRateUnit(cell))) &&
+      cells.every((cell) => OTHER_UNIT.test(cell) || isRateUnit(cell) || timeUnit(cell) !== undefined),
   );
   if (at < 0) return { comments };
   const [{ cells }] = rows.splice(at, 1);
@@ -180,7 +182,7 @@ function takeUnits(rows: SheetRow[], comments: readonly string[]): Pick<Sheet, "
   const isShared = different.length === 1;
   const header = rows[at - 1];
   const names = header.cells.map((name, i) => {
-    if (REQUEST_RATE.test(cells[i] ?? "")) return `${name} (${cells[i].replace(/[()[\]]/g, "")})`;
+    if (isRateUnit(cells[i] ?? "")) return `${name} (${unbracketed(cells[i])})`;
     return isShared || units[i] === undefined ? name : `${name} (${units[i]})`;
   });
   rows[at - 1] = { line: header.line, cells: names };
@@ -313,7 +315,6 @@ export function quoteError(path: string, error: unknown, skipped: number): strin
 
 /** Returns the error for a row that has more cells than the header. */
 export function tooWide(path: string, { cells, line }: SheetRow, width: number): DataError {
-  return new DataError(
-    `${path}:${line}: row must have ${width} fields, got ${cells.length} (a decimal comma?)`,
-  );
+  const hint = /\d,\d/.test(cells.join()) ? " (a decimal comma?)" : "";
+  return new DataError(`${path}:${line}: row must have ${width} fields, got ${cells.length}${hint}`);
 }

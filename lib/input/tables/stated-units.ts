@@ -7,8 +7,9 @@ interface Statement {
   readonly unit: string;
 }
 
-/** Matches a word after "in" or "unit:", or alone in brackets. */
-const STATED = /(?:\bin |\bunits? ?[:=] ?|(?:^|\s)[([] ?(?=[\p{L}/]+ ?[)\]]))(\p{L}+(?:\/\p{L}+)?)/giu;
+/** Matches up to six words after "in" or "unit:", or alone in brackets. */
+const STATED =
+  /(?:\bin |\bunits? ?[:=] ?|(?:^|\s)[([] ?(?=[\p{L}\d/ ]+[)\]]))(?=((?:1?\/)?[\p{L}\d/]+(?: [\p{L}\d/]+){0,5}))/giu;
 
 /** Words that do not tell columns apart. */
 const FILLER = /^(?:all|the|and|is|are|value|column)$/;
@@ -30,11 +31,17 @@ const stemsOf = (text: string): string[] => wordsOf(text).map((word) => word.rep
 function statementsIn(text: string, isUnit: (word: string) => boolean): Statement[] {
   const statements: Statement[] = [];
   let start = 0;
-  for (const { 0: whole, 1: unit, index = 0 } of text.matchAll(STATED)) {
+  for (const { 0: lead, 1: phrase, index = 0 } of text.matchAll(STATED)) {
+    const words = phrase.split(" ");
+    // Brackets hold nothing but the unit. Elsewhere, the sentence may go on.
+    const candidates = /[([]/.test(lead)
+      ? [phrase]
+      : words.map((_, i) => words.slice(0, words.length - i).join(" "));
+    const unit = candidates.find(isUnit);
     // Uppercase "US" is the country, not microseconds.
-    if (unit === "US" || !isUnit(unit)) continue;
+    if (unit === undefined || unit === "US" || index < start) continue;
     const subject = stemsOf(text.slice(start, index).replace(/.*(?:;|\. |\d ?\p{L}*,(?<!p[\d.]+,))/u, ""));
-    start = index + whole.length;
+    start = index + lead.length + unit.length;
     const isSetting = /^ ?[)\]]? ?[:=] ?\d/.test(text.slice(start));
     if (!isSetting || KINDS.latency.test(subject.join(" "))) statements.push({ subject, unit });
   }
@@ -91,7 +98,7 @@ export function unitStated(
   column = 0,
   kind?: TimeKind,
 ): number | undefined {
-  const isTime = (word: string): boolean => perSecond(word) !== undefined;
+  const isTime = (word: string): boolean => !word.includes(" ") && perSecond(word) !== undefined;
   const others = header.filter((_, i) => i !== column);
   return perSecond(unitWritten(texts, isTime, header.slice(column, column + 1), others, kind) ?? "");
 }

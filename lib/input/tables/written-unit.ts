@@ -1,6 +1,7 @@
 /** Reads the unit that a heading, a label, or a cell states. */
+import { rateHeading, rateUnit } from "../../core/rates.ts";
 import { dimensionOfText, parseQuantity, type WrittenUnit } from "../../core/units.ts";
-import { unitIn } from "./column-names.ts";
+import { unitIn, wordsOf } from "./column-names.ts";
 
 /** Other spellings of units, in lowercase. */
 const SPELLINGS = new Map(
@@ -18,8 +19,6 @@ const SPELLINGS = new Map(
     days: "d",
     percent: "%",
     pct: "%",
-    "kops/s": "kop/s",
-    "mops/s": "Mop/s",
   }),
 );
 
@@ -38,11 +37,12 @@ export function writtenUnit(text: string): WrittenUnit {
     : { text, dimension, factor: parseQuantity("unit", one, dimension) };
 }
 
-/** Like `writtenUnit`, but also knows `k` and `M`, which are units on an axis. In a cell, `4k` may be a name. */
-export const axisUnitOf = (text: string): WrittenUnit =>
-  /^[kKM]$/.test(text)
-    ? { text, dimension: "one", factor: parseQuantity("unit", `1 ${text}`, "one") }
-    : writtenUnit(text);
+/** Like `writtenUnit`, but also knows factors such as `k` and `x1000`, which are units on an axis. In a cell, `4k` may be a name. */
+export function axisUnitOf(text: string): WrittenUnit {
+  const { scale = 1, period } = rateUnit(text) ?? {};
+  if (period !== undefined) return { text, dimension: "rate", factor: scale / period };
+  return scale === 1 ? writtenUnit(text) : { text, dimension: "one", factor: scale };
+}
 
 const BRACKETS = /^(.*?)\s*[[(]([^[\]()]+)[\])]$/;
 
@@ -56,7 +56,12 @@ export function unitInLabel(label: string): WrittenUnit | undefined {
 export function splitHeading(heading: string): { readonly words: string; readonly unit?: WrittenUnit } {
   const [, before, text] = BRACKETS.exec(heading) ?? [];
   // In a heading, `min` is more often a minimum than a minute.
-  if (text !== undefined) return { words: before, unit: text === "min" ? { text } : axisUnitOf(text) };
+  const bracketed = text === undefined ? undefined : text === "min" ? { text } : axisUnitOf(text);
+  const rate = rateHeading(heading);
+  const isRate = rate.period !== undefined && rate.unknown === undefined;
+  // A factor and a period may be apart, as in `rps (x1000)`.
+  if (bracketed && !(isRate && rate.unit !== text && rateUnit(text)))
+    return { words: before, unit: bracketed };
   const spaced = heading
     .replace(/(?<=[a-z\d]{2})(?=[A-Z](?:[a-z]+|i?B)$)/, " ")
     .replace(/[_ ]per[_ ]|Per /, "/");
@@ -68,7 +73,13 @@ export function splitHeading(heading: string): { readonly words: string; readonl
   const mayBeRate =
     /^s(?:ec)?$/i.test(last) &&
     /^(?:\w*[^s]s|[kmgt]?i?b(?:it|yte)?|[km]?(?:op|req|msg|txn?)|iter|tok)$/i.test(previous);
-  return unit.dimension && !isWord && !mayBeRate ? { words, unit } : { words: heading };
+  if (unit.dimension && unit.dimension !== "rate" && !isWord && !mayBeRate && !bracketed)
+    return { words, unit };
+  // A unit ends its heading, unlike the one in `high_qps_latency`.
+  const isLast = bracketed !== undefined || wordsOf(rate.name).at(-1) !== wordsOf(heading).at(-1);
+  return isRate && isLast && rate.unit
+    ? { words: rate.name, unit: axisUnitOf(rate.unit) }
+    : { words: heading };
 }
 
 /** Converts a number, without the rounding error of a decimal factor. It is unchanged unless the units have one dimension. */

@@ -1,16 +1,20 @@
 /** Converts the cells of a table of measurements to parameter values and SI units. */
+
 import { unitsOfCells, withUnitTexts } from "../../core/cell-units.ts";
 import { Memo } from "../../core/collections/memo.ts";
 import { DataError, show } from "../../core/errors.ts";
+import { rateUnit } from "../../core/rates.ts";
 import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../../core/units.ts";
+import { type Failures, failuresText, MOSTLY_FAILED } from "../../input/benchmarks/failed-requests.ts";
 import type { HeadedTable } from "../../input/tables/headed-table.ts";
 import { isGap, Numerals } from "../../input/tables/numerals.ts";
+import type { SheetRow } from "../../input/tables/sheet.ts";
 import { unitWritten } from "../../input/tables/stated-units.ts";
 import { metricInfo, readMetric } from "../../measure/metrics/metrics.ts";
 import type { PointShape, PointValue } from "../../measure/planning/points.ts";
 import { studentInterval } from "../../statistics/interval.ts";
 import type { MeasuredScope, MetricColumns, Source } from "./measurement-columns.ts";
-import { countsClients, nameAndUnit, unitSize, unitSpelled } from "./measurement-names.ts";
+import { countsClients, nameAndUnit, unitSize, unitSpelled, words } from "./measurement-names.ts";
 import { remedy } from "./measurement-options.ts";
 import type { Row } from "./measurement-rows.ts";
 
@@ -32,19 +36,46 @@ export interface Table {
 
 /** Matches a number with an optional unit. The number may use any locale's separators. */
 const QUANTITY =
-  /^([+−-]?(?:\d[\d.,' ’]*?|[.,]\d+)(?:[eE][+-]?\d+)?)\s*((?<=\s)1\/\p{L}+|[\p{L}%/][\p{L}/ ]*)?$/u;
+  /^([+−-]?(?:\d[\d.,' ’]*?|[.,]\d+)(?:[eE][+-]?\d+)?)\s*((?<=\s)1\/\p{L}+|[\p{L}%/](?:[\p{L}/ ]|(?<=(?:x|\/|per )\d*)\d)*)?$/u;
 const PLUS_MINUS = /\s*(?:±|\+\/?-)\s*/;
 
-export function tableOfFile({ path, separator, header, rows, preamble, totals }: HeadedTable): Table {
+/**
+ * Finds the runs of a load tester's report in which most requests failed, and writes a note on each run with failures.
+ *
+ * @throws DataError if no other run is left
+ */
+function failedRuns({ path, failures = new Map() }: HeadedTable): { rows: Set<SheetRow>; notes: string[] } {
+  const runs = [...failures].map(([row, counts]: [SheetRow, Failures], i) => ({
+    row,
+    counts,
+    text: `${failuresText(counts)} failed in run ${i + 1}`,
+    isLost: counts.failed > MOSTLY_FAILED * counts.total,
+  }));
+  if (runs.length > 0 && runs.every(({ isLost }) => isLost))
+    throw new DataError(
+      `${path}:${runs[0].row.line}: at most ${100 * MOSTLY_FAILED}% of requests may fail, but ${runs[0].text}; repeat the benchmark, or pass its rows from readRows`,
+    );
+  return {
+    rows: new Set(runs.flatMap(({ row, isLost }) => (isLost ? [row] : []))),
+    notes: runs
+      .filter(({ counts }) => counts.failed > 0)
+      .map(({ text, isLost }) => `${text}, which ${isLost ? "is left out" : "may distort its latencies"}`),
+  };
+}
+
+export function tableOfFile(table: HeadedTable): Table {
+  const { path, separator, header, rows, preamble, totals } = table;
+  const failed = failedRuns(table);
   return {
     name: path,
     header: { where: `${path}:${header.line}`, cells: header.cells },
     *rows() {
-      for (const { line, cells } of rows()) yield { where: `${path}:${line}`, line, cells };
+      for (const row of rows())
+        if (!failed.rows.has(row)) yield { where: `${path}:${row.line}`, line: row.line, cells: row.cells };
     },
     numerals: new Numerals({ path, separator }),
     preamble,
-    notes: totals.map(({ line }) => `summary row on line ${line} left out`),
+    notes: [...totals.map(({ line }) => `summary row on line ${line} left out`), ...failed.notes],
   };
 }
 
@@ -120,7 +151,12 @@ function unitOfColumn(
   const headers = table.header.cells.map((header) => nameAndUnit(String(header))[0]);
   const others = [...headers.filter((_, i) => i !== source.index), "duration elapsed throughput"];
   const isUnit = (word: string): boolean => unitSize(word, dimension) > 0;
-  return unitWritten(table.preamble, isUnit, [source.header, subject], others);
+  const names = [source.header, subject];
+  const known = unitWritten(table.preamble, isUnit, names, others);
+  if (known !== undefined || dimension !== "rate") return known;
+  // A rate would default to 1/s, so an unknown unit in a comment on its column must reach the check of the cells.
+  const about = table.preamble.filter((text) => names.some((name) => words(text).includes(words(name))));
+  return unitWritten(about, (text) => /^\S+(?:\/| per )\S+$/.test(text), names, others);
 }
 
 function cellOf(row: Row, { index, header }: Source): PointValue {
@@ -145,6 +181,14 @@ export function quantityOf(
   const number = typeof cell === "number" ? cell : table.numerals.read(numeral);
   if (number === undefined || !Number.isFinite(number))
     throw new DataError(`${where()} must be a number, got ${show(cell)}`);
+  const own = dimension === "rate" && written !== undefined ? rateUnit(written) : undefined;
+  // In `222k`, the factor adds to the column's unit.
+  if (own !== undefined && own.period === undefined)
+    return quantityOf(table, row, source, dimension, number * own.scale);
+  if (dimension === "rate" && written === undefined && source.unknownUnit !== undefined)
+    throw new DataError(
+      `${where()} has unknown unit ${show(source.unknownUnit)}; state a known one in its new name, such as "(1/s)" or "(k req/min)"`,
+    );
   const unit = written ?? source.unit;
   if (unit === undefined) {
     if (typeof cell === "number" || dimension === "one" || dimension === "rate") return number;
@@ -286,7 +330,10 @@ function valueIn(
   const cell = cellOf(row, value);
   const [first, second, ...more] = typeof cell === "string" ? cell.split(PLUS_MINUS) : [cell];
   const unitOf = (part: PointValue | undefined): string | undefined => QUANTITY.exec(String(part ?? ""))?.[2];
-  const unit = unitOf(first) ?? unitOf(second) ?? value.unit;
+  const own = unitOf(first) ?? unitOf(second);
+  const isFactor =
+    dimension === "rate" && rateUnit(own ?? "/s")?.period === undefined && unitOf(first) === own;
+  const unit = isFactor ? value.unit : (own ?? value.unit);
   const read = (source: Source, part?: PointValue): number => {
     const number = quantityOf(table, row, { ...source, unit: source.unit ?? unit }, dimension, part);
     if (number >= 0 || source === spreads.low) return number;

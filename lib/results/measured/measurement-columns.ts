@@ -1,5 +1,7 @@
 /** Matches the columns of a table of measurements to a study's parameters and metrics, by name. */
+
 import { DataError, nearest, show, UsageError } from "../../core/errors.ts";
+import { rateHeading } from "../../core/rates.ts";
 import type { Grouping } from "../../core/spec/system.ts";
 import type { Dimension } from "../../core/units.ts";
 import { cellsText } from "../../input/tables/column-names.ts";
@@ -109,6 +111,8 @@ export interface Source {
   readonly index: number;
   readonly header: string;
   readonly unit: string | undefined;
+  /** The part of a renamed header that may be a unit of rate, but is no known one. */
+  readonly unknownUnit?: string | undefined;
 }
 
 /** The columns of one metric: its values and their uncertainty. */
@@ -142,6 +146,12 @@ interface Column extends Source {
   readonly meaning: Meaning | undefined;
 }
 
+/** Returns the unit that a header passes on to a new name without one. */
+function unitsKept(header: string): Pick<Source, "unit" | "unknownUnit"> {
+  const { unit, unknown, remark } = rateHeading(header);
+  return { unit: nameAndUnit(header)[1] ?? unit, unknownUnit: unknown ?? remark };
+}
+
 function columnsOf(scope: MeasuredScope, headers: readonly string[], options: MeasurementOptions): Column[] {
   const { columns: renamed = {}, select, at = {} } = options;
   const columns = headers.map((header, index): Column => {
@@ -149,8 +159,9 @@ function columnsOf(scope: MeasuredScope, headers: readonly string[], options: Me
     const name = isRenamed ? renamed[header] : header;
     const meaning = name === null ? undefined : (meaningOf(scope, name) ?? groupMeaning(scope, name));
     const isRead = isRenamed || meaning?.parameter !== undefined || (select?.includes(header) ?? true);
-    const unit = meaning?.unit ?? (isRenamed ? nameAndUnit(header)[1] : undefined);
-    return { index, header, name, unit, meaning: isRead ? meaning : undefined };
+    const stated = meaning?.unit ?? (meaning === undefined && name ? nameAndUnit(name)[1] : undefined);
+    const units = isRenamed && stated === undefined ? unitsKept(header) : { unit: meaning?.unit };
+    return { index, header, name, ...units, meaning: isRead ? meaning : undefined };
   });
   for (const [index, column] of columns.entries()) {
     const isFree = column.meaning === undefined && (select?.includes(column.header) ?? true);

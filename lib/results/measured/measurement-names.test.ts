@@ -29,7 +29,7 @@ test("a header splits into a name and a unit", () => {
   ];
   assert.deepEqual(
     headers.map((header) => nameAndUnit(header).join("|").replace(/ +\|/, "|")),
-    ["latency|ms", "p99|us", "latency|ms", "throughput|kop/s", "ops", "latency min", "_ms", "size|B"],
+    ["latency|ms", "p99|us", "latency|ms", "throughput|ktps", "ops", "latency min", "_ms", "size|B"],
   );
 });
 

@@ -1,4 +1,5 @@
 /** Recognizes the parameters, metrics, and units that the headers of result tables name. */
+import { namesRequestRate, rateHeading, rateUnit } from "../../core/rates.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../../core/units.ts";
 import {
   hasQuantiles,
@@ -25,18 +26,11 @@ export type Spread = keyof typeof SPREADS;
 /** Names of a column that only numbers the repetitions of a point. */
 const REPETITION = /^(?:run|trial|rep|repeat|repetition|iteration|seed)(?: (?:id|no|number))?$/;
 
-const REQUESTS = "(?:(?:op|operation|req|request|tx|txn|transaction|cmd|command|msg)s?|queries)";
-/** The spellings of "requests per second", such as `tx/s`, `ops_sec`, and `qps`. */
-const PER_SECOND = `(?:${REQUESTS}?(?:/|[ _]?per[ _]?)|${REQUESTS}[ _])(?:s|sec|second)|[rqt]ps`;
-
 const UNIT_SPELLINGS: readonly (readonly [RegExp, string])[] = [
   [/^(?:s|secs?|seconds?)$/i, "s"],
   [/^(?:ms|msecs?|millis|milliseconds?)$/i, "ms"],
   [/^(?:[uµμ]s|usecs?|micros|microseconds?)$/i, "us"],
   [/^(?:ns|nsecs?|nanos|nanoseconds?)$/i, "ns"],
-  [new RegExp(`^(?:${PER_SECOND}|ops)$`, "i"), "1/s"],
-  [new RegExp(`^k ?(?:${PER_SECOND}|ops?|reqs?)$`, "i"), "kop/s"],
-  [new RegExp(`^M ?(?:${PER_SECOND}|[Oo]ps?|reqs?)$`), "Mop/s"],
   [/^bytes?$/i, "B"],
   [/^(?:percent|pct)$/i, "%"],
 ];
@@ -47,6 +41,10 @@ export const unitSpelled = (text: string): string =>
 
 /** Returns the size of a unit in SI units, or NaN if it is not a unit of that dimension. */
 export function unitSize(text: string, dimension: Dimension): number {
+  const { scale = 1, period } = rateUnit(text) ?? {};
+  // A factor alone, such as `x1000`, scales a count. A rate is per second unless it states a period.
+  if (period === undefined && scale !== 1) return ["one", "rate"].includes(dimension) ? scale : Number.NaN;
+  if (dimension === "rate" && (period !== undefined || /^ops$/i.test(text))) return scale / (period ?? 1);
   try {
     return parseQuantity("", `1 ${unitSpelled(text)}`, dimension);
   } catch {
@@ -63,9 +61,20 @@ const CONTAINERS = /^(?:(?:input|output|result|metric|stat|param|setting)s?\.|(?
 /** Splits a header such as `latency (ms)`, `p99_ms`, or `latencyMs` into a name and a unit. */
 export function nameAndUnit(written: string): readonly [name: string, unit?: string] {
   const header = written.replace(CONTAINERS, "");
+  const rate = rateHeading(header);
   // A unit of rate alone, such as `ktps`, names the throughput. `ops` alone may be a count.
-  if (/op\/s$|^1\/s$/.test(unitSpelled(header)) && !/^[kM]?(?:op|req)s?$/i.test(header))
-    return ["throughput", unitSpelled(header)];
+  if (namesRequestRate(header)) return ["throughput", rate.unit as string];
+  const plain = nameAndPlainUnit(header);
+  const isOther = plain[1] !== undefined && rateUnit(plain[1]) === undefined;
+  // In `errors/s`, the slash belongs to the name of what is counted.
+  const isCounted =
+    /^[^([]*\//.test(header) && rate.unit?.startsWith("1/") && !/throughput|tput|rate|load/i.test(rate.name);
+  const isSplit = rate.unit !== undefined && rate.name !== "" && rate.unknown === undefined;
+  return isSplit && !isOther && !isCounted ? [rate.name, rate.unit] : plain;
+}
+
+/** Splits off a unit that is in one piece, in brackets or at the end. */
+function nameAndPlainUnit(header: string): readonly [name: string, unit?: string] {
   const bracketed = [...header.matchAll(/[([]\s*(?:in )?([^()[\]]+?)\s*[)\]]/g)].find(([, unit]) =>
     isUnit(unit),
   );
@@ -112,8 +121,7 @@ function nameAndStatistic(text: string): readonly [name: string, statistic?: str
 
 /** Other names of metrics, without spaces. */
 const METRIC_ALIASES: Readonly<Record<string, RegExp>> = {
-  throughput:
-    /^(?:total|overall|achieved|actual)?(?:throughput|tput|thpt|thrpt|thru?put|xput|goodput|[rqt]ps)$/,
+  throughput: /^(?:total|overall|achieved|actual)?(?:throughput|tput|thpt|thrpt|thru?put|xput|goodput)$/,
   clientLatency: /^(?:e2e|endtoend)lat(?:ency)?$/,
 };
 
@@ -121,7 +129,9 @@ const METRIC_ALIASES: Readonly<Record<string, RegExp>> = {
 export function isPeak(name: string): boolean {
   const rest = words(name).replace(/\b(?:max|maximum|peak|saturation|saturated)\b(?: sustain\w+)?/, "");
   return (
-    key(name) === "capacity" || (rest !== words(name) && METRIC_ALIASES.throughput.test(key(rest) || "tps"))
+    key(name) === "capacity" ||
+    (rest !== words(name) &&
+      (key(rest) === "" || METRIC_ALIASES.throughput.test(key(rest)) || namesRequestRate(rest)))
   );
 }
 
@@ -162,7 +172,7 @@ export interface Meaning {
 
 /** Returns true if a header that names no metric may hold a throughput, as `put/s` or `write_tput` may. */
 export const resemblesThroughput = (header: string): boolean =>
-  /throughput|(?<!ou)tput|\b[rqt]ps\b|\/s(?:ec)?$/i.test(header);
+  /throughput|(?<!ou)tput/i.test(header) || rateHeading(header).period !== undefined;
 
 /** Returns true for a column that only numbers the repetitions of a point. */
 export const isRepetition = (header: string): boolean => REPETITION.test(words(nameAndUnit(header)[0]));
@@ -174,9 +184,12 @@ export function meaningOf(scope: MeasuredScope, header: string): Meaning | undef
   for (const [name, unit] of [nameAndUnit(header), [header]]) {
     const parameter = parameters.find((p) => p === name) ?? parameters.find((p) => key(p) === key(name));
     if (parameter !== undefined) return { parameter, metrics: [], unit };
+    const rest = nameAndStatistic(words(name))[0].trim();
     // The unit of `average QPS` is all that names its metric.
     const isRate =
-      unit !== undefined && unitSize(unit, "rate") > 0 && nameAndStatistic(words(name))[0].trim() === "";
+      unit !== undefined &&
+      unitSize(unit, "rate") > 0 &&
+      (rest === "" || (/^(?:total|overall|achieved|actual)$/.test(rest) && namesRequestRate(unit)));
     const metrics = metricsNamed(scope, words(isRate ? `${name} throughput` : name));
     // A throughput in MB/s is not a request rate.
     if (["throughput", "capacity"].includes(metrics[0]) && Number.isNaN(unitSize(unit ?? "1/s", "rate")))
@@ -193,7 +206,7 @@ export function meaningOf(scope: MeasuredScope, header: string): Meaning | undef
     const rest = text.replace(pattern, " ").trim();
     // The unit can also precede the spread, as in `latency_ms_stddev`.
     const [inner, innerUnit] = nameAndUnit(rest);
-    const metrics = metricsNamed(scope, inner);
+    const metrics = metricsNamed(scope, rest === "" && namesRequestRate(unit ?? "") ? "throughput" : inner);
     if (rest === "" || metrics.length > 0) return { spread, metrics, unit: unit ?? innerUnit };
   }
   return undefined;

@@ -185,3 +185,32 @@ slow("words that change nothing do not hide a metric, and advice names no unrela
   );
   assert.throws(() => values("rate,Average server RSS\n100,50 MB"), /--rename '?COLUMN=/);
 });
+
+test("a rate is converted from the unit of its heading, comment, or cell", () => {
+  for (const header of ["throughput (req/min)", "rpm", "tpmC", "throughput_per_min", "Requests per minute"])
+    assert.deepEqual(values(`rate,${header}\n100,5940`), ["100 throughput 99"], header);
+  assert.deepEqual(values("rate,throughput (x1000)\n100,0.099"), ["100 throughput 99"]);
+  assert.deepEqual(values("rate (req/min),tput (req/min)\n6k,5.94k"), ["100 throughput 99"]);
+  assert.deepEqual(values("# tput in requests per hour\nrate,tput\n100,356400"), ["100 throughput 99"]);
+  assert.deepEqual(values("rate,tput\n1/min,1/min\n6000,5940"), ["100 throughput 99"]);
+  assert.deepEqual(values("rate,put/min\n100,5940", { columns: { "put/min": "throughput" } }), [
+    "100 throughput 99",
+  ]);
+});
+
+test("an unknown unit of a rate is rejected, unless the new name states one", () => {
+  for (const header of ["tput (req/month)", "tput (bogus)", "tput (x60)", "tput_MB_per_s"]) {
+    const renamed = (name: string): string[] =>
+      values(`rate,${header}\n100,99`, { columns: { [header]: name } });
+    assert.throws(() => renamed("throughput"), /csv:2: column ".*" has unknown unit/, header);
+    assert.deepEqual(renamed("throughput (1/s)"), ["100 throughput 99"]);
+  }
+  assert.throws(() => load("# tput in req/month\nrate,tput\n100,99"), /unknown unit "req\/month"/);
+});
+
+test("a row of merged titles above the header changes nothing", () => {
+  const table = "rate,latency (ms),p99 (ms),throughput (ops/s)\n100,0.6,0.9,99\n200,0.7,1.1,198";
+  for (const titles of ["Setup,Results,,", "Setup,Latency,,Load", ",Results,,"])
+    assert.deepEqual(values(`${titles}\n${table}`), values(table), titles);
+  assert.throws(() => load("rate,tput\n100,99\n200,a,b"), /row must have 2 fields, got 3$/);
+});

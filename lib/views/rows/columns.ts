@@ -2,7 +2,9 @@ import { extent } from "../../charts/ticks.ts";
 import { carriedBy, type Meaning } from "../../core/cell-units.ts";
 import { Memo } from "../../core/collections/memo.ts";
 import { isFields } from "../../core/collections/records.ts";
-import { converted } from "../../input/tables/written-unit.ts";
+import { wordsOf } from "../../input/tables/column-names.ts";
+import { unixUnitOf } from "../../input/tables/unix-times.ts";
+import { converted, splitHeading } from "../../input/tables/written-unit.ts";
 import { withOriginOf } from "../../results/record-origin.ts";
 import type { PlotEstimate } from "../plots/source.ts";
 
@@ -126,16 +128,35 @@ function timestampIn(cell: unknown): number {
 export const isTimestamp = (rows: readonly Row[], name: string): boolean =>
   rows.every((row) => isNumber(timestampIn(row[name])));
 
-/** Replaces a column of timestamps with the seconds since the minute of the first one, and returns its new meaning. */
+/** Returns the seconds per unit of a column whose heading says that it holds Unix times. Its numbers alone never do. */
+function unixSeconds(rows: readonly Row[], name: string): number | undefined {
+  if (!wordsOf(name).some((word) => /^(?:unix|unixtime|epoch)$/.test(word))) return undefined;
+  const units = new Set(
+    rows.map((row) => (isNumber(row[name]) ? unixUnitOf(row[name])?.seconds : undefined)),
+  );
+  const [seconds] = units;
+  const stated = splitHeading(name).unit?.factor ?? seconds;
+  return units.size === 1 && stated === seconds ? seconds : undefined;
+}
+
+/**
+ * Replaces a column of timestamps with the seconds since the minute of the first one, and returns its new meaning.
+ *
+ * @param keepsNumbers whether Unix times stay as they are, because the call refers to their values
+ */
 export function withElapsedTime(
   rows: readonly Row[],
   name: string,
+  keepsNumbers: boolean,
 ): [readonly Row[], Record<string, Meaning>] {
-  if (!isTimestamp(rows, name)) return [rows, {}];
-  const start = 60 * Math.floor(extent(rows.map((row) => timestampIn(row[name])))[0] / 60);
+  const unix = keepsNumbers ? undefined : unixSeconds(rows, name);
+  if (unix === undefined && !isTimestamp(rows, name)) return [rows, {}];
+  const perSecond = Math.round(1 / (unix ?? 1));
+  const times = rows.map((row) => (unix === undefined ? timestampIn(row[name]) : (row[name] as number)));
+  const start = 60 * Math.floor(extent(times)[0] / perSecond / 60);
   const title = `time since ${new Date(1000 * start).toISOString().slice(0, 16).replace("T", " ")} UTC`;
   return [
-    rows.map((row) => withOriginOf(row, { ...row, [name]: timestampIn(row[name]) - start })),
+    rows.map((row, i) => withOriginOf(row, { ...row, [name]: (times[i] - start * perSecond) / perSecond })),
     { [name]: { title, dimension: "time" } },
   ];
 }

@@ -117,7 +117,9 @@ export function plotOwn(
       ? unused.find((name) => isQuantity(dated, name) || isTimestamp(dated, name))
       : new Roles(dated, y, taken).defaultX();
   const { x = usual() ?? unused[0] ?? ROW } = asked;
-  const [timed, elapsed] = withElapsedTime(dated, x);
+  const usesX =
+    asked.xRange ?? asked.xLabel ?? asked.curves ?? asked.model ?? asked.at?.[x] ?? asked.baseline?.[x];
+  const [timed, elapsed] = withElapsedTime(dated, x, usesX !== undefined);
   const isNumeric = isQuantity(timed, x);
   if (isScatter && !isNumeric)
     throw new UsageError(`${WHERE}: scatter needs a column of numbers for x, got ${x}`);

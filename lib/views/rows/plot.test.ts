@@ -330,3 +330,14 @@ test("a file's milliseconds stay milliseconds in a table, and every interval is 
     "7,,,,-1.5%",
   ]);
 });
+
+test("Unix times become the elapsed time only if their heading says what they are", () => {
+  const axisOf = (name: string, options = {}) => {
+    const rows = [0, 13, 26, 39].map((at) => ({ [name]: 1_700_000_400 + at, throughput: 9000 + at }));
+    const { title, ticktext } = plot(rows, { x: name, ...options }).layout.xaxis ?? {};
+    return [title?.text, ticktext?.[0]];
+  };
+  assert.equal(axisOf("unix_ts")[0], "time since 2023-11-14 22:20 UTC [s]");
+  assert.deepEqual(axisOf("sequence"), ["sequence", "1,700,000,400"]);
+  assert.equal(axisOf("unix_ts", { xRange: [1_700_000_400, 1_700_000_440] })[0], "unix ts");
+});

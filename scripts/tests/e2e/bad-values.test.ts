@@ -90,7 +90,7 @@ test("a missing, mismatched, or unknown unit is rejected", async () => {
     [
       model("mm1", "arrivalRate=100", "serviceTime=1 ms"),
       2,
-      'mm1: arrivalRate needs a unit (1/s, /s, Hz, kHz, op/s, ops/s), got "100"',
+      'mm1: arrivalRate needs a unit (/s, /min, /h, k/s, req/s, rps), got "100"',
     ],
     [
       model("mm1", "arrivalRate=100 ms", "serviceTime=1 ms"),
@@ -100,7 +100,7 @@ test("a missing, mismatched, or unknown unit is rejected", async () => {
     [
       model("mm1", "arrivalRate=100 1/z", "serviceTime=1 ms"),
       2,
-      'mm1: arrivalRate has unknown unit "1/z" (known: 1/s, /s, Hz, kHz, op/s, ops/s, kop/s, Mop/s, 1/ms, 1/us, 1/min, 1/h; did you mean 1/s?)',
+      'mm1: arrivalRate has unknown unit "1/z" (a rate is a count per time, such as /s, /min, /h, k/s, req/s, rps)',
     ],
     [
       model("mg1", "arrivalRate=1 1/s", "serviceTime=pareto(minimum=1 ms, shape=3)"),

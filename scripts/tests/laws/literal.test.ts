@@ -127,12 +127,13 @@ test("a file's cells are the rows that are read and the points that are drawn", 
   }
 });
 
+const RATES = { "1/s": 1, "/s": 1, kHz: 1e3, "ops/s": 1, "Mop/s": 1e6, "req/min": 1 / 60, "1/h": 1 / 3600 };
 /** Each unit with its size, by dimension. A heading may also have a plain multiple. */
-const UNIT_LISTS = Object.values({ ...UNITS, one: { "1": 1, "%": 0.01, k: 1e3, M: 1e6 } }).map(
+const UNIT_LISTS = Object.values({ ...UNITS, rate: RATES, one: { "1": 1, "%": 0.01, k: 1e3, M: 1e6 } }).map(
   Object.entries,
 );
 /** The units with which a cell stays text. `7B`, `3d`, and `4k` may be names. */
-const NO_CELL = ["B", "d", "h", "1", "k", "M", "1/ms", "1/us", "1/min", "1/h"];
+const NO_CELL = ["B", "d", "h", "1", "k", "M", "1/h"];
 /** In a heading, `min` is a minimum. */
 const NO_HEADING = ["min"];
 
