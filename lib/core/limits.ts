@@ -53,6 +53,11 @@ export const LIMITS = {
    * unknown, as with closed-loop clients or a recovery condition.
    */
   timerEvents: 1e9,
+  /**
+   * Times that a recurring fault or a stall starts in one run, on all nodes together. A run counts as at least one
+   * second long, also if its length is unknown.
+   */
+  faultStarts: 1e7,
 };
 
 /** The end of an error about a size that someone may really want. */

@@ -53,5 +53,12 @@ export function rejectUnknownFields(definition: AnyDefinition): void {
   for (const [name, symbol] of Object.entries(between))
     checkNestedKeys(id, `between.${name}`, symbol, [...INPUT_FIELDS.number, "type"]);
   for (const [name, own] of Object.entries(functions))
-    checkNestedKeys(id, `functions.${name}`, own, ["tex", "arguments", "result", "meaning", "compute"]);
+    checkNestedKeys(id, `functions.${name}`, own, [
+      "tex",
+      "arguments",
+      "ranges",
+      "result",
+      "meaning",
+      "compute",
+    ]);
 }

@@ -1,5 +1,6 @@
 /** The types for defining a model with `defineModel` and for using the result. */
 
+import type { NumberRange } from "../core/settings/numbers.ts";
 import type { ChoiceParameter, NumberParameter } from "../core/settings/parameters.ts";
 import type { Feature } from "../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
@@ -65,6 +66,11 @@ export type ModelSymbol = Quantity | StructuredSymbol;
 export interface ModelFunction {
   readonly tex: string;
   readonly arguments: readonly string[];
+  /**
+   * The values that a formula may pass for each argument. A function states them if its work grows with an argument,
+   * or if it would never end for some values. A model's own equations are bounded by the ranges of its inputs.
+   */
+  readonly ranges?: readonly Omit<NumberRange, "dimension">[];
   readonly result: string;
   /** A description of the result, with its accuracy and source. */
   readonly meaning: string;

@@ -4,18 +4,24 @@ import { defaultMetricsWithoutWorkload } from "../analyses/sweep/default-metrics
 import { hasClients } from "../core/spec/no-clients.ts";
 import type { Case } from "../measure/comparison/bound-inputs.ts";
 import type { CompareSpec } from "../measure/comparison/comparison.ts";
-import { chooseModels } from "../measure/comparison/model-choice.ts";
+import { choosingModels } from "../measure/comparison/model-choice.ts";
 import { LATENCY_NAMES, readMetric, referenceText } from "../measure/metrics/metrics.ts";
+import { atOnce } from "../runs/yielding.ts";
 
 export { whyNoModel } from "../measure/comparison/model-choice.ts";
 
 /**
- * Returns the default models of the protocols among `cases`, best first.
+ * Returns the default models of the protocols among `cases`, best first. Yields before each evaluation.
  *
  * @param measures the metrics that the user has named
  */
-export const defaultModels = (cases: readonly Case[], measures: readonly string[] = []): CompareSpec[] =>
-  chooseModels(cases, (own) => wantedMetrics(own, measures));
+export const choosingDefaults = (
+  cases: readonly Case[],
+  measures: readonly string[] = [],
+): Generator<void, CompareSpec[]> => choosingModels(cases, (own) => wantedMetrics(own, measures));
+
+export const defaultModels = (cases: readonly Case[], measures?: readonly string[]): CompareSpec[] =>
+  atOnce(choosingDefaults(cases, measures));
 
 function wantedMetrics(cases: readonly Case[], measures: readonly string[]): string[] {
   const named = measures.map((text) => referenceText(readMetric("study", text)));

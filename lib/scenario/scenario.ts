@@ -18,7 +18,7 @@ import type { StudyPresets, StudyQuestion } from "../study/presets.ts";
 import type { ScenarioDefinition } from "../study/scenario-study.ts";
 import { setupLines } from "../study/study-grid.ts";
 import type { AnyPoint } from "../views/plots/sweep-options.ts";
-import { defaultModels, whyNoModel } from "./default-models.ts";
+import { choosingDefaults, whyNoModel } from "./default-models.ts";
 import { splitDesign, systemsOf } from "./designs.ts";
 import { fixedSettings, implementationNotes } from "./fixed-settings.ts";
 import { defaultParts } from "./idle-defaults.ts";
@@ -191,9 +191,9 @@ function sweepDefaults(
     runOptionsOf(withFewerRequests({ ...input, seed: seed ?? input.seed }));
   return {
     run: sharedOptions(cases.map(runOf)),
-    get compared() {
+    models() {
       const all = sampleOf(points, MODEL_SAMPLE_SIZE).map((point) => ({ ...inputAt(point), point }));
-      return defaultModels(all, [measure ?? cases[0].measure ?? []].flat());
+      return choosingDefaults(all, [measure ?? cases[0].measure ?? []].flat());
     },
     machines: defaultParts(statedOver(described, points)),
   };

@@ -29,6 +29,7 @@ import { mergeRunOptions, type Seedless } from "../measure/planning/options.ts";
 import type { GridFactor, PointShape } from "../measure/planning/points.ts";
 import { resultOriginOf, withResultOrigin, withSource } from "../results/origin.ts";
 import { type FixedSetting, setupNotes } from "../results/setup.ts";
+import { atOnce } from "../runs/yielding.ts";
 import { withSeed } from "./chosen-seed.ts";
 import type { DeriveOptions } from "./derive-study.ts";
 import type { PlaceOptions } from "./place-study.ts";
@@ -236,12 +237,10 @@ export class StudyAnalyses {
       points,
       units: { ...study.units, ...units },
       fairness: (at) => sweepFairness(at.map(caseAt)),
-      defaultModels: (at, measure) =>
-        presets?.at(
-          at.map((point) => this.withUnits(point, units)),
-          undefined,
-          measure,
-        ).compared ?? [],
+      defaultModels: (at, measure) => {
+        const stated = at.map((point) => this.withUnits(point, units));
+        return presets ? atOnce(presets.at(stated, undefined, measure).models()) : [];
+      },
     };
     const starts = spans.flatMap(({ name, values }) => (values.length > 0 ? [[name, values[0]]] : []));
     const first = this.withUnits({ ...points[0], ...Object.fromEntries(starts) }, units);

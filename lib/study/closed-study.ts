@@ -1,4 +1,5 @@
 /** Implements `compareWith("derived")`: derives a sweep's closed forms, and adds them to its models. */
+
 import { closedForms, type Group } from "../analyses/derive/closed/closed-forms.ts";
 import { defaultMetricsWithWorkload, withClientLatencies } from "../analyses/sweep/default-metrics.ts";
 import { keysIn } from "../core/collections/records.ts";
@@ -14,7 +15,7 @@ import { type PointShape, pointKey } from "../measure/planning/points.ts";
 import { noticesBeforeRuns } from "../measure/progress/progress.ts";
 import { stopSignal } from "../measure/progress/stop-signal.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
-import { yieldToEventLoop } from "../runs/yielding.ts";
+import { atOnce, yieldToEventLoop } from "../runs/yielding.ts";
 import { pointLabel } from "../views/plots/figure-text.ts";
 import { type OpenStudy, SweepRun } from "./sweep-run.ts";
 
@@ -108,7 +109,8 @@ export async function withClosedForms<P extends PointShape>(
     parts.hasDefaultModels === true &&
     isOfMeans &&
     covered.flatMap(({ cases }) => cases).length === all.length;
-  const defaults = () => definition.presets?.at(study.points(), options.seed, measures).compared;
+  const defaults = () =>
+    definition.presets && atOnce(definition.presets.at(study.points(), options.seed, measures).models());
   const others = replaces ? [] : ((parts.hasDefaultModels ? defaults() : undefined) ?? parts.compared);
   return {
     open: copy({

@@ -65,7 +65,8 @@ export interface StudyPresets {
     measure?: RunOptions["measure"],
   ): {
     readonly run: ReadRunOptions;
-    readonly compared: readonly CompareSpec[];
+    /** Chooses the default models, in steps. */
+    models(): Generator<void, readonly CompareSpec[]>;
     /** See `defaultMachines`. */
     readonly machines: readonly IdlePart[];
   };

@@ -12,6 +12,7 @@ import { gridFactors, type PointShape } from "../measure/planning/points.ts";
 import { checkGridSize } from "../measure/planning/study-size.ts";
 import { ownProtocols } from "../protocols/registry.ts";
 import { type Source, withSource } from "../results/origin.ts";
+import { runYielding } from "../runs/yielding.ts";
 import { profileOf, withOwnLengths } from "../simulation/profile.ts";
 import type { Variant } from "./calibrate-study.ts";
 import type { Parts, StudyDefinition } from "./study-grid.ts";
@@ -99,6 +100,19 @@ function withChoice<P extends PointShape>(open: OpenStudy<P>, options: RunOption
   return { open: open.copy({ skipsSimulation: !simulate }), options: others };
 }
 
+/** Returns no models if the signal aborts. The run then ends as it does after any other interruption. */
+async function unlessAborted<T>(
+  choice: Generator<void, readonly T[]>,
+  signal?: AbortSignal,
+): Promise<readonly T[]> {
+  try {
+    return await runYielding(choice, signal);
+  } catch (error) {
+    if (signal?.aborted) return [];
+    throw error;
+  }
+}
+
 /** Applies the default machines, models, and run options of a scenario. */
 async function withDefaults<P extends PointShape>(
   open: OpenStudy<P>,
@@ -116,11 +130,12 @@ async function withDefaults<P extends PointShape>(
       options: { ...options, seed: options.seed ?? study.statedSeed },
     };
   const defaults = presets.at(points, options?.seed, options?.measure);
+  const chosen = compared.length > 0 ? compared : await unlessAborted(defaults.models(), options?.signal);
   return {
     open: copy({
       defaultMachines: defaults.machines,
       hasDefaultModels: compared.length === 0,
-      compared: compared.length > 0 ? compared : defaults.compared,
+      compared: chosen,
     }),
     options: mergeRunOptions(defaults.run, options),
     source: () => presets.source({ method: "run", options, factors, unprintable: unprintablePart(parts) }),

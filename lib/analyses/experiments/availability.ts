@@ -4,10 +4,12 @@
  * The cluster is available when a quorum of nodes is up and a leader has committed an entry in its term. The
  * first 10% of each run is discarded, because all nodes start out healthy.
  */
+
 import type { Chart } from "../../charts/chart.ts";
 import { meanOf } from "../../core/distributions.ts";
 import { checkKeys, UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
+import { RUN_SETTINGS } from "../../core/settings/shared-settings.ts";
 import { NO_CLIENTS } from "../../core/spec/no-clients.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
@@ -199,7 +201,7 @@ function taskOf(options: AvailabilityOptions): AvailabilityTask {
     throw new UsageError(`${WHERE}: system must have at least one crash fault, got none`);
   const span = parseQuantity(`${WHERE}: span`, options.span, "time");
   checkNumber(WHERE, "span", span, { dimension: "time", above: 0 });
-  const rule = { dimension: "one", integer: true, min: 2 } as const;
+  const rule = { dimension: "one", integer: true, min: 2, max: RUN_SETTINGS.runs.max } as const;
   const replications = checkNumber(WHERE, "replications", options.replications ?? 10, rule);
   const seed = checkSeed(options.seed);
   const seeds = Array.from({ length: replications }, (_, i) => seedOfRun(seed, WHERE, i));

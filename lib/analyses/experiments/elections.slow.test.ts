@@ -138,7 +138,9 @@ test("systems that cannot be measured or modeled are rejected with the reason", 
   );
   assert.throws(
     () => elections({ system: raft({ network }), elections: 1, seed: 1 }),
-    (error) => error instanceof DomainError && /elections must be an integer >= 2, got 1/.test(error.message),
+    (error) =>
+      error instanceof DomainError &&
+      /elections must be an integer >= 2 and <= 1000000, got 1/.test(error.message),
   );
   const cut = fault.partition({ groups: [[0], [1], [2]], at: 0.5 });
   assert.throws(

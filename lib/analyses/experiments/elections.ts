@@ -6,9 +6,11 @@
  * intervals assume. The crash happens at a uniformly random time between two heartbeats, as a real crash
  * would.
  */
+
 import type { Chart } from "../../charts/chart.ts";
 import { checkKeys, UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
+import { RUN_SETTINGS } from "../../core/settings/shared-settings.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { NO_CLIENTS } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
@@ -238,7 +240,7 @@ function planElections(options: ElectionOptions): {
   if (protocol.leads === undefined)
     throw new UsageError(`${WHERE}: protocol must have a leader to crash, got ${protocol.name}`);
   const seed = checkSeed(options.seed);
-  const rule = { dimension: "one", integer: true, min: 2 } as const;
+  const rule = { dimension: "one", integer: true, min: 2, max: RUN_SETTINGS.runs.max } as const;
   const count = checkNumber(WHERE, "elections", options.elections, rule);
   const interval = Number(system.settings.heartbeatInterval ?? Number.NaN);
   const within =

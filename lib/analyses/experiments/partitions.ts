@@ -6,9 +6,11 @@
  *   Web Services", SIGACT News 33(2), 2002.
  * - Abadi, "Consistency Tradeoffs in Modern Distributed Database System Design", Computer 45(2), 2012.
  */
+
 import type { Chart } from "../../charts/chart.ts";
 import { checkKeys, DomainError, UsageError, unknownName } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
+import { RUN_SETTINGS } from "../../core/settings/shared-settings.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { nodesAtSite } from "../../core/spec/real-sites.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
@@ -270,7 +272,7 @@ function taskOf(options: PartitionOptions, name: string, system: SystemSpec): Pa
     throw new DomainError(
       `${WHERE}: there must be clients on every side, got none on ${Object.keys(options.sides)[empty]}`,
     );
-  const rule = { dimension: "one", integer: true, min: 2 } as const;
+  const rule = { dimension: "one", integer: true, min: 2, max: RUN_SETTINGS.runs.max } as const;
   const replications = checkNumber(WHERE, "replications", options.replications ?? 10, rule);
   const seed = checkSeed(options.seed);
   const partition = fault.partition({ groups, at: partitionStart, lasts });

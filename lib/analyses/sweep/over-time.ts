@@ -1,8 +1,10 @@
 /** Replays the runs of a result, and gives any of its metrics over time as rows. */
+
 import { mean as average } from "simple-statistics";
 import type { Chart } from "../../charts/chart.ts";
 import { checkNames, DomainError, show, UsageError, unknownName } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
+import { RUN_SETTINGS } from "../../core/settings/shared-settings.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { parseQuantity, SI_UNIT, type TimeInput } from "../../core/units.ts";
 import { columnInterval } from "../../measure/estimation/column-values.ts";
@@ -353,5 +355,8 @@ function runsToShow(
   const whole = { dimension: "one", integer: true } as const;
   if (run !== undefined) return [checkNumber(WHERE, "run", run, { ...whole, min: 0, max: replications - 1 })];
   const count = runs ?? Math.min(usual, Math.max(replications, MIN_RUNS));
-  return Array.from({ length: checkNumber(WHERE, "runs", count, { ...whole, min: 1 }) }, (_, i) => i);
+  return Array.from(
+    { length: checkNumber(WHERE, "runs", count, { ...whole, min: 1, max: RUN_SETTINGS.runs.max }) },
+    (_, i) => i,
+  );
 }

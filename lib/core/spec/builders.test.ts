@@ -87,7 +87,9 @@ test("cpu and disk accept durations and percentiles, and reject invalid options"
   const fsync = distributionFrom(disk.fsync({ p50: ms(1), p99: ms(6) }).fsync);
   assert.ok(Math.abs(fsync.quantile(0.5) - 0.001) < 1e-12 && Math.abs(fsync.quantile(0.99) - 0.006) < 1e-11);
   assert.equal(disk.fsync(ms(1), { bandwidth: "1 GB/s" }).bandwidth, 8e9);
-  assert.throws(() => cpu({ cores: 0 }), { message: "cpu: cores must be an integer >= 1, got 0" });
+  assert.throws(() => cpu({ cores: 0 }), {
+    message: "cpu: cores must be an integer >= 1 and <= 1000000, got 0",
+  });
   assert.throws(() => cpu({ receive: -1 }), { message: /^cpu: receive must be >= 0 s, got / });
   assert.throws(() => cpu({ recieve: 1 } as never), { message: /did you mean receive\?\)$/ });
 });

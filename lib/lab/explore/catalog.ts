@@ -55,7 +55,7 @@ export const modelOf = ({ id, model }: ExploredSystem): ComparableModel =>
 
 /** Returns the model that `protolab simulate` compares the system with, or null if there is none. */
 function defaultModel({ system, workload }: SimulateInput): ExploredModel | null {
-  const [spec] = defaultModels([{ system, workload, point: {} }]);
+  const [spec] = coarsely(() => defaultModels([{ system, workload, point: {} }]));
   const output = spec?.map.find(({ reference }) => reference.measure === "commitLatency")?.output;
   return output === undefined || !appliesUnderLoad(spec.model, { system, workload })
     ? null

@@ -1,5 +1,7 @@
 /** The functions that a user's equations can call: those of the shipped models that take and return numbers. */
+
 import { DomainError, UsageError, unknownName } from "../../core/errors.ts";
+import { checkNumber } from "../../core/settings/numbers.ts";
 import { readDimension } from "../../formula/dimension.ts";
 import { BUILT_IN } from "../../formula/expression.ts";
 import type { ModelFunction, Quantity } from "../../formula/model-types.ts";
@@ -42,6 +44,23 @@ export const callableFunctions = (): ReturnType<typeof modelFunctions> => [
   ...modelFunctions().filter(({ found }) => isNumeric(found)),
 ];
 
+/** Returns the ranges of a function's arguments. Of the models that share a routine, only one needs to state them. */
+export const rangesOf = ({ compute }: ModelFunction): ModelFunction["ranges"] =>
+  modelFunctions().find(({ found }) => found.compute === compute && found.ranges)?.found.ranges;
+
+/** Returns the function with a check of its arguments. An empty range allows any value. */
+function withinRanges(name: string, found: ModelFunction): ModelFunction {
+  const ranges = rangesOf(found);
+  if (ranges === undefined) return found;
+  const compute = (...values: never[]): unknown => {
+    for (const [i, range] of ranges.entries())
+      if (Object.keys(range).length > 0)
+        checkNumber(name, `argument ${i + 1}`, values[i], { ...range, dimension: "one" });
+    return found.compute(...values);
+  };
+  return { ...found, compute };
+}
+
 /**
  * Finds a function by its name. If models use one name for different functions, `MODEL_NAME` selects one.
  *
@@ -65,5 +84,5 @@ export function functionNamed(where: string, name: string, count: number): Model
     throw new DomainError(
       `${where} calls ${name}, which several models define; write ${fitting.map(({ id }) => `${id}_${name}`).join(" or ")}`,
     );
-  return (fitting[0] ?? numeric[0]).found;
+  return withinRanges(name, (fitting[0] ?? numeric[0]).found);
 }

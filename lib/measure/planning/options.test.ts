@@ -25,7 +25,11 @@ test("invalid options are rejected with consistent messages", () => {
     [{ seed: 7, precision: 0 }, "DomainError", "study: precision must be > 0 and < 1, got 0"],
     [{ seed: 7, precision: Number.NaN }, "DomainError", "study: precision must be > 0 and < 1, got NaN"],
     [{ seed: 7, level: 1 }, "DomainError", "study: level must be > 0 and < 1, got 1"],
-    [{ seed: 7, minReplications: 1 }, "DomainError", "study: minReplications must be an integer >= 5, got 1"],
+    [
+      { seed: 7, minReplications: 1 },
+      "DomainError",
+      "study: minReplications must be an integer >= 5 and <= 1000000, got 1",
+    ],
     [{ seed: 7, maxReplications: 1 }, "DomainError", "study: maxReplications must be an integer >= 5, got 1"],
     [
       { seed: 7, minReplications: 9, maxReplications: 8 },

@@ -324,7 +324,10 @@ function readRuns(given: RunOptions): Pick<RunSettings, "minReplications" | "max
   const minName = usedOptionName(given, "minRuns", "minReplications");
   const maxName = usedOptionName(given, "maxRuns", "maxReplications");
   const rule = { integer: true, min: given[minName] === given[maxName] ? 1 : MIN_RUNS } as const;
-  const minReplications = number(minName, given[minName] ?? MIN_RUNS, rule);
+  const minReplications = number(minName, given[minName] ?? MIN_RUNS, {
+    ...rule,
+    max: RUN_SETTINGS.runs.max,
+  });
   const maxReplications = number(maxName, given[maxName] ?? Math.max(200, minReplications), rule);
   if (minReplications > maxReplications)
     throw new DomainError(`${WHERE}: ${minName} ${minReplications} must be <= ${maxName} ${maxReplications}`);

@@ -19,6 +19,7 @@ import { profileOf } from "../../simulation/profile.ts";
 import { checkRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { momentsOf } from "../metrics/metrics.ts";
 import { checkBatches, settingsAt } from "./batches.ts";
+import { rejectFaultFlood } from "./fault-flood.ts";
 import { IdleError } from "./idle-machines.ts";
 import { batchesOf, MAX_OPERATIONS, MIN_STEADY_OPERATIONS, type RunSettings } from "./options.ts";
 import { pointText } from "./point-function.ts";
@@ -138,10 +139,11 @@ export function* planPoints(
     if (batches > 1) checkBatches({ system, workload, point, operations }, settings.minReplications, batches);
     rejectOverlongRun(operations + (warmUp ?? 0), system, workload, point);
     // A run that waits for a recovery condition or for closed-loop clients has no known duration.
-    if (!hasClients(workload)) {
-      if (moments.length === 0) rejectTimerFlood(system, horizon ?? 0);
-    } else if (arrivals.process !== "closed")
-      rejectTimerFlood(system, (operations + (warmUp ?? 0)) / arrivals.rate);
+    let seconds = 0;
+    if (!hasClients(workload)) seconds = moments.length === 0 ? (horizon ?? 0) : 0;
+    else if (arrivals.process !== "closed") seconds = (operations + (warmUp ?? 0)) / arrivals.rate;
+    rejectFaultFlood(system, seconds);
+    if (seconds > 0) rejectTimerFlood(system, seconds);
     plans.push({
       index,
       point,

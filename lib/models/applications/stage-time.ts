@@ -70,6 +70,7 @@ export const stageTime = defineModel({
     longest: {
       tex: "L",
       arguments: ["one", "one", "one", "one", "one"],
+      ranges: [{ min: 1, max: 1e6 }, { min: 1, max: 1e6 }, { min: 0, max: 1 }, { min: 1, max: 1000 }, {}],
       result: "one",
       meaning:
         "mean time until the last slot finishes, as a multiple of the normal task duration; each slot is modeled as a renewal process",

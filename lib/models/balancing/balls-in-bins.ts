@@ -64,6 +64,10 @@ export const ballsInBins = defineModel({
     fullest: {
       tex: "\\mathrm{E}\\max",
       arguments: ["one", "one"],
+      ranges: [
+        { integer: true, min: 1, max: 1e9 },
+        { integer: true, min: 1, max: 1e9 },
+      ],
       result: "one",
       meaning:
         "expected maximum load, which is exact for up to 256 balls and uses a Poisson approximation for more. With m balls, the approximation's error is less than (maximum load − mean load)/(2m)",

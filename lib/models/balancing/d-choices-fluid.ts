@@ -135,6 +135,11 @@ export const dChoicesFluid = defineModel({
     share: {
       tex: "s",
       arguments: ["one", "one", "one"],
+      ranges: [
+        { min: 1, max: 16 },
+        { min: 0, max: 16 },
+        { min: 0, max: 1e4 },
+      ],
       result: "one",
       meaning:
         "fraction of bins with at least k balls; uses the Poisson distribution for d = 1, and otherwise integrates the fluid limit with an error below 1e-10",
@@ -143,6 +148,11 @@ export const dChoicesFluid = defineModel({
     maximum: {
       tex: "\\mathrm{E}\\max",
       arguments: ["one", "one", "one"],
+      ranges: [
+        { min: 1, max: 16 },
+        { min: 0, max: 16 },
+        { min: 1, max: 1e15 },
+      ],
       result: "one",
       meaning: "expected maximum load: the sum over k of 1 - exp(-n s_k)",
       compute: typicalMaximum,

@@ -81,6 +81,11 @@ export const joinIdleQueue = defineModel({
     quantile: {
       tex: "t_p",
       arguments: ["one", "one", "one"],
+      ranges: [
+        { min: 0, below: 1 },
+        { min: 0, max: 1 },
+        { min: 0, below: 1 },
+      ],
       result: "one",
       meaning:
         "response-time quantile, in service times; only jobs dispatched at random to a busy server wait",

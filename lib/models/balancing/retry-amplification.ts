@@ -82,6 +82,7 @@ export const retryAmplification = defineModel({
     retried: {
       tex: "\\rho'",
       arguments: ["one", "one", "one", "one"],
+      ranges: [{ min: 0 }, { min: 0 }, { min: 0, max: 1000 }, {}],
       result: "one",
       meaning:
         "smallest root of ρ' = ρ(1 + min(b, p + … + p^r)) with p = e^(−(1 − ρ')τ/S), found by Newton's method",

@@ -100,6 +100,7 @@ export const retryRecovery = defineModel({
     work: {
       tex: "\\mathrm{W}",
       arguments: FIVE_NUMBERS,
+      ranges: [{ min: 0 }, { min: 0, below: 1 }, { min: 0 }, { min: 0, max: 1000 }, {}],
       result: "one",
       meaning:
         "backlog when the outage ends: ρ(D + Σ w_k (D − kτ)⁺), where w_k = min(1, (b − k + 1)⁺) is the fraction of k-th retries that the retry budget allows, for k ≤ r",
@@ -108,6 +109,7 @@ export const retryRecovery = defineModel({
     drain: {
       tex: "\\mathrm{T}",
       arguments: FIVE_NUMBERS,
+      ranges: [{ min: 0 }, { min: 0, below: 1 }, { min: 0 }, { min: 0, max: 1000 }, {}],
       result: "one",
       meaning:
         "recovery time t − D, where t is the first root ≥ D of ρ(t + Σ w_k (t − kτ)⁺) − (t − D) = τ − 1",
@@ -116,6 +118,7 @@ export const retryRecovery = defineModel({
     lasts: {
       tex: "\\mathrm{I}",
       arguments: FIVE_NUMBERS,
+      ranges: [{ min: 0 }, { min: 0, below: 1 }, { min: 0 }, { min: 0, max: 1000 }, {}],
       result: "one",
       meaning: "1 if retries sustain the overload indefinitely, otherwise 0",
       compute: (stop, rho, timeout, retries, budget) =>

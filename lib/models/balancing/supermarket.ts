@@ -90,6 +90,10 @@ export const supermarket = defineModel({
     limit: {
       tex: "t",
       arguments: ["one", "one"],
+      ranges: [
+        { min: 0, below: 1 },
+        { min: 1, max: 100 },
+      ],
       result: "one",
       meaning: "mean response time as n → ∞, in service times: the sum over i >= 1 of λ^((d^i − d)/(d − 1))",
       compute: limitTime,
@@ -113,6 +117,11 @@ export const supermarket = defineModel({
     quantile: {
       tex: "q",
       arguments: ["one", "one", "one"],
+      ranges: [
+        { min: 0, below: 1 },
+        { min: 1, max: 100 },
+        { min: 0, below: 1 },
+      ],
       result: "one",
       meaning:
         "quantile of the response time, in service times, found by bisection on a mixture of Erlang distributions",

@@ -45,6 +45,10 @@ export const slowestSender = defineModel({
     slowest: {
       tex: "\\mathrm{E}\\max",
       arguments: ["one", "one"],
+      ranges: [
+        { min: 1, max: 1e6 },
+        { min: 1, max: 1e7 },
+      ],
       result: "one",
       meaning: "mean of the maximum of n Erlang variables with m stages of mean 1",
       compute: meanMaximum,

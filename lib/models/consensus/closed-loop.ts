@@ -99,6 +99,7 @@ export const closedLoop = defineModel({
     meanValue: {
       tex: "\\mathrm{MVA}",
       arguments: ["one", "time", "time"],
+      ranges: [{ min: 0, max: 1e7 }, { min: 0 }, { min: 0 }],
       result: "time",
       meaning: "response time by exact mean-value analysis",
       compute: meanValue,
@@ -106,6 +107,7 @@ export const closedLoop = defineModel({
     quantile: {
       tex: "t_p",
       arguments: ["one", "one", "one"],
+      ranges: [{ min: 1, max: 1e7 }, { min: 0 }, { min: 0, below: 1 }],
       result: "one",
       meaning:
         "quantile of the time to serve a request and all requests queued ahead of it; the queue length comes from the arrival theorem",

@@ -22,6 +22,8 @@ import { defineFlowModel } from "../flow/flow-model.ts";
 import { requireModeledOptions } from "../flow/log-options.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 import { ANY_OPERATIONS } from "../readers/coverage.ts";
+import { solvedOnce } from "../solved-once.ts";
+import { checkLinkBudget } from "../solver-budget.ts";
 import { menciusWanCommit } from "./wan/mencius-wan-commit.ts";
 
 const COMMIT_COSTS = commitInputs("separate");
@@ -114,9 +116,10 @@ export const menciusCommitLatency = defineFlowModel({
       requireModeledOptions("menciusCommitLatency", system, { commitMessages: "separate" });
     const { oneWay, clients, arrivalRate } = read;
     const quorum = Number(settings.quorum);
-    const wan = clients.some(({ replica }) => replica !== clients[0].replica)
-      ? menciusWanCommit({ oneWay, clients, arrivalRate, quorum, skipDelay: Number(settings.skipDelay) })
-      : null;
+    const proposers = new Set(clients.map(({ replica }) => replica)).size;
+    if (proposers > 1) checkLinkBudget("menciusCommitLatency", oneWay.length, proposers);
+    const given = { oneWay, clients, arrivalRate, quorum, skipDelay: Number(settings.skipDelay) };
+    const wan = proposers > 1 ? solvedOnce(menciusWanCommit, given, () => menciusWanCommit(given)) : null;
     return {
       ...read,
       ...readCommitCosts(system),

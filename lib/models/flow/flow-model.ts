@@ -17,10 +17,11 @@ import { COMMIT_FUNCTIONS } from "../consensus/commit-functions.ts";
 import type { ModelDisk } from "../consensus/group-commit.ts";
 import { ANY_QUANTILE, PROBABILITY } from "../queueing/queue-symbols.ts";
 import { FLOW_FEATURES } from "../readers/coverage.ts";
+import { checkBudget } from "../solver-budget.ts";
 import { type ClientPlace, type Delays, FLOW_INPUTS } from "./flow-inputs.ts";
 import { classesOf, type FlowLatency, flowLatency } from "./flow-latency.ts";
 import { byteRate, type FlowCosts, type FlowLoad, flowLoad, type NodeLoad } from "./flow-load.ts";
-import { checkFlow, type Flow } from "./message-flow.ts";
+import { checkFlow, type Flow, tracedMessages } from "./message-flow.ts";
 
 export const one = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning }) as const;
 export const span = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
@@ -350,6 +351,13 @@ function flowFunction<Own extends OwnInputs>({ id, own, flows }: FlowDefinition<
     ): readonly Flow[] => {
       const given = Object.fromEntries(names.map((name, i) => [name, values[i]]));
       const allFlows = flows(delays.length, given as Parameters<typeof flows>[1], delays);
+      const used = allFlows.filter(
+        ({ at, share }) => share !== 0 && places.some(({ replica }) => replica === at),
+      );
+      checkBudget(
+        id,
+        used.reduce((sum, flow) => sum + tracedMessages(flow), 0),
+      );
       for (const flow of allFlows) checkFlow(id, delays.length, flow);
       const known = allFlows.map(({ at }) => at);
       for (const { replica } of places)

@@ -203,3 +203,13 @@ class FlowValidator {
     return replies;
   }
 }
+
+const messagesIn = (actions: readonly Action[]): number =>
+  actions.reduce((sum, action) => {
+    if ("send" in action) return sum + 1 + messagesIn(action.does);
+    return "oneOf" in action ? sum + messagesIn(action.oneOf.flat()) : sum;
+  }, 0);
+
+/** Counts the messages that the solver traces for a flow. Every branch of a `oneOf` counts in full. */
+export const tracedMessages = ({ does, quorums }: Flow): number =>
+  quorums.reduce((sum, quorum) => sum + messagesIn(quorum.does), messagesIn(does));

@@ -2,6 +2,7 @@
  * Request latency of BFT protocols with rotating leaders. A node broadcasts each request that it receives, and a
  * leader's block carries the requests that arrived since the previous block.
  */
+
 import { mean } from "simple-statistics";
 import {
   type Cluster,
@@ -16,6 +17,7 @@ import { receiveTime, replyTime, requestBytes, sendTime } from "../flow/flow-loa
 import { span } from "../flow/flow-model.ts";
 import { requireModeledOptions } from "../flow/log-options.ts";
 import { isSplit } from "../flow/tcp-delays.ts";
+import { checkLinkBudget } from "../solver-budget.ts";
 import { quorumOf } from "./byzantine-costs.ts";
 import { readSignedInputs, SIGNATURES, SIGNED_BYTES } from "./signed-messages.ts";
 
@@ -281,6 +283,7 @@ export const tendermintLatency = defineCycleModel({
   saturation: (cluster, own) =>
     saturationAt(cluster, own.blockLimit, () => heightOf(cluster, own, own.blockLimit).duration),
   solve(cluster, own) {
+    checkLinkBudget("tendermintLatency", cluster.delays.length);
     const { rate } = cluster;
     const interval = fixedPoint(
       (time) => heightOf(cluster, own, Math.min(own.blockLimit, rate * time)).duration,

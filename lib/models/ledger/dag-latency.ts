@@ -9,6 +9,7 @@ import { countInput, overClients, timeInput } from "../flow/flow-inputs.ts";
 import { replyTime } from "../flow/flow-load.ts";
 import { span } from "../flow/flow-model.ts";
 import { requireThat } from "../readers/settings.ts";
+import { checkLinkBudget } from "../solver-budget.ts";
 import { BLOCKS, broadcastTime, quorumTime, repliesTime, writeTime } from "./block-latency.ts";
 import { orderTime, type Rule, roundTime } from "./certificate-graph.ts";
 import { certifiedRounds } from "./certified-rounds.ts";
@@ -142,6 +143,7 @@ export const narwhalLatency = defineCycleModel({
   saturation: (cluster) => busiestNode(cluster),
   solve(cluster, { rule, batchSize, batchDelay, headerSize, headerDelay, nagle }) {
     const { costs, delays, rate, clients } = cluster;
+    checkLinkBudget("narwhalLatency", delays.length);
     const most = batchSize > costs.payload ? Math.ceil(batchSize / costs.payload) : 1;
     const batches = delays.map((_, node) => {
       const arrivals = rate * shareAt(cluster, node);

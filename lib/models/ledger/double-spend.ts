@@ -11,13 +11,24 @@ const ATTACKER_SHARE = {
   meaning: "attacker's fraction of the total hash power",
 } as const satisfies NumberInput;
 
+const RISK_RANGES = [
+  { min: 0, max: 1 },
+  { min: 0, max: 1e5 },
+];
+const SEARCH_RANGES = [
+  { min: 0, max: 0.49 },
+  { min: 1e-12, max: 1 },
+];
+
 const raceFunction = (
   tex: string,
   meaning: string,
   compute: (a: number, b: number) => number,
+  ranges: NonNullable<ModelFunction["ranges"]>,
 ): ModelFunction => ({
   tex,
   arguments: ["one", "one"],
+  ranges,
   result: "one",
   meaning,
   compute,
@@ -71,11 +82,13 @@ export const doubleSpend = defineModel({
       "r",
       "exact double-spend probability; the attacker's block count is negative binomial, and catching up is a gambler's ruin problem",
       exactRisk,
+      RISK_RANGES,
     ),
     poisson: raceFunction(
       "P",
       "approximate double-spend probability; the attacker's block count is Poisson, and catching up is a gambler's ruin problem",
       poissonRisk,
+      RISK_RANGES,
     ),
   },
   equations: [
@@ -137,11 +150,13 @@ export const confirmationsNeeded = defineModel({
       "z",
       "smallest number of confirmations at which the exact double-spend probability is below the acceptable risk",
       (q, risk) => blocksFor(exactRisk, q, risk),
+      SEARCH_RANGES,
     ),
     poisson: raceFunction(
       "z_P",
       "smallest number of confirmations at which Nakamoto's approximation of the double-spend probability is below the acceptable risk",
       (q, risk) => blocksFor(poissonRisk, q, risk),
+      SEARCH_RANGES,
     ),
   },
   equations: [

@@ -6,11 +6,13 @@
  *
  * Source: Castro and Liskov, "Practical Byzantine Fault Tolerance", OSDI 1999, §4.2.
  */
+
 import { DomainError } from "../../core/errors.ts";
 import type { ModelGiven } from "../../formula/model.ts";
 import type { FLOW_INPUTS } from "../flow/flow-inputs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
+import { evaluatedOnce } from "../solved-once.ts";
 import { quorumOf } from "./byzantine-costs.ts";
 import { readSignedInputs, SIGNATURES, type Signatures } from "./signed-messages.ts";
 
@@ -91,6 +93,6 @@ export const pbftCommitLatency = defineFlowModel({
 
 /** Whether the mean number of requests in flight exceeds half of the window, which is then often full. */
 function fillsWindow(given: ModelGiven<typeof FLOW_INPUTS>, window: number): boolean {
-  const answer = pbftCommitLatency.evaluate(given);
+  const answer = evaluatedOnce(pbftCommitLatency, given);
   return !answer.stable || Number(given.arrivalRate) * answer.outputs.commitLatency > window / 2;
 }

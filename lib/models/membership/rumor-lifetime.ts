@@ -74,6 +74,10 @@ export const rumorLifetime = defineModel({
     lastRound: {
       tex: "R",
       arguments: ["one", "one"],
+      ranges: [
+        { min: 1, max: 1e12 },
+        { min: 1, max: 100 },
+      ],
       result: "one",
       meaning: "mean of the last round that informs a node, from a mean-field recurrence",
       compute: lastRound,

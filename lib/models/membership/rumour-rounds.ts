@@ -6,6 +6,7 @@ const roundsOf = (mode: RumourMode, tex: string, meaning: string) =>
   ({
     tex,
     arguments: ["one"],
+    ranges: [{ integer: true, min: 2, max: 1e12 }],
     result: "one",
     meaning: `mean number of rounds until all nodes are informed ${meaning} gossip, computed from a Markov chain on the number of informed nodes`,
     compute: (nodes: number) => meanRounds(nodes, mode),

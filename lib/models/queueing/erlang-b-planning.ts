@@ -71,6 +71,10 @@ export const erlangBCapacity = defineModel({
     loadFor: {
       tex: "\\mathrm{B}^{-1}",
       arguments: ["one", "one"],
+      ranges: [
+        { min: 1, max: 1e6 },
+        { above: 0, below: 1 },
+      ],
       result: "one",
       meaning:
         "offered load that gives the specified blocking probability, found by bisection with a relative error below 1e-11",
@@ -116,6 +120,10 @@ export const erlangBServers = defineModel({
     serversFor: {
       tex: "c",
       arguments: ["one", "one"],
+      ranges: [
+        { min: 0, max: 1e6 },
+        { above: 0, below: 1 },
+      ],
       result: "one",
       meaning: "fewest servers whose blocking probability is at most the target, by linear search",
       compute: serversForBlocking,

@@ -33,6 +33,7 @@ const LOST = { tex: "B", dimension: "one", meaning: "probability that a request 
 const passing = {
   tex: "\\bar{\\mathrm{B}}",
   arguments: ["one", "one"],
+  ranges: [{ min: 0, max: 1e6 }, { min: 0 }],
   result: "one",
   meaning: "probability of admission, 1 − B, computed directly to stay accurate when B is near 1",
   compute: (servers: number, load: number) => boundedQueue(servers, servers, load).taken,
@@ -40,6 +41,7 @@ const passing = {
 export const erlang = {
   tex: "\\mathrm{B}",
   arguments: ["one", "one"],
+  ranges: [{ min: 0, max: 1e6 }, { min: 0 }],
   result: "one",
   meaning:
     "Erlang B blocking probability, computed with the recursion B(n) = aB(n−1)/(n + aB(n−1)); the relative error is below 1e-11",

@@ -89,6 +89,7 @@ export const forkJoin = defineModel({
     harmonic: {
       tex: "\\mathrm{H}",
       arguments: ["one"],
+      ranges: [{ min: 0, max: 1e7 }],
       result: "one",
       meaning: "harmonic number, 1 + 1/2 + … + 1/n",
       compute: harmonic,

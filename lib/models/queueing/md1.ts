@@ -43,6 +43,10 @@ export const md1 = defineModel({
     waitInServices: {
       tex: "w",
       arguments: ["one", "one"],
+      ranges: [
+        { min: 0, below: 1 },
+        { min: 0, below: 1 },
+      ],
       result: "one",
       meaning:
         "quantile of the waiting time, as a multiple of the service time; computed with Franx's method to a relative error below 1e-9",

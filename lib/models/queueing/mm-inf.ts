@@ -78,6 +78,10 @@ export const mmInf = defineModel({
     poissonExceeds: {
       tex: "\\bar F",
       arguments: ["one", "one"],
+      ranges: [
+        { min: 0, max: 1e12 },
+        { min: 0, max: 1e12 },
+      ],
       result: "one",
       meaning:
         "probability that a Poisson variable exceeds a level, computed with the incomplete gamma function",

@@ -143,6 +143,11 @@ export const mm1Transient = defineModel({
     meanAt: {
       tex: "\\mathrm{E}[N_t]",
       arguments: ["one", "one", "one"],
+      ranges: [
+        { min: 0, max: 1 },
+        { min: 0, max: 2e4 },
+        { integer: true, min: 0, max: 1e4 },
+      ],
       result: "one",
       meaning:
         "mean number of requests in the system after a given number of service times, computed by uniformization with an error below 1e-11",

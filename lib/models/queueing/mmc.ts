@@ -54,6 +54,7 @@ export const mmc = defineModel({
     erlangC: {
       tex: "\\mathrm{C}",
       arguments: ["one", "one"],
+      ranges: [{ min: 0, max: 1e6 }, { min: 0 }],
       result: "one",
       meaning: "Erlang C, the probability that all servers are busy; its relative error is below 1e-11",
       compute: erlangC,
@@ -61,6 +62,7 @@ export const mmc = defineModel({
     response: {
       tex: "t_p",
       arguments: ["one", "one", "one"],
+      ranges: [{ min: 0, max: 1 }, { above: 0 }, { min: 0, below: 1 }],
       result: "one",
       meaning:
         "quantile of the response time, in units of the mean service time; a request waits an exponential time with probability P_w and is then served",

@@ -18,7 +18,7 @@ export type Waiting = (typeof WAITING)[number];
  */
 export function erlangC(servers: number, load: number): number {
   let blocked = 1;
-  for (let n = 1; n <= servers; n++) blocked = (load * blocked) / (n + load * blocked);
+  for (let n = 1; n <= servers && blocked > 0; n++) blocked = (load * blocked) / (n + load * blocked);
   const rho = load / servers;
   return blocked / (1 - rho * (1 - blocked));
 }

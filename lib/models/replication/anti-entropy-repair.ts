@@ -62,6 +62,7 @@ function intervalsOf(side: number, replicas: number, pushPull: boolean): number 
 const sizeOf = (set: number): number => set.toString(2).replaceAll("0", "").length;
 
 function meanIntervals(replicas: number, here: number, pushPull: number): number {
+  if (here >= replicas) return 0;
   const sides = Array.from({ length: 1 << replicas }, (_, set) => set).filter((set) => sizeOf(set) === here);
   return sides.reduce((sum, side) => sum + intervalsOf(side, replicas, pushPull === 1), 0) / sides.length;
 }
@@ -129,6 +130,11 @@ export const antiEntropyRepair = defineModel({
     intervals: {
       tex: "\\overline{m}",
       arguments: ["one", "one", "one"],
+      ranges: [
+        { integer: true, min: 2, max: 6 },
+        { integer: true, min: 1, max: 5 },
+        { integer: true, min: 0, max: 1 },
+      ],
       result: "one",
       meaning:
         "mean number of sync intervals until convergence, computed from a Markov chain that tracks which replicas have the updates from each side of the partition",

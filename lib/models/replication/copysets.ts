@@ -12,6 +12,7 @@ import { binomial, lossChance, windowSets } from "./copyset-chance.ts";
 const CHOOSE = {
   tex: "\\mathrm{C}",
   arguments: ["one", "one"],
+  ranges: [{ min: 0 }, { min: 0, max: 1e6 }],
   result: "one",
   meaning: "number of ways to choose k of n",
   compute: binomial,
@@ -102,6 +103,11 @@ export const copysetCount = defineModel({
     windows: {
       tex: "W",
       arguments: ["one", "one", "one"],
+      ranges: [
+        { min: 0, max: 1e7 },
+        { min: 0, max: 20 },
+        { min: 0, max: 1e7 },
+      ],
       result: "one",
       meaning:
         "number of sets that consist of one node and R − 1 of the next S nodes; this equals N·C(S, R − 1) if S is less than half the number of nodes",
@@ -171,6 +177,7 @@ export const copysetLoss = defineModel({
     anyLost: {
       tex: "P",
       arguments: ["one", "one", "one", "one"],
+      ranges: [{ min: 0, max: 1e7 }, { min: 0, max: 1e7 }, { min: 0, max: 20 }, { min: 0 }],
       result: "one",
       meaning:
         "probability that the failed nodes include every member of some copyset, computed by inclusion–exclusion over disjoint copysets",

@@ -56,6 +56,11 @@ export const kStaleness = defineModel({
     apart: {
       tex: "\\binom{N - W}{R} / \\binom{N}{R}",
       arguments: ["one", "one", "one"],
+      ranges: [
+        { min: 0, max: 1e6 },
+        { min: 0, max: 1e6 },
+        { min: 0, max: 1e6 },
+      ],
       result: "one",
       meaning: "probability that random sets of R and W replicas do not intersect",
       compute(n: number, r: number, w: number) {

@@ -177,6 +177,7 @@ export const independentLoss = defineModel({
     lossShare: {
       tex: "\\Sigma",
       arguments: ["one", "one", "one", "one"],
+      ranges: [{ min: 0 }, { min: 1, max: 1e7 }, { min: 1, max: 20 }, { min: 0 }],
       result: "one",
       meaning: "Σ Pr(i) · P(loss | i)",
       compute: (load: number, n: number, r: number, c: number) =>
@@ -188,6 +189,7 @@ export const independentLoss = defineModel({
     completed: {
       tex: "\\Delta",
       arguments: ["one", "one", "one", "one"],
+      ranges: [{ min: 0 }, { min: 1, max: 1e7 }, { min: 1, max: 20 }, { min: 0 }],
       result: "one",
       meaning:
         "expected number of down nodes whose failure took down the last replica of some data, Σ Pr(i) · i · (P(loss | i) − P(loss | i − 1))",

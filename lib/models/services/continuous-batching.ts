@@ -39,6 +39,7 @@ const ofChain = (tex: string, key: "running" | "waiting") =>
   ({
     tex,
     arguments: ["one", "one", "one"],
+    ranges: [{ min: 0, max: 1e6 }, { min: 0 }, { min: 0 }],
     result: "one",
     meaning: `mean number of ${key} requests, if response lengths are geometric`,
     compute: (slots: number, base: number, each: number) => occupancyOf(slots, base, each)[key],

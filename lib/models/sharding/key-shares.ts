@@ -75,6 +75,11 @@ export const keyShares = defineModel({
     largest: {
       tex: "\\mathrm{E}\\max",
       arguments: ["one", "one", "one"],
+      ranges: [
+        { min: 1, max: 1e5 },
+        { min: 1, max: 1e5 },
+        { min: 0, max: 1e7 },
+      ],
       result: "one",
       meaning:
         "expected maximum load relative to the mean load; node loads are modeled as gamma variables for infinitely many keys, and otherwise as negative binomial variables",

@@ -114,6 +114,7 @@ export const lruHitShare = defineModel({
     stayOf: {
       tex: "\\mathrm{T}",
       arguments: ["one", "one", "one"],
+      ranges: [{ min: 0 }, { min: 1, max: 1e6 }, { min: 0, max: 20 }],
       result: "one",
       meaning: "characteristic time: the root T of Σ (1 − e^(−p_i T)) = c",
       compute: characteristicTime,
@@ -121,6 +122,7 @@ export const lruHitShare = defineModel({
     touched: {
       tex: "\\mathrm{A}",
       arguments: ["one", "one", "one"],
+      ranges: [{ min: 0 }, { min: 1, max: 1e6 }, { min: 0, max: 20 }],
       result: "one",
       meaning: "fraction of operations on keys used within the past T, Σ p_i (1 − e^(−p_i T))",
       compute: (time, keys, exponent) => touchedWithin(time, keys, exponent).share,

@@ -68,6 +68,10 @@ export const ringHeirs = defineModel({
     untouched: {
       tex: "p_0",
       arguments: ["one", "one"],
+      ranges: [
+        { min: 0, max: 1e6 },
+        { min: 0, max: 1e6 },
+      ],
       result: "one",
       meaning: "probability that a given node takes over no keys, C(Nk − 1, k)/C(Nk + k − 1, k)",
       compute: untouched,

@@ -82,6 +82,7 @@ export const scanFanOut = defineModel({
     slotsMet: {
       tex: "\\mathrm{K}",
       arguments: ["one", "one", "one"],
+      ranges: [{ min: 0 }, { min: 0, max: 1e6 }, { min: 0 }],
       result: "one",
       meaning: "mean number of slots touched, Σ P(length ≥ j)(1 − 1/m)^(j−1)",
       compute: slotsTouched,

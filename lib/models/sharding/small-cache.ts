@@ -109,6 +109,10 @@ export const smallCache = defineModel({
     worstFew: {
       tex: "y_1",
       arguments: ["one", "one"],
+      ranges: [
+        { min: 1, max: 1e9 },
+        { min: 0, max: 1e12 },
+      ],
       result: "one",
       meaning: "number of uncached keys, up to 4n, that maximizes the busiest node's load",
       compute: worstFew,
@@ -116,6 +120,11 @@ export const smallCache = defineModel({
     imbalance: {
       tex: "G",
       arguments: ["one", "one", "one"],
+      ranges: [
+        { min: 1, max: 1e9 },
+        { min: 0, max: 1e12 },
+        { min: 0, max: 1e7 },
+      ],
       result: "one",
       meaning:
         "busiest node's load relative to an even split; the nodes' key counts are treated as independent, and the busiest node has at least one key",

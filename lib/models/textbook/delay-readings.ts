@@ -142,6 +142,7 @@ export const treeFanOut = defineModel({
     treeRounds: {
       tex: "\\left\\lceil\\log_{b+1} n\\right\\rceil",
       arguments: ["one", "one"],
+      ranges: [{ min: 0, max: 1e12 }, { min: 1 }],
       result: "one",
       meaning: "smallest h with (b + 1)^h >= n, computed in integers",
       compute: treeRounds,

@@ -59,6 +59,7 @@ const one = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning 
 const ofNodes = (tex: string, meaning: string, compute: (f: number, u: number) => number) => ({
   tex,
   arguments: ["one", "one"],
+  ranges: [{ min: 0, max: 1000 }, { min: 0 }],
   result: "one",
   meaning,
   compute,

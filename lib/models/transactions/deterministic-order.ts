@@ -32,6 +32,7 @@ const SINGLE_TERMS = 200;
  * with mean `arriving` arrives, and up to `served` complete.
  */
 function epochBacklog(arriving: number, served: number): number {
+  if (arriving >= served) return Number.POSITIVE_INFINITY;
   let sum = 0;
   for (let n = 1, step = 1; ; n += step) {
     step = Math.max(1, Math.floor(n / SINGLE_TERMS));
@@ -104,6 +105,7 @@ export const deterministicOrder = defineModel({
     leftOver: {
       tex: "\\ell",
       arguments: ["one", "one"],
+      ranges: [{ min: 0 }, { min: 0 }],
       result: "one",
       meaning:
         "mean backlog of transactions on the hottest key at the end of an epoch, Σ E(Sₙ)⁺/n, where Sₙ is the arrivals minus the capacity over n epochs; the relative error is 1e-5",

@@ -66,7 +66,10 @@ test("a run setting means the same in the shell and as an option of run", () => 
       readRunOptions({ seed: 1, ...readRunSettings("x", texts) }),
     );
   }
-  assert.throws(() => readRunOptions({ seed: 1, runs: 0 }), /runs must be an integer >= 1, got 0$/);
+  assert.throws(
+    () => readRunOptions({ seed: 1, runs: 0 }),
+    /runs must be an integer >= 1 and <= 1000000, got 0$/,
+  );
   assert.throws(
     () => readRunOptions({ seed: 1, runs: 5, precision: 0.1 }),
     /precision has no effect with runs$/,

@@ -8,6 +8,7 @@ import { formatInline } from "../../core/units.ts";
 import { percent } from "../../core/words.ts";
 import { type Comparison, DEFAULT_TOLERANCE, ignoredBy } from "../../measure/comparison/comparison.ts";
 import { MAX_NODES } from "../../measure/comparison/model-answer.ts";
+import { whyOverBudget } from "../../measure/comparison/model-choice.ts";
 import { metricIn, metricInfo } from "../../measure/metrics/metrics.ts";
 import { serviceCapacity, whyUnmodeled } from "../../models/services/service-capacity.ts";
 import { signedPercent } from "../../views/tables/text-table.ts";
@@ -52,10 +53,13 @@ function missingModelLines(system: SystemSpec): string[] {
 /** Formats the capacity and the highest utilization that the model of a deployment predicts. */
 export function capacityLines(
   { protocol, system, workload }: SimulateInput,
-  { predictions }: SimulateOutcome,
+  { predictions, measure }: SimulateOutcome,
 ): string[] {
   const { arrivals } = workload;
   if (protocol.deployment !== undefined && predictions.length === 0) return missingModelLines(system);
+  const skipped =
+    predictions.length === 0 && whyOverBudget({ system, workload, point: {} }, measure ?? "commitLatency");
+  if (skipped) return ["", `no default model: ${skipped} in a sweep`];
   if (predictions[0]?.model !== "layeredServices" || arrivals.process === "closed") return [];
   const { services } = readGraph("services", String(system.settings.services));
   // The model ignores caches, so it would understate the capacity behind them.

@@ -46,7 +46,7 @@ const PROTOCOL =
   "measures: [{ name, unit, title, meaning }] }";
 
 const COMPARED =
-  "predictions: [{ model, outputs: { OUTPUT }, unstable, inapplicable, notRepresented: [], ignoredSettings?: [] }], " +
+  "predictions: [{ model, outputs: { OUTPUT }, unstable, inapplicable, overBudget?, notRepresented: [], ignoredSettings?: [] }], " +
   "comparisons: [{ model, measure, prediction, unstable, error, verdict, notRepresented: [] }], ";
 
 const SIMULATED =

@@ -201,7 +201,11 @@ test("too little data for a confidence interval and invalid seeds are rejected",
     [() => batchMeans([1, 2, 3], { batches: 2 }), 1, "batchMeans: batches must be an integer >= 10, got 2"],
     [() => verdict({ low: 1, high: 2 }, 1, -1), 1, "verdict: tolerance must be finite and >= 0, got -1"],
     [() => claim("it holds", false), 1, 'claim: "it holds" must hold, got false'],
-    [simulate("raft", "replications=0"), 1, "simulate: replications must be an integer >= 1, got 0"],
+    [
+      simulate("raft", "replications=0"),
+      1,
+      "simulate: replications must be an integer >= 1 and <= 1000000, got 0",
+    ],
     [simulate("raft", "precision=0"), 1, "simulate: precision must be > 0 and < 1, got 0"],
     [
       simulate("raft", "operations=0"),
@@ -235,7 +239,7 @@ test("too little data for a confidence interval and invalid seeds are rejected",
     [
       () => load.sweep({ rate: [1] }).run({ seed: 1, minReplications: 1 }),
       1,
-      "study: minReplications must be an integer >= 5, got 1",
+      "study: minReplications must be an integer >= 5 and <= 1000000, got 1",
     ],
     [
       () => load.sweep({ rate: [1] }).run({ seed: 1, minReplications: 9, maxReplications: 5 }),

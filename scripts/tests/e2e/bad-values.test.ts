@@ -45,7 +45,7 @@ test("a value that is not a number or is out of range is rejected", async () => 
       2,
       'raft: unknown reads "leas" (known: log, readIndex, lease; did you mean lease?)',
     ],
-    [simulate("raft", "cores=0"), 1, "simulate: cores must be an integer >= 1, got 0"],
+    [simulate("raft", "cores=0"), 1, "simulate: cores must be an integer >= 1 and <= 1000000, got 0"],
     [simulate("raft", "jitter=-1"), 1, "simulate: jitter must be >= 0 and <= 10, got -1"],
     [simulate("raft", "nodes=3.5"), 1, "simulate: nodes must be an integer >= 1 and <= 1000000, got 3.5"],
     [simulate("raft", "nodes=NaN"), 2, 'simulate: nodes must be a number such as "0.5", got "NaN"'],

@@ -246,7 +246,14 @@ export const MACHINE_SETTINGS = {
     meaning:
       'periods in which a node does no work, such as garbage collections: "20 ms every 5 s", or a file with the latency of each request to one server',
   },
-  cores: { ...COUNT, cpu: "cores", perNode: "cpu", default: "1", meaning: "number of CPU cores per node" },
+  cores: {
+    ...COUNT,
+    max: 1e6,
+    cpu: "cores",
+    perNode: "cpu",
+    default: "1",
+    meaning: "number of CPU cores per node",
+  },
   machine: {
     meaning:
       'overrides for single nodes or roles, such as "node 3: cpuReceive=40 us, fsync=5 ms; server: cores=4, bandwidth=10 Gbit/s"',

@@ -1,7 +1,7 @@
 /** Settings for the seed and for the length and number of runs. */
 import { COUNT, PERIOD, type Rows } from "./row.ts";
 
-const RUNS = { ...COUNT, min: 1 } as const;
+const RUNS = { ...COUNT, max: 1e6 } as const;
 /** Pilot runs store every latency, at eight bytes each. */
 const OPERATIONS = { ...COUNT, max: 1e8 } as const;
 

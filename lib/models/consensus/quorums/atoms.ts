@@ -46,6 +46,9 @@ const MODERATE = binBoundaries(20, 5);
 const COARSE = binBoundaries(8, 3);
 let cuts = FINE;
 
+/** Returns the number of bins to which distributions are now reduced. */
+export const resolution = (): number => cuts.length + 1;
+
 function withCuts<T>(own: typeof cuts, compute: () => T): T {
   const before = cuts;
   cuts = own;

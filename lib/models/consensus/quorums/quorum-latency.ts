@@ -162,6 +162,10 @@ export const quorumLatencyExponential = defineModel({
     harmonicBetween: {
       tex: "\\mathrm{H}",
       arguments: ["one", "one"],
+      ranges: [
+        { min: 0, max: 1e7 },
+        { min: 0, max: 1e7 },
+      ],
       result: "one",
       meaning: "difference between two harmonic numbers, H(b) - H(a)",
       compute: harmonicBetween,

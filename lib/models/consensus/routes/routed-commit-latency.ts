@@ -44,6 +44,7 @@ import {
   ringShares,
   writesAndReads,
 } from "../../replication/register-inputs.ts";
+import { evaluatedOnce } from "../../solved-once.ts";
 import { LEADER_PROTOCOLS } from "../commit-inputs.ts";
 import type { ModelDisk } from "../group-commit.ts";
 
@@ -206,7 +207,7 @@ function readRoutes(system: SystemSpec, workload: WorkloadSpec) {
 }
 
 function isBusy(given: ModelGiven<typeof FLOW_INPUTS>): boolean {
-  const answer = routedCommitLatency.evaluate(given);
+  const answer = evaluatedOnce(routedCommitLatency, given);
   return !answer.stable || answer.outputs.busiestCpu > BATCHING_UTILIZATION;
 }
 

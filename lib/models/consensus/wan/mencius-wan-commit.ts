@@ -4,6 +4,7 @@
  * See "delayed commit" in Mao, Junqueira, and Marzullo, "Mencius: Building Efficient Replicated State
  * Machines for WANs", OSDI 2008, §4. The calculation is in `mencius-wan-distribution.ts`.
  */
+
 import { majority } from "../../../core/spec/system.ts";
 import { defineModel } from "../../../formula/model.ts";
 import {
@@ -13,6 +14,7 @@ import {
   quorumInput,
   readFlowInputs,
 } from "../../flow/flow-inputs.ts";
+import { checkLinkBudget } from "../../solver-budget.ts";
 import { COMMIT_FUNCTIONS } from "../commit-functions.ts";
 import { type Atoms, meanDelay } from "../quorums/atoms.ts";
 import { MenciusWan } from "./mencius-wan-distribution.ts";
@@ -32,6 +34,7 @@ function lawOf(
   skipDelay: number,
 ): Atoms {
   const shares = sharesOf("menciusWanCommit", delays.length, places);
+  checkLinkBudget("menciusWanCommit", delays.length, shares.filter((share) => share > 0).length);
   const longest = Math.max(...delays.flatMap((row, i) => row.map(({ mean }, j) => (i === j ? 0 : mean))));
   const wan = new MenciusWan(
     delays,

@@ -52,6 +52,7 @@ export const parameters = {
     dimension: "one",
     integer: true,
     min: 1,
+    max: 1e6,
     default: 128,
     tex: "\\beta",
     meaning:
