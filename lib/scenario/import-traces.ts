@@ -7,6 +7,7 @@ import { checkKeys, checkNames, DomainError, show, UsageError } from "../core/er
 import { FILE_FORMATS } from "../core/file-format.ts";
 import type { ServicesInput } from "../core/services/description.ts";
 import { readGraph } from "../core/services/read-graph.ts";
+import { quoted } from "../core/shell-word.ts";
 import { columns, significant } from "../core/terminal-text.ts";
 import { parseQuantity, type RateInput } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
@@ -32,7 +33,7 @@ import { type FigureWords, WORD_KEYS } from "../views/plots/figure-text.ts";
 import { intervalText, signedPercent, TextTable, withTable } from "../views/tables/text-table.ts";
 import { capacityCaveat } from "./capacity-caveat.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
-import { literal, quoted } from "./source.ts";
+import { literal } from "./source.ts";
 import { importWarnings, lastingWarnings, mismatchWarnings, modelWarnings } from "./trace-warnings.ts";
 
 /** Options of `importTraces`. */

@@ -141,8 +141,6 @@ export function scriptOf(described: Described, question: StudyQuestion): string 
   return `${lines}const result = await ${study}.${method}(${given.map(literal).join(", ")});\nconsole.log(result);\n`;
 }
 
-export { quoted };
-
 /** Formats a value so that parsing it yields exactly the same number. */
 function valueText(value: unknown, dimension: Dimension = "one"): string {
   if (typeof value !== "number" || dimension === "one") return String(value);

@@ -2,17 +2,18 @@
  * `protolab archive FILE [FOLDER…]`: builds a zip file from which others can reproduce the results byte for
  * byte.
  */
+
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, extname, join, relative, resolve, sep } from "node:path";
 import { type Zippable, zipSync } from "fflate";
 import { DataError, UsageError } from "../../../lib/core/errors.ts";
+import { quoted } from "../../../lib/core/shell-word.ts";
 import { isFile } from "../../../lib/files/is-file.ts";
 import { BACKUPS, saveFile } from "../../../lib/files/output-folder.ts";
 import { STAGING_PREFIX } from "../../../lib/files/staging.ts";
 import { neededBy } from "../../../lib/notebook/archive-files.ts";
 import { projectRoot } from "../../../lib/notebook/project-root.ts";
 import { reasonOf } from "../../../lib/runs/file-error.ts";
-import { quoted } from "../../../lib/scenario/source.ts";
 import { PROVENANCE } from "../../../lib/views/export/earlier-files.ts";
 import { protolabVersion } from "../../../lib/views/export/version.ts";
 import { checkOutputFile } from "./output-paths.ts";

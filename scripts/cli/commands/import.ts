@@ -3,11 +3,11 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { show, UsageError, unknownName } from "../../../lib/core/errors.ts";
+import { quoted } from "../../../lib/core/shell-word.ts";
 import { hasExtension } from "../../../lib/core/words.ts";
 import { saveDocument } from "../../../lib/files/output-folder.ts";
 import { importTraces } from "../../../lib/scenario/import-traces.ts";
 import { readSeed } from "../../../lib/scenario/settings/run-settings.ts";
-import { quoted } from "../../../lib/scenario/source.ts";
 import { checkOutputFile } from "./output-paths.ts";
 import { defined, readWorkers } from "./run-flags.ts";
 import { print, type Terminal } from "./terminal.ts";

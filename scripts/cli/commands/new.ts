@@ -1,10 +1,11 @@
 /** `protolab new FOLDER`: creates a starter project with a protocol, its model, studies, and a paper. */
+
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { DataError } from "../../../lib/core/errors.ts";
+import { quoted } from "../../../lib/core/shell-word.ts";
 import { copyTree } from "../../../lib/files/copy.ts";
 import { codePath } from "../../../lib/files/package-paths.ts";
-import { quoted } from "../../../lib/scenario/source.ts";
 import { checkOutputFolder, makeFolder } from "./output-paths.ts";
 import type { Terminal } from "./terminal.ts";
 

@@ -1,4 +1,5 @@
 /** Follows `docs/guides/paper.md` from an empty folder to a paper's figure. CI runs it, so it must stay short. */
+
 import assert from "node:assert/strict";
 import {
   existsSync,
@@ -11,7 +12,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { quoted } from "../../../lib/scenario/source.ts";
+import { quoted } from "../../../lib/core/shell-word.ts";
 import { tarball, userProject } from "./user-project.fixture.ts";
 
 /** Returns the manual's command that starts with the given words. */
