@@ -1,6 +1,5 @@
 /** Validates and plans the points of a sweep, and evaluates its models, before anything is simulated. */
 
-import { isSolver } from "../../formula/solvers.ts";
 import { type CompareSpec, type Prediction, predictAll } from "../../measure/comparison/comparison.ts";
 import type { RunOptions, RunSettings } from "../../measure/planning/options.ts";
 import {
@@ -13,7 +12,6 @@ import type { PointShape } from "../../measure/planning/points.ts";
 import { planningForecast } from "../../measure/progress/forecast.ts";
 import { announceBeforeRuns } from "../../measure/progress/progress.ts";
 import { rejectIdleSettings } from "../../protocols/idle-settings.ts";
-import { registeredKillable } from "../../runs/killable.ts";
 import { atOnce, runYielding } from "../../runs/yielding.ts";
 
 /** The points of a study, ready to run. */
@@ -31,13 +29,6 @@ interface Sweep {
   readonly compared: readonly CompareSpec[];
   readonly settings: RunSettings;
   readonly moments: readonly string[];
-}
-
-/** A solver that the user names has no budget, so one step can take minutes. A signal then ends the process. */
-async function interruptibly<T>(compared: readonly CompareSpec[], solve: () => Promise<T>): Promise<T> {
-  const killable = registeredKillable();
-  const isUnbounded = compared.some(({ model, protocols }) => protocols === undefined && isSolver(model));
-  return killable && isUnbounded ? await killable(solve) : solve();
 }
 
 /** @throws the signal's reason if it aborts */
@@ -65,8 +56,6 @@ export async function planSweep(
   const plans = await runYielding(watched(plan(points)), signal);
   rejectUnusedParameters(points, builder);
   rejectIdleSettings(plans);
-  const predictions = await interruptibly(compared, () =>
-    runYielding(watched(predictAll(plans, compared)), signal),
-  );
+  const predictions = await runYielding(watched(predictAll(plans, compared)), signal);
   return { plans, predictions, isAnnounced };
 }

@@ -15,6 +15,7 @@ test("a function computes within its ranges, and names the argument that is outs
     message: "erlangC: argument 1 must be >= 0 and <= 1000000, got 1000001",
   });
   assert.throws(() => call("md1_waitInServices", 0.5, 1), /argument 2 must be >= 0 and < 1, got 1$/);
+  assert.throws(() => call("erlangC", 1, -1), /argument 2 must be >= 0, got -1$/);
   assert.equal(call("retryRecovery_work", 100, 0.5, 11, 0, Number.POSITIVE_INFINITY), 50);
   for (const { key, found } of callableFunctions())
     assert.equal((found.ranges ?? found.arguments).length, found.arguments.length, key);

@@ -4,12 +4,12 @@ import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { DomainError } from "../../core/errors.ts";
 import { scenario, study } from "../../index.ts";
+import { menciusCommitLatency } from "../../models/consensus/mencius-commit-latency.ts";
 import { coarsely } from "../../models/consensus/quorums/atoms.ts";
 import { type Action, HEADER, tracedMessages } from "../../models/flow/message-flow.ts";
 import { pbftCommitLatency } from "../../models/ledger/pbft-commit-latency.ts";
 import { solvedOnce } from "../../models/solved-once.ts";
 import { checkBudget, checkLinkBudget, withMessageBudget } from "../../models/solver-budget.ts";
-import { useKillable } from "../../runs/killable.ts";
 import { defaultModels } from "../../scenario/default-models.ts";
 import { slow } from "../../slow.fixture.ts";
 import { predict } from "./comparison.ts";
@@ -62,6 +62,15 @@ test("an answer or a refusal is reused only for the same model, question, resolu
   assert.equal(refuse.mock.callCount(), 1);
 });
 
+test("Mencius waits for other slots from two proposers on", () => {
+  const waitWith = (clients: string): number => {
+    const { system, workload } = caseOf("mencius", { rtt: "50 ms", rate: 100, clients });
+    return Number(menciusCommitLatency.fromSystem?.(system, workload).slotWait);
+  };
+  assert.equal(waitWith("node 0"), 0);
+  assert.ok(waitWith("node 0=1,node 1=1") > 0);
+});
+
 slow("above the budget, no model is chosen, and the reason says how to ask for it", () => {
   for (const [name, settings, id, size] of [
     ["pbft", { testbed: "regions", nodes: 16, rate: 50 }, "pbftCommitLatency", "1000 .*here 7695"],
@@ -111,32 +120,4 @@ slow("a signal stops the choice of default models between two points", async () 
     .run({ ...RUN, signal: stop.signal });
   assert.deepEqual([result.complete, result.rows.length, watched.mock.callCount()], [false, 0, 1]);
   watched.mock.restore();
-});
-
-slow("a signal may end the process while a solver that the user names is at work", async () => {
-  let isKillable = false;
-  useKillable(async (work) => {
-    isKillable = true;
-    try {
-      return await work();
-    } finally {
-      isKillable = false;
-    }
-  });
-  const { evaluate } = pbftCommitLatency;
-  const seen: boolean[] = [];
-  const watched = mock.method(pbftCommitLatency, "evaluate", (given: never) => {
-    seen.push(isKillable);
-    return evaluate(given);
-  });
-  try {
-    await study(scenario("pbft", { rtt: "23 ms", rate: 3 })).run(RUN);
-    await study(scenario("pbft", { rtt: "24 ms", rate: 3 }))
-      .compareWith(pbftCommitLatency)
-      .run(RUN);
-    assert.deepEqual(seen, [false, true]);
-  } finally {
-    watched.mock.restore();
-    useKillable(undefined as never);
-  }
 });

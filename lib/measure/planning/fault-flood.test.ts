@@ -29,6 +29,10 @@ test("floods, cores, and runs are rejected before a study starts, also if its le
       message:
         /pause: must start <= 1e\+7 times in a run, got about 5\.0e\+8 in 1 s; increase its period of 2 ns,/,
     });
+  await assert.rejects(
+    run({ rate: 10, operations: 900, warmUp: 100 }, ["pause node=1 at=0s lasts=1ns every=5us"]),
+    /got about 2\.0e\+7 in 100 s;/,
+  );
   await assert.rejects(run({ cores: 1e9 }), /cores must be an integer >= 1 and <= 1000000, got 1000000000$/);
   await assert.rejects(run({ runs: 1e9 }), /runs must be an integer >= 1 and <= 1000000, got 1000000000$/);
   await assert.rejects(run({}, [], { minRuns: 1e9 }), /minRuns must be an integer >= 5 and <= 1000000,/);
