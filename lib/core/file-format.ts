@@ -19,10 +19,7 @@ export const FILE_FORMATS = {
   standalone: 1,
   /** `columns.json`. The file is a list, so each entry carries the version. */
   columns: 1,
-  /**
-   * A saved calibration. The file is a list, so each entry carries the version. Version 2 is written only for an
-   * entry that has `distributions`, whose costs a reader without that field would take for constants.
-   */
+  /** A saved calibration. The file is a list, so each entry carries the version. Version 2 adds `distributions`. */
   calibration: 2,
   /** A study's journal. Version 2 adds a checksum to each line. */
   journal: 2,

@@ -5,6 +5,7 @@ import { checkNames, DomainError, show } from "../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { changedSettings } from "../protocols/idle-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";
+import { upgradeScope } from "../upgrade/derived-model.ts";
 import { predict } from "./causal/sampling.ts";
 import { BANDWIDTHS, machineCosts } from "./costs.ts";
 import { inputName, PATH_INPUTS } from "./symbols.ts";
@@ -50,12 +51,8 @@ export function structuralSettings(system: SystemSpec): string[] {
   });
 }
 
-/** Lists the names that a setting may have as an input. Earlier releases saved `f` as `fSetting`. */
-const inputNames = (setting: string): string[] =>
-  setting.length === 1 ? [inputName(setting), `${setting}Setting`] : [inputName(setting)];
-
 export const isInput = (setting: string, inputs: readonly string[]): boolean =>
-  inputNames(setting).some((name) => inputs.includes(name));
+  inputs.includes(inputName(setting));
 
 const knownPaths = new WeakMap<object, Memo<Record<string, number>>>();
 
@@ -87,8 +84,9 @@ function pathInputs(where: string, system: SystemSpec, workload: WorkloadSpec): 
 export function derivedInputs<const Name extends string>(
   system: SystemSpec,
   workload: WorkloadSpec,
-  { protocol, inputs, fixed = {} }: DerivedScope<Name>,
+  scope: DerivedScope<Name>,
 ): Record<Name, number> {
+  const { protocol, inputs, fixed } = upgradeScope(scope, Object.keys(system.settings));
   const where = `the model derived for ${protocol}`;
   if (system.protocol !== protocol) throw new DomainError(`${where} does not apply to ${system.protocol}`);
   const shared = sharedSettings(system, workload);
@@ -114,21 +112,18 @@ export function derivedInputs<const Name extends string>(
   ]);
   const values: Readonly<Record<string, number>> = {
     ...Object.fromEntries(costs),
-    ...(PATH_INPUTS.some(({ input }) => inputs.includes(input as Name)) &&
-      pathInputs(where, system, workload)),
+    ...(PATH_INPUTS.some(({ input }) => inputs.includes(input)) && pathInputs(where, system, workload)),
     nodes: system.network.placement.length,
     rate: workload.arrivals.rate,
     readShare: workload.reads,
     payload: meanOf(workload.payload),
     requestDelay: system.cpu.requestDelay === undefined ? 0 : meanOf(system.cpu.requestDelay),
   };
-  const settings = new Map(
-    Object.keys(system.settings).flatMap((name) => inputNames(name).map((input) => [input, name] as const)),
-  );
+  const settings = new Map(Object.keys(system.settings).map((name) => [inputName(name), name]));
   if (settings.has("headerBytes")) settings.set("header", "headerBytes");
   checkNames(where, "input", inputs, [...Object.keys(values), ...settings.keys()]);
-  const read = inputs.map((name) => [
-    name,
+  const read = inputs.map((name, i) => [
+    scope.inputs[i],
     values[name] ?? Number(system.settings[settings.get(name) as string]),
   ]);
   return Object.fromEntries(read) as Record<Name, number>;

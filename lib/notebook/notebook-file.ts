@@ -10,8 +10,12 @@ import { readFormat } from "../core/file-format.ts";
 import { type JsonPath, jsonLines } from "../core/json-lines.ts";
 import type { FileSource } from "../files/file-source.ts";
 import { kindOfFile } from "../input/file-text.ts";
+import { upgradeNotebook } from "../upgrade/notebook.ts";
 import { parseJson, sortedJson } from "./json-numbers.ts";
 import type { MimeBundle } from "./mime.ts";
+import { asLines, joined, withLines } from "./multiline-text.ts";
+
+export { asLines, joined };
 
 /** Text that Jupyter stores as either one string or a list of lines. */
 export type MultilineText = string | readonly string[];
@@ -69,16 +73,6 @@ export interface Notebook {
   readonly cells: readonly Cell[];
 }
 
-/** Joins a `MultilineText` into one string. */
-export function joined(text: MultilineText): string {
-  return typeof text === "string" ? text : text.join("");
-}
-
-/** Splits text into lines that keep their line breaks. Jupyter stores text this way for readable diffs. */
-export function asLines(text: string): string[] {
-  return text.match(/[^\n]*\n|[^\n]+$/g) ?? [];
-}
-
 /**
  * Reads and validates a notebook file.
  *
@@ -111,7 +105,7 @@ export function parseNotebook(text: string, path: string): Notebook {
     const { line = 1, message = "JSON" } = jsonLines(json).mistake ?? {};
     throw new DataError(`must be JSON: expected ${message}`, { where: path, line });
   }
-  return new Reader(json, path).notebook(value);
+  return upgradeNotebook(new Reader(json, path).notebook(value));
 }
 
 /** Validates a parsed notebook top-down and reports the first error with its line number. */
@@ -285,20 +279,6 @@ export function notebookText(notebook: Notebook): string {
 /** Whether Jupyter stores a media type as a list of lines. VS Code decodes a picture only if it is one string. */
 const isTextType = (mime: string): boolean =>
   /^text\/|^image\/svg\+xml$|^application\/javascript$/.test(mime);
-
-const isText = (value: unknown): value is MultilineText =>
-  [value].flat().every((line) => typeof line === "string");
-
-/** Returns an output whose values are lists of lines if `isSplit` accepts their type, and otherwise strings. */
-export function withLines(output: Output, isSplit: (mime: string) => boolean): object {
-  if (output.output_type === "stream") return { ...output, text: asLines(joined(output.text)) };
-  if (output.output_type === "error") return output;
-  const data = Object.entries(output.data).map(([mime, value]) => {
-    if (mime === "application/json" || mime.endsWith("+json") || !isText(value)) return [mime, value];
-    return [mime, isSplit(mime) ? asLines(joined(value)) : joined(value)];
-  });
-  return { ...output, data: { ...output.data, ...Object.fromEntries(data) } };
-}
 
 /** Converts an output to its stored form. */
 export const storedOutput = (output: Output): object => withLines(output, isTextType);

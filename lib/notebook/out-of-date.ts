@@ -8,7 +8,8 @@ import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import { sortedJson } from "./json-numbers.ts";
 import { fileState } from "./kernel/read-files.ts";
-import { type CodeCell, type Notebook, withLines } from "./notebook-file.ts";
+import { withLines } from "./multiline-text.ts";
+import type { CodeCell, Notebook } from "./notebook-file.ts";
 
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 8);
 const shownBy = ({ execution_count, outputs }: CodeCell): unknown => [
@@ -16,9 +17,8 @@ const shownBy = ({ execution_count, outputs }: CodeCell): unknown => [
   outputs.map((output) => withLines(output, () => true)),
 ];
 /** Hashes the outputs with sorted keys, all text as lines, and the original number formatting. */
-const markOf = (cell: CodeCell): string => hashOf(sortedJson(shownBy(cell)));
-/** The legacy hash, which older notebooks may contain. */
-const legacyMarkOf = (cell: CodeCell): string => hashOf(JSON.stringify(shownBy(cell)));
+export const markOf = (cell: CodeCell, textOf: (value: unknown) => string = sortedJson): string =>
+  hashOf(textOf(shownBy(cell)));
 
 /** What a run of a cell did with files. The kernel's reply and the cell's metadata both have these fields. */
 export interface FileUse {
@@ -34,9 +34,10 @@ interface ProtolabMetadata extends FileUse {
 
 const protolabMetadata = ({ metadata }: CodeCell): ProtolabMetadata => metadata["protolab"] ?? {};
 
+export const storedMark = (cell: CodeCell): unknown => protolabMetadata(cell).outOfDate;
+
 export const isOutOfDate = (cell: CodeCell): boolean =>
-  protolabMetadata(cell).outOfDate !== undefined &&
-  [markOf(cell), legacyMarkOf(cell)].some((mark) => mark === protolabMetadata(cell).outOfDate);
+  storedMark(cell) !== undefined && storedMark(cell) === markOf(cell);
 
 /** Sets or clears a cell's out-of-date marker. */
 export function withMark(cell: CodeCell, outOfDate: boolean): CodeCell {

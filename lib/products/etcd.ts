@@ -128,13 +128,6 @@ export const etcd: Product = {
     batchMax: "1000",
     forwarding: "true",
   },
-  formerly: {
-    commitMessages: "piggybacked",
-    headerBytes: "64 B",
-    cpuRequest: "54 us",
-    cpuDelay: "0.187 ms",
-    requestDelay: "lognormal(p50=0.374 ms, p99=1.57 ms)",
-  },
   calibration: etcdCalibration,
   costsSource:
     "measured on a single machine, without network delay (data/published/etcd_no_network.csv); see notebooks/consensus/predict-a-real-cluster.ipynb for the method",

@@ -259,7 +259,6 @@ export const kafka: Product = {
       ...(partitions > 1 ? { keys: String(100 * partitions) } : {}),
     };
   },
-  formerly: { headerBytes: "64 B" },
   costs: {},
   costsSource:
     "not measured, so latencies are lower bounds; set cpuReceive, cpuSend, and cpuPerByte to include the brokers' CPU time",

@@ -226,7 +226,6 @@ export const postgres: Product = {
     { what: "queries, checkpoints, and vacuum", effect: "every request is one short transaction" },
   ],
   ...POSTGRES_COSTS,
-  formerly: { headerBytes: "64 B" },
   measured:
     "9 of 9 medians within 6%, and 6 of 9 p99s within 10%: standbys 10 and 40 ms away; three other cases were used for calibration (npx protolab reproduce postgres_measured)",
 };

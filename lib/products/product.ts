@@ -93,8 +93,6 @@ export interface Product {
   readonly behavior?: Assignments | ((setting: SettingLookup) => Assignments);
   /** Simulation settings for the product's software overhead. */
   readonly costs: Assignments;
-  /** The values of the simulation settings before version 0.6.0 corrected them. Older calibrations assume these. */
-  readonly formerly?: Assignments;
   /**
    * Benchmarks for measuring the overhead on the user's own hardware. Absent if calibration is not supported.
    */

@@ -151,7 +151,6 @@ export const redisSentinel: Product = {
     requestDelay: "19 us",
     loopback: "true",
   },
-  formerly: { headerBytes: "64 B" },
   calibration: redisCalibration,
   costsSource:
     "measured with redis-benchmark -t set on one machine. The CPU time per request was measured with 50 clients, both with two replicas and without replicas. The median latency was measured with a single client",

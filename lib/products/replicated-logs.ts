@@ -173,7 +173,6 @@ export const nats: Product = {
     },
   ],
   ...NATS_COSTS,
-  formerly: { commitMessages: "piggybacked", headerBytes: "64 B" },
   measured: `6 of 6 medians within 3%: ${MEASURED}`,
 };
 
@@ -232,16 +231,6 @@ export const rabbitmq: Product = {
     },
   ],
   ...RABBITMQ_COSTS,
-  formerly: {
-    commitMessages: "piggybacked",
-    headerBytes: "64 B",
-    heartbeatInterval: "0 s",
-    cpuRequest: "108.3 us",
-    cpuReply: "108.3 us",
-    cpuReceive: "108.3 us",
-    cpuSend: "108.3 us",
-    requestDelay: "lognormal(p50=162.8 us, p99=2867 us)",
-  },
   measured:
     "not validated: all three measurements were used for calibration (npx protolab reproduce replicated_writes_measured)",
 };

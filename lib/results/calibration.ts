@@ -6,7 +6,7 @@ import type { Note } from "../core/warning.ts";
 import type { Case } from "../measure/comparison/bound-inputs.ts";
 import { metricIn } from "../measure/metrics/metrics.ts";
 import { pointKey } from "../measure/planning/points.ts";
-import { isExperiment } from "./fitted-experiment.ts";
+import { isExperiment } from "../upgrade/calibration.ts";
 import { isLatency } from "./measured/measurement-groups.ts";
 import type { Measurement } from "./measured/measurements.ts";
 import type { ResultData, StudyDescription } from "./result-data.ts";

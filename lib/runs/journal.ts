@@ -4,8 +4,8 @@
  * the resumed study produces byte-identical output.
  *
  * A journal consists of sections. Each starts with a header line that names the file format and the version
- * of the simulator code. Every other line is one run: the hash of its task and seed, a checksum (since format
- * 2), and its outcome. Different code can give different numbers, so only sections with the current code
+ * of the simulator code. Every other line is one run: the hash of its task and seed, a checksum,
+ * and its outcome. Different code can give different numbers, so only sections with the current code
  * version are used. Runs from other sections are repeated and appended in a new section.
  */
 
@@ -25,6 +25,7 @@ import { crc32 } from "node:zlib";
 import { DataError } from "../core/errors.ts";
 import { FILE_FORMATS, readFormat } from "../core/file-format.ts";
 import { counted } from "../core/words.ts";
+import { upgradeJournalLine } from "../upgrade/journal.ts";
 import type { Executor } from "./executor.ts";
 import { reasonOf } from "./file-error.ts";
 import type { Outcome, Outcomes, Task } from "./task.ts";
@@ -90,17 +91,13 @@ function readLine(
   line: string,
   { format, code }: Section,
 ): { readonly key: string; readonly one: () => StoredOutcome } | undefined {
-  const [key, ...rest] = line.split(" ");
-  const data = rest[rest.length - 1] ?? "";
+  const [key, sum, data, ...extra] = upgradeJournalLine(line, format, (...fields) =>
+    checksum(code, ...fields),
+  );
   const one = (): StoredOutcome => deserialize(Buffer.from(data, "base64")) as StoredOutcome;
-  if (format >= 2)
-    return rest.length === 2 && rest[0] === checksum(code, key, data) ? { key, one } : undefined;
-  try {
-    // Format 1 has no checksum, so corruption is detected only if deserialization fails.
-    return rest.length === 1 && typeof one().is === "string" ? { key, one } : undefined;
-  } catch {
-    return undefined;
-  }
+  return data !== undefined && extra.length === 0 && sum === checksum(code, key, data)
+    ? { key, one }
+    : undefined;
 }
 
 /** Streams the lines of a file with their byte offsets. `ends` is false if the last line has no newline. */

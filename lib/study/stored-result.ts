@@ -7,75 +7,29 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { groupBy, mapValues } from "../core/collections/records.ts";
+import { mapValues } from "../core/collections/records.ts";
 import { checkNames, DataError, show, UsageError } from "../core/errors.ts";
 import { readFormat } from "../core/file-format.ts";
 import { jsonLines } from "../core/json-lines.ts";
 import { missingField, readShape } from "../core/json-shape.ts";
-import type { Calibration } from "../core/spec/calibration.ts";
 import { withFileNotes } from "../core/spec/file-notes.ts";
 import { lockCode } from "../core/stored-code.ts";
-import type { Note } from "../core/warning.ts";
 import { isFolder } from "../files/is-file.ts";
 import { kindOfFile } from "../input/file-text.ts";
-import type { ComparableModel, Prediction } from "../measure/comparison/comparison.ts";
+import type { ComparableModel } from "../measure/comparison/comparison.ts";
 import { readMetric } from "../measure/metrics/metrics.ts";
-import type { RunSettings } from "../measure/planning/options.ts";
-import { pointKey } from "../measure/planning/points.ts";
-import { readWarmUpText } from "../measure/planning/run-lengths.ts";
 import { asRun } from "../results/as-run.ts";
-import type { ClosedForm } from "../results/closed-forms.ts";
 import { checkedMeasurement, type Measurement } from "../results/measured/measurements.ts";
 import type { RunFacts } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
-import type { FixedSetting } from "../results/setup.ts";
-import type { MeasuredPoints } from "../results/unsimulated.ts";
-import type { Tolerance } from "../statistics/verdict.ts";
-import { measuredPointsIn, type Standalone } from "../views/export/standalone.ts";
+import { type AnyResultFile, upgradeResult } from "../upgrade/result.ts";
+import { withStoredNotes } from "../upgrade/result-wording.ts";
+import type { ResultFile } from "../views/export/result-file.ts";
+import { measuredPointsIn } from "../views/export/standalone.ts";
 import type { AnyPoint } from "../views/plots/sweep-options.ts";
-import type { ComparedMeasurement } from "../views/tables/table-lines.ts";
-import { withFields, withStoredNotes } from "./older-results.ts";
 import { storedDimensions, storedProtocols } from "./stored-protocols.ts";
 import { type Study, study } from "./study.ts";
 import { StudyResult } from "./study-result.ts";
-
-/** The contents of `result.json`. */
-interface Stored {
-  readonly study: string;
-  readonly title: string;
-  readonly complete: boolean;
-  readonly points: number;
-  readonly settings: Omit<RunSettings, "measures" | "warmUp" | "workers"> & {
-    readonly measures: readonly string[];
-    readonly warmUp: string;
-  };
-  /** True if the user named no metric. */
-  readonly hasDefaultMeasures?: true;
-  readonly setup?: readonly FixedSetting[];
-  readonly calibrations?: readonly Calibration[];
-  readonly closedForms?: readonly ClosedForm[];
-  readonly modelNotes?: readonly string[];
-  /** Absent in files whose warnings and notes have no fields. */
-  readonly notes?: readonly Note[];
-  readonly units: Readonly<Record<string, string>>;
-  readonly compared: readonly {
-    readonly model: string;
-    readonly title: string;
-    readonly label?: string;
-    /** The user's equations. Absent for other models, and in files from before version 0.7.0. */
-    readonly text?: string;
-    readonly latex?: string;
-    readonly protocols?: readonly string[];
-    readonly tolerance: Tolerance;
-    readonly map: Readonly<Record<string, string>>;
-    readonly tolerances: Readonly<Record<string, Tolerance>>;
-  }[];
-  readonly measurements?: readonly Partial<ComparedMeasurement>[];
-  readonly measurementNotes?: readonly string[];
-  /** Absent in files from before version 0.4.0. */
-  readonly standalone?: Standalone;
-  readonly rows: readonly StudyRow[];
-}
 
 /** The bounds of an estimate that has none, which JSON writes as null. */
 const NO_INTERVAL = { low: Number.NaN, high: Number.NaN, halfWidth: Number.NaN };
@@ -145,13 +99,9 @@ export function loadResult(path: string, options: LoadOptions | number = {}): St
   return readStoredResult(file, options as LoadOptions);
 }
 
-/**
- * Reads a stored result.
- *
- * @throws DataError if the file is not a study result, lacks a field, or has a newer format
- */
-export function readStoredResult(path: string, { allowCode }: LoadOptions = {}): StudyResult {
-  const stored = readJsonFile(path) as Stored;
+/** Reads a `result.json`, and checks its format and the fields that all versions have. */
+function readResultFile(path: string): AnyResultFile {
+  const stored = readJsonFile(path) as AnyResultFile;
   readFormat(path, "result", (stored as { readonly format?: unknown } | null)?.format);
   readFormat(`${path}: standalone`, "standalone", stored?.standalone?.format);
   readFormat(`${path}: kept`, "keptRuns", stored?.rows?.[0]?.kept?.format);
@@ -165,70 +115,51 @@ export function readStoredResult(path: string, { allowCode }: LoadOptions = {}):
     throw new DataError(
       `${path}:1: must be a study result with the field ${missing || "study"}, got ${show(stored)}`,
     );
-  const { standalone, measurements = [] } = stored;
+  const { measurements = [] } = stored;
   if (!Array.isArray(measurements))
     throw new DataError(`${path}:1: measurements must be a list, got ${show(measurements)}`);
-  const measuredPoints = standalone ? measuredPointsIn(standalone) : olderPoints(stored);
+  return stored;
+}
+
+/**
+ * Reads a stored result.
+ *
+ * @throws DataError if the file is not a study result, lacks a field, or has a newer format
+ */
+export function readStoredResult(path: string, { allowCode }: LoadOptions = {}): StudyResult {
+  const stored = upgradeResult(readResultFile(path));
+  const measuredPoints = measuredPointsIn(stored.standalone);
   if (allowCode !== true)
     lockCode([stored.rows.map(({ system, workload }) => [system, workload]), measuredPoints], path);
   const known = {
-    protocols: storedProtocols(stored, standalone?.protocols),
+    protocols: storedProtocols(stored),
     measuredPoints,
-    columns: standalone?.columns ?? {},
+    columns: stored.standalone.columns,
   };
   return asRun([{ facts: known }], () => resultOf(path, stored, known));
 }
 
-/** Returns the models' values that a file from before version 0.4.0 has beside its measurements. */
-function olderPoints({ measurements = [], compared }: Stored): MeasuredPoints {
-  const entries = [...groupBy(measurements, (one) => pointKey(one?.point ?? {}))].map(([key, own]) => {
-    const predictions = compared.map(({ model, map }): Prediction => {
-      const outputs = own.flatMap((one) =>
-        (one?.predictions ?? [])
-          .filter((each) => each.model === model)
-          .map(({ prediction }) => [map[`${one.metric}`], prediction]),
-      );
-      return {
-        model,
-        outputs: Object.fromEntries(outputs),
-        unstable: null,
-        inapplicable: null,
-        notRepresented: [],
-      };
-    });
-    return [key, { predictions }];
-  });
-  return Object.fromEntries(entries);
-}
-
-function resultOf(path: string, stored: Stored, known: Partial<RunFacts>): StudyResult {
+function resultOf(path: string, stored: ResultFile, known: Partial<RunFacts>): StudyResult {
   const folder = dirname(path);
   checkColumns(join(folder, "columns.json"));
   const { workers, started, ended, notes: onFiles, provenance } = provenanceOf(folder, stored.settings.seed);
   const measures = stored.settings.measures.map((text) => readMetric(path, text));
-  // Files from earlier versions lack the diagnosis fields.
   const plain = stored.rows.map((row) => ({
     ...row,
     measures: mapValues(row.measures, (one) =>
       one?.low === null ? { ...one, ...NO_INTERVAL } : one,
     ) as StudyRow["measures"],
-    warnings: row.warnings ?? [],
-    bottleneck: row.bottleneck ?? null,
-    unfinished: row.unfinished ?? {},
   }));
   const modelNotes = Array.isArray(stored.modelNotes) ? stored.modelNotes.map(String) : [];
-  const models = stored.compared.map(({ model }) => model);
-  const { rows: withCodes, notes } = Array.isArray(stored.notes)
-    ? { rows: plain, notes: stored.notes }
-    : withFields(plain, modelNotes, models);
-  const rows = withStoredNotes(withCodes, onFiles);
+  const rows = withStoredNotes(plain, onFiles);
+  const { warmUpRule, ...settings } = stored.settings;
   const facts = {
     complete: stored.complete,
     points: stored.points,
     settings: {
-      ...stored.settings,
+      ...settings,
       measures: stored.hasDefaultMeasures ? null : measures,
-      warmUp: readWarmUpText(stored.settings.warmUp),
+      warmUp: warmUpRule,
       workers,
     },
     measures,
@@ -236,7 +167,7 @@ function resultOf(path: string, stored: Stored, known: Partial<RunFacts>): Study
     ...(Array.isArray(stored.setup) && { setup: stored.setup }),
     ...(Array.isArray(stored.calibrations) && { calibrations: stored.calibrations }),
     ...(stored.closedForms && { closedForms: stored.closedForms }),
-    ...(modelNotes.length > 0 && { notes, modelNotes }),
+    ...(modelNotes.length > 0 && { notes: stored.notes, modelNotes }),
     workers,
     started: new Date(started),
     ended: new Date(ended),
@@ -251,7 +182,7 @@ function resultOf(path: string, stored: Stored, known: Partial<RunFacts>): Study
   return new StudyResult(studyOf(stored, rows), rows, facts, withFileNotes(checked, leftOut));
 }
 
-function studyOf(stored: Stored, rows: readonly StudyRow[]): Study<StudyRow["point"]> {
+function studyOf(stored: ResultFile, rows: readonly StudyRow[]): Study<StudyRow["point"]> {
   // The file knows the system only at the swept points.
   const rowAt = (point: StudyRow["point"]): StudyRow => {
     const found = rows.find((row) =>

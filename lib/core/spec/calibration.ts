@@ -7,7 +7,7 @@ import { canonicalJson, type SystemSpec, type WorkloadSpec } from "./system.ts";
 export interface Calibration {
   /** The fitted value of each cost. */
   readonly settings: Readonly<Record<string, number>>;
-  /** The costs that vary. Each keeps its shape, and has the fitted value as its mean. Absent in older files. */
+  /** The costs that vary. Each keeps its shape, and has the fitted value as its mean. */
   readonly distributions?: Readonly<Record<string, DistributionSpec>>;
   readonly metric: string;
   readonly target: number;
@@ -15,9 +15,9 @@ export interface Calibration {
   readonly simulated: number;
   /** The swept points that were fitted. It is empty if the target was measured outside the sweep. */
   readonly points: readonly Readonly<Record<string, number | string | boolean>>[];
-  /** Says which costs were fitted, and to what. Absent in older files. */
+  /** Says which costs were fitted, and to what. */
   readonly text?: string;
-  /** Lets later studies recognize the measured setup. Absent in older files. */
+  /** Lets later studies recognize the measured setup. */
   readonly experiment?: Experiment;
 }
 
@@ -26,19 +26,19 @@ export interface Experiment {
   readonly nodes: number;
   /** The digest of the system and its workload. */
   readonly digest: number;
-  /** The protocol's settings that the digest covers. Absent in files from before version 0.5.0. */
+  /** The protocol's settings that the digest covers. */
   readonly settingNames?: readonly string[];
-  /** The revision of the product presets. Absent in files from before version 0.6.0. */
+  /** The `REVISION` at the time of the fit. */
   readonly revision?: number;
 }
 
-/** Counts the releases that corrected the messages of product presets, after which fitted costs may be out of date. */
-const PRESET_REVISION = 1;
+/** Counts the changes to the names of settings and to the product presets, which change digests. */
+const REVISION = 2;
 
 /** Identifies the setup in which a metric is measured. A capacity does not depend on the load. */
 export function experimentOf(system: SystemSpec, workload: WorkloadSpec, metric: string): Experiment {
   const load = metric === "capacity" && { arrivals: null, load: undefined };
-  // The names of the sites imply `partOf`, which the digests of 0.5.0 lack.
+  // The names of the sites imply `partOf`.
   const network = { ...system.network, partOf: undefined };
   const digest = digestOf(
     canonicalJson([
@@ -48,7 +48,7 @@ export function experimentOf(system: SystemSpec, workload: WorkloadSpec, metric:
   );
   const settingNames = Object.keys(system.settings);
   const nodes = system.network.placement.length;
-  return { protocol: system.protocol, nodes, digest, settingNames, revision: PRESET_REVISION };
+  return { protocol: system.protocol, nodes, digest, settingNames, revision: REVISION };
 }
 
 /** The calibration that a system was built with. */

@@ -2,9 +2,11 @@
  * The state of the Explore page, and its encoding in the URL. The page, the worker, and the server all use this
  * module.
  */
+
 import { checkNames, UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/numbers.ts";
 import { parseQuantity } from "../../core/units.ts";
+import { upgradeLink } from "../../upgrade/explore-link.ts";
 import { systemNamed } from "./catalog.ts";
 import {
   capitalized,
@@ -74,13 +76,6 @@ export function healthChecks({ system, values }: ExploreState): Readonly<Record<
   const times = (factor: number): number => Number((factor * service).toPrecision(3));
   return { checkInterval: times(20), tryTimeout: times(100), retries: 3 };
 }
-
-/** Maps former slider names to current ones, so that existing links keep working. */
-const OLD_NAMES = new Map([
-  ["receive", "cpuReceive"],
-  ["service", "serviceTime"],
-  ["spread", "serviceScv"],
-]);
 
 const CRASH_TIME = { dimension: "time", min: 0, max: 1000, meaning: "time of the crash" } as const;
 const DOWN = { dimension: "one", min: 1, integer: true, meaning: "number of nodes that crash" } as const;
@@ -179,8 +174,7 @@ function readVersus(system: ExploredSystem, text: string): Versus {
 export function readState(query: string): ExploreState {
   const system = systemNamed(systemsIn(query)[0]);
   const names = [...system.knobs, ...(canStorm(system) ? STORM : [])].map(({ name }) => name);
-  const current = (name: string): string => (names.includes(name) ? name : (OLD_NAMES.get(name) ?? name));
-  const given = new Map([...new URLSearchParams(query)].map(([name, text]) => [current(name), text]));
+  const given = upgradeLink(query, names);
   const seed = Number(given.get("seed") ?? 7);
   checkNumber("address", "seed", seed, SEED);
   const crash = given.has("crash") ? spaced(given.get("crash") as string) : null;

@@ -136,18 +136,11 @@ function warmUpOf(rule: WarmUp | null, fallback: number): number | null {
   return rule.rule === "fixed" ? rule.operations : null;
 }
 
-/** Describes a warm-up rule for result files and reports. The wording is part of result format 1. */
+/** Describes a warm-up rule for result files and reports. */
 export function warmUpText(rule: WarmUp | null): string {
   if (rule === null)
     return `fixed: ${MIN_WARM_UP} operations, or those of 3 longest round trips, 4 closed rounds or 5 bursts if more; up to 16 times as many where runs prove too short`;
   return rule.rule === "fixed" ? `fixed: ${rule.operations} operations` : "MSER-5 on 5 pilots of each point";
-}
-
-/** Parses the output of `warmUpText`. Returns null for the default rule. */
-export function readWarmUpText(text: string): WarmUp | null {
-  const [, operations] = /^fixed: (\d+) operations$/.exec(text) ?? [];
-  if (operations !== undefined) return { rule: "fixed", operations: Number(operations) };
-  return text.startsWith("MSER-5") ? { rule: "mser-5" } : null;
 }
 
 const DEFAULT_LEAST: RunLengths = { warmUp: MIN_WARM_UP, operations: MIN_OPERATIONS };

@@ -2,8 +2,8 @@ import { runInNewContext } from "node:vm";
 import { plotlyFile } from "../../charts/export/plotly-file.ts";
 import type { Fields } from "../../core/collections/records.ts";
 import { escapeHtml } from "../../core/html-text.ts";
+import { upgradeFigure } from "../../upgrade/figure.ts";
 import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME, type PlotlyFigure } from "../mime.ts";
-import { upgradeFigure } from "./older-figures.ts";
 
 /**
  * Offline replacements for tile map traces, which need the network: outline maps that accept the same data.

@@ -5,12 +5,12 @@ import { captionOf, methodHtml, withoutFootnote } from "../../charts/caption.ts"
 import { jsonInScript } from "../../charts/export/html.ts";
 import { typeset, withTypesetFormulas } from "../../charts/export/typeset.ts";
 import { escapeHtml } from "../../core/html-text.ts";
+import { ignoredAttributes } from "../../upgrade/figure.ts";
 import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME, type PlotlyFigure } from "../mime.ts";
 import { joined, type MultilineText, type Output } from "../notebook-file.ts";
 import { FALSE_CLAIM, NARROW_MIME } from "../summary-outputs.ts";
 import { pageFigure } from "./figures.ts";
 import type { MarkdownRenderer } from "./markdown.ts";
-import { ignoredAttributes } from "./older-figures.ts";
 import { sanitizeHtml } from "./sanitize-html.ts";
 
 const IMAGES = ["image/svg+xml", "image/png", "image/jpeg", "image/gif", "image/webp"] as const;

@@ -6,7 +6,8 @@ import { readFormat } from "../../core/file-format.ts";
 import type { Calibration, CalibrationOrigin } from "../../core/spec/calibration.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
-import { refitNotes } from "../../products/former-preset.ts";
+import { upgradeCalibration } from "../../upgrade/calibration.ts";
+import { refitNotes } from "../../upgrade/calibration-presets.ts";
 import { fileExists, fileText } from "../files.ts";
 import { plainValue } from "./structured-values.ts";
 
@@ -23,7 +24,7 @@ function fitsIn(where: string, text: string): Calibration[] | undefined {
   const fits: unknown = data?.calibrations ?? data;
   if (!Array.isArray(fits)) return undefined;
   for (const fit of fits) readFormat(where, "calibration", fit?.format);
-  return fits.every(isFit) ? fits.map(({ format: _, ...fit }) => fit) : undefined;
+  return fits.every(isFit) ? fits.map(({ format: _, ...fit }) => upgradeCalibration(fit)) : undefined;
 }
 
 /**

@@ -11,7 +11,7 @@ export type Calibrations = readonly Calibration[] & {
 };
 
 export function savable(fits: readonly Calibration[]): Calibrations {
-  const versioned = fits.map((fit) => ({ format: fit.distributions ? FILE_FORMATS.calibration : 1, ...fit }));
+  const versioned = fits.map((fit) => ({ format: FILE_FORMATS.calibration, ...fit }));
   const save = (file: string): Promise<string> => saveTable(file, JSON.stringify(versioned, null, 2));
   const text = (): string => fits.map((fit) => fit.text ?? JSON.stringify(fit.settings)).join("\n");
   return Object.defineProperties([...fits], { save: { value: save }, toString: { value: text } }) as never;

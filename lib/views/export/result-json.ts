@@ -44,6 +44,7 @@ export function resultJson(result: ResultData) {
       ...stated,
       measures: measures.map(referenceText),
       warmUp: warmUpText(settings.warmUp),
+      warmUpRule: settings.warmUp,
     },
     ...(setup && settings.measures === null && { hasDefaultMeasures: true }),
     ...(setup && { setup }),

@@ -25,7 +25,10 @@ const BELOW_MEASURE = [
 /** The modules between a question and its figure. Each imports only those before it. */
 const STUDY_PATH = ["measure", "results", "views", "analyses", "study"];
 
-/** The other modules that each module may import. All but the `BROWSER_SAFE` ones may import `files`. */
+/**
+ * The other modules that each module may import. All but the `BROWSER_SAFE` ones may import `files`. The
+ * reader of a stored file imports its upgrade, which in turn uses the types and helpers of that file.
+ */
 const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   core: [],
   files: ["core"],
@@ -93,6 +96,7 @@ const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
     "statistics",
     ...STUDY_PATH,
   ],
+  upgrade: ["core", "protocols", "products", "derive", "measure", "results", "views", "notebook"],
   notebook: ["core", "formula", "runs", "input", ...STUDY_PATH, "charts"],
   lab: [
     "core",
@@ -118,6 +122,20 @@ const MEASURE_LAYERS: Readonly<Record<string, readonly string[]>> = {
   estimation: ["estimation", "capacity"],
   diagnosis: ["diagnosis", "comparison"],
   execution: ["execution", "progress"],
+};
+
+/** The modules that may import each upgrade of stored data. */
+const READERS: Readonly<Record<string, readonly string[]>> = {
+  "lib/upgrade/calibration.ts": ["results", "scenario"],
+  "lib/upgrade/calibration-presets.ts": ["scenario"],
+  "lib/upgrade/derived-model.ts": ["derive"],
+  "lib/upgrade/drafts.ts": ["lab"],
+  "lib/upgrade/explore-link.ts": ["lab"],
+  "lib/upgrade/figure.ts": ["notebook"],
+  "lib/upgrade/journal.ts": ["runs"],
+  "lib/upgrade/notebook.ts": ["notebook"],
+  "lib/upgrade/result.ts": ["study"],
+  "lib/upgrade/result-wording.ts": ["study"],
 };
 
 const MAX_CYCLE_FILES = 20;
@@ -224,6 +242,7 @@ test("imports between modules follow the dependency table", () => {
       const allowed =
         from === to ||
         isStudyFixture ||
+        READERS[target]?.includes(from) ||
         (to === "files" && !BROWSER_SAFE.includes(from)) ||
         ALLOWED_IMPORTS[from].includes(to);
       assert.ok(allowed, `${source.path} imports ${specifier}: ${from} may not import ${to}`);

@@ -13,8 +13,8 @@ import { type Calibration, calibrationOf, fittedNotes } from "../../../lib/core/
 import { defineProtocol, scenario, study } from "../../../lib/index.ts";
 import { sampleFiles } from "../../../lib/input/sample-files.fixture.ts";
 import { redefining } from "../../../lib/protocols/registry.ts";
-import { isExperiment } from "../../../lib/results/fitted-experiment.ts";
 import { readCalibration } from "../../../lib/scenario/settings/calibration.ts";
+import { isExperiment } from "../../../lib/upgrade/calibration.ts";
 import { savable } from "../../../lib/views/export/calibration-file.ts";
 
 const STORED = join("data", "golden", "stored");
@@ -131,7 +131,7 @@ test("a user's protocol keeps its fitted point when it gains a setting, but not 
   assert.deepEqual(await pointsWith({ ...first, spare: time(2) }, { rate: [1] }), []);
 });
 
-test("only a fit with distributions is saved as format 2, and a newer format is refused", async () => {
+test("a fit is saved as format 2, and a newer format is refused", async () => {
   const fits = ["calibration", "varying-calibration"].flatMap((name) =>
     readCalibration(join(STORED, "faf54f4", `${name}.json`)),
   );
@@ -139,7 +139,7 @@ test("only a fit with distributions is saved as format 2, and a newer format is 
   const text = readFileSync(file, "utf8");
   assert.deepEqual(
     JSON.parse(text).map(({ format }: { readonly format: number }) => format),
-    [1, 2],
+    [2, 2],
   );
   assert.deepEqual(readCalibration(file), fits);
   assert.throws(

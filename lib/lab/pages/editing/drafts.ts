@@ -2,6 +2,7 @@
  * Keeps the text of unsaved cells in the browser, until the server has it in a recovery copy. That covers the last
  * keys before a tab closes, and edits while the server is down. Outputs would not fit into local storage.
  */
+import { upgradeDrafts } from "../../../upgrade/drafts.ts";
 import type { WrittenCell } from "../../messages.ts";
 import { storageKey } from "../notebook-path.ts";
 
@@ -15,11 +16,10 @@ export interface Draft {
 
 /** Returns the notebook's drafts, by page id. */
 export function readDrafts(): Readonly<Record<string, Draft>> {
-  const stored = JSON.parse(localStorage.getItem(storageKey("draft")) ?? "{}") as
-    | Draft
-    | Record<string, Draft>;
-  // Versions up to 0.4.0 stored one draft for all tabs.
-  return Array.isArray(stored.cells) ? { shared: stored as Draft } : (stored as Record<string, Draft>);
+  return upgradeDrafts(JSON.parse(localStorage.getItem(storageKey("draft")) ?? "{}")) as Record<
+    string,
+    Draft
+  >;
 }
 
 /** Stores a page's draft, or removes it if `draft` is undefined. */

@@ -1,12 +1,25 @@
-/** Recognizes the setup that a calibration was fitted to, even if its system has gained settings since. */
+/**
+ * Turns a calibration of any version into the present shape. Its experiment is a digest, which cannot be upgraded, so
+ * `isExperiment` compares it with the system as that version described it.
+ */
 import { readParameters } from "../core/settings/parameters.ts";
 import { type Calibration, experimentOf } from "../core/spec/calibration.ts";
 import type { SystemSpec } from "../core/spec/system.ts";
 import type { Case } from "../measure/comparison/bound-inputs.ts";
-import { withFormerPreset } from "../products/former-preset.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { findProtocol } from "../protocols/index.ts";
-import { releasedSettings } from "./released-settings.ts";
+import { withFormerPreset } from "./calibration-presets.ts";
+import { releasedSettings } from "./calibration-settings.ts";
+import { formerSetting, presentMetric, presentSetting, withKeys } from "./renamed-keys.ts";
+
+/** The first revision whose digests have the present names of settings. */
+const WITH_PRESENT_NAMES = 2;
+
+export function upgradeCalibration(fit: Calibration): Calibration {
+  const protocol = fit.experiment?.protocol ?? "";
+  const settings = withKeys(fit.settings, (key) => presentSetting(protocol, key));
+  return { ...fit, settings, metric: presentMetric([protocol], fit.metric) };
+}
 
 /** Whether a setting has the default of its protocol, or that of its product. */
 function hasDefault(system: SystemSpec, name: string): boolean {
@@ -24,14 +37,16 @@ export function isExperiment(
 ): boolean {
   if (experiment?.protocol !== system.protocol) return false;
   const all = Object.keys(system.settings);
-  const { settingNames, digest } = experiment;
+  const { settingNames, digest, revision = 0 } = experiment;
+  const keyOf = (name: string): string =>
+    revision < WITH_PRESENT_NAMES ? formerSetting(system.protocol, name) : name;
   const candidates = Array.isArray(settingNames)
     ? [settingNames]
-    : [all, ...releasedSettings(system.protocol)];
-  const fitted = experiment.revision === undefined ? (withFormerPreset(system) ?? system) : system;
+    : [all.map(keyOf), ...releasedSettings(system.protocol)];
+  const fitted = revision === 0 ? (withFormerPreset(system) ?? system) : system;
   return candidates.some((known) => {
-    const covered = all.filter((name) => known.includes(name) || !hasDefault(system, name));
-    const settings = Object.fromEntries(covered.map((name) => [name, fitted.settings[name]]));
+    const covered = all.filter((name) => known.includes(keyOf(name)) || !hasDefault(system, name));
+    const settings = Object.fromEntries(covered.map((name) => [keyOf(name), fitted.settings[name]]));
     return experimentOf({ ...fitted, settings }, workload, metric).digest === digest;
   });
 }

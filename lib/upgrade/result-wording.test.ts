@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { packagePath } from "../files/package-paths.ts";
-import { withFields } from "./older-results.ts";
-import { readStoredResult } from "./stored-result.ts";
+import { readStoredResult } from "../study/stored-result.ts";
+import { withFields } from "./result-wording.ts";
 
-const result = readStoredResult(packagePath("lib/study/older-result.fixture.json"));
+const result = readStoredResult(packagePath("lib/upgrade/result.fixture.json"));
 const [row] = result.rows;
 const LATENCIES = ["commitLatency", "clientLatency"];
 

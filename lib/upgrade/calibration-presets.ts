@@ -5,14 +5,39 @@ import type { Calibration } from "../core/spec/calibration.ts";
 import { cpu } from "../core/spec/machines.ts";
 import { originOf } from "../core/spec/origin.ts";
 import { type CpuSpec, canonicalJson, type SystemSpec } from "../core/spec/system.ts";
+import { productIndex } from "../products/index.ts";
+import type { Assignments, Product } from "../products/product.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { derivedSettings } from "../protocols/system.ts";
-import { productIndex } from "./index.ts";
-import type { Product } from "./product.ts";
+
+/** The values of each product's simulation settings before the correction. */
+const FORMER_PRESETS: Readonly<Record<string, Assignments>> = {
+  etcd: {
+    commitMessages: "piggybacked",
+    headerBytes: "64 B",
+    cpuRequest: "54 us",
+    cpuDelay: "0.187 ms",
+    requestDelay: "lognormal(p50=0.374 ms, p99=1.57 ms)",
+  },
+  kafka: { headerBytes: "64 B" },
+  postgres: { headerBytes: "64 B" },
+  "redis-sentinel": { headerBytes: "64 B" },
+  nats: { commitMessages: "piggybacked", headerBytes: "64 B" },
+  rabbitmq: {
+    commitMessages: "piggybacked",
+    headerBytes: "64 B",
+    heartbeatInterval: "0 s",
+    cpuRequest: "108.3 us",
+    cpuReply: "108.3 us",
+    cpuReceive: "108.3 us",
+    cpuSend: "108.3 us",
+    requestDelay: "lognormal(p50=162.8 us, p99=2867 us)",
+  },
+};
 
 /** Returns the former value of each CPU cost that still comes from the product. */
-function formerCosts(own: CpuSpec, { costs, formerly = {} }: Product): Partial<CpuSpec> {
+function formerCosts(own: CpuSpec, { costs }: Product, formerly: Assignments): Partial<CpuSpec> {
   const changed = CPU_SETTINGS.filter(({ key }) => key in formerly).flatMap(({ key, option }) => {
     const field = option as keyof CpuSpec;
     const read = (text: string): unknown => cpu({ [option]: text })[field];
@@ -26,11 +51,12 @@ function formerCosts(own: CpuSpec, { costs, formerly = {} }: Product): Partial<C
 export function withFormerPreset(system: SystemSpec): SystemSpec | undefined {
   const origin = originOf(system, "settings").product;
   const product = productIndex.get(origin?.name ?? "");
-  if (origin === undefined || product?.formerly === undefined) return undefined;
+  const formerly = FORMER_PRESETS[origin?.name ?? ""];
+  if (origin === undefined || product === undefined || formerly === undefined) return undefined;
   const protocol = protocolNamed(product.protocol);
   const { parameters } = protocol;
   const given = { ...(givenOf(system)?.settings ?? system.settings) } as ValuesOf<ParameterTable>;
-  for (const [name, text] of Object.entries(product.formerly)) {
+  for (const [name, text] of Object.entries(formerly)) {
     if (!(name in parameters && origin.preset.includes(name))) continue;
     const former = readParameters(
       product.protocol,
@@ -42,13 +68,13 @@ export function withFormerPreset(system: SystemSpec): SystemSpec | undefined {
   }
   // Timeouts follow from a former heartbeat.
   const settings = derivedSettings(protocol, given, system);
-  return { ...system, settings, cpu: { ...system.cpu, ...formerCosts(system.cpu, product) } };
+  return { ...system, settings, cpu: { ...system.cpu, ...formerCosts(system.cpu, product, formerly) } };
 }
 
 /** Returns a note if a fit may have been made for the former messages of the product `name`. */
 export function refitNotes(name: string, fits: readonly Calibration[]): string[] {
   const product = productIndex.get(name);
-  if (product?.formerly === undefined) return [];
+  if (product === undefined || !(name in FORMER_PRESETS)) return [];
   const isStale = ({ experiment }: Calibration): boolean =>
     experiment === undefined ||
     (experiment.revision === undefined && experiment.protocol === product.protocol);

@@ -5,8 +5,8 @@
  * Source: plotly.js 3.0.0 changelog, "Removed".
  */
 
-import type { Fields } from "../../core/collections/records.ts";
-import type { PlotlyFigure } from "../mime.ts";
+import type { Fields } from "../core/collections/records.ts";
+import type { PlotlyFigure } from "../notebook/mime.ts";
 
 const isFields = (value: unknown): value is Fields =>
   value !== null && typeof value === "object" && !Array.isArray(value) && !ArrayBuffer.isView(value);

@@ -1,0 +1,24 @@
+/** Turns the scope in a saved derived model of any version into the present shape. */
+import type { DerivedScope } from "../derive/derived-inputs.ts";
+import { inputName } from "../derive/symbols.ts";
+import { presentSetting, withKeys } from "./renamed-keys.ts";
+
+/**
+ * Returns a scope with the present names. Its inputs keep their order.
+ *
+ * @param settings the names of the protocol's settings. A setting of one letter, such as `f`, was saved as `fSetting`.
+ */
+export function upgradeScope(
+  { protocol, inputs, fixed = {} }: DerivedScope,
+  settings: readonly string[],
+): Required<DerivedScope> {
+  const present = (input: string): string => {
+    const letter = settings.find((name) => name.length === 1 && input === `${name}Setting`);
+    return letter === undefined ? presentSetting(protocol, input) : inputName(letter);
+  };
+  return {
+    protocol,
+    inputs: inputs.map(present),
+    fixed: withKeys(fixed, (key) => presentSetting(protocol, key)),
+  };
+}
