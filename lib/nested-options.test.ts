@@ -227,7 +227,7 @@ test("invalid settings, metrics, and symbols are rejected when a protocol or mod
     /hits\.of must be a function/,
   );
   const measure = { dimension: "rate", title: "blocks", meaning: "", of: () => 1 } as const;
-  for (const taken of [...GENERAL_NAMES, "responseTime", "leaderStandsAfterCrash"])
+  for (const taken of [...GENERAL_NAMES, "responseTime", "leaderElectedAfterCrash"])
     refused({ measures: { [taken]: measure } }, /must be renamed, because \w+ is a built-in metric/);
   const symbol = { tex: "x", dimension: "one", meaning: "" };
   const model = { id: "own", title: "", cites: [], assumes: [], equations: ["y = x"] };

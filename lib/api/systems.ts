@@ -258,7 +258,7 @@ export { mutantIndex, mutantNamed } from "../protocols/mutants.ts";
 export { Calls, Group as CallGroup } from "../protocols/parts/calls.ts";
 export { type Certificate, Certificates, type Vote } from "../protocols/parts/certificates.ts";
 export { type HolderDefinition, inGroups, withParts } from "../protocols/parts/own-parts.ts";
-export type { Part as ProtocolPart, PartAnswer, PartReply } from "../protocols/parts/part.ts";
+export type { Part as ProtocolPart, PartReply } from "../protocols/parts/part.ts";
 export { type Holder, type Parts, partIn } from "../protocols/parts/with-parts.ts";
 export { type ServicesOptions, services } from "../protocols/services/describe-services.ts";
 export type {
@@ -358,8 +358,7 @@ export type { Sim } from "../simulation/processes/sim.ts";
 export type { Process } from "../simulation/processes/waits.ts";
 export type {
   AnyProtocol,
-  Context,
-  HandlerContext,
+  Context as HandlerContext,
   MessageShape,
   Operation,
   Protocol,

@@ -1,7 +1,6 @@
 /** Implements `protolab protocols [NAME]`, which lists the protocols with their settings and metrics. */
 
 import { type Parameter, type ParameterTable, valuesText } from "../core/settings/parameters.ts";
-import { preferredName } from "../core/settings/preferred-names.ts";
 import { quoted } from "../core/shell-word.ts";
 import { columns, paragraph } from "../core/terminal-text.ts";
 import { SI_UNIT } from "../core/units.ts";
@@ -66,7 +65,6 @@ function protocolJson(protocol: AnyProtocol): object {
 export function parameterJson(name: string, p: Parameter): object {
   return {
     name,
-    ...("preferredName" in p ? { preferredName: p.preferredName } : {}),
     kind: p.kind ?? "number",
     unit: unitOf(p),
     default: p.default ?? null,
@@ -113,7 +111,7 @@ function protocolText(protocol: AnyProtocol, width: number): string[] {
  */
 function measureLines({ measures = {} }: AnyProtocol, width: number): string[] {
   const lines = Object.entries(measures).flatMap(([name, { meaning }]) => [
-    `    ${preferredName(measures, name)}`,
+    `    ${name}`,
     ...paragraph("", meaning, 8, width),
   ]);
   return lines.length === 0 ? [] : ["", "  protocol metrics", ...lines];
@@ -133,7 +131,7 @@ export function parameterLines(
 ): string[] {
   const rows = Object.entries(table).map(([name, p]) => {
     const fallback = p.default === undefined ? "required" : settingText(p.default, p);
-    return [`    ${preferredName(table, name)}`, fallback, ruleOf(p)];
+    return [`    ${name}`, fallback, ruleOf(p)];
   });
   const heads = columns(rows);
   return Object.entries(table).flatMap(([name, p], i) => {

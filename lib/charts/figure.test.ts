@@ -94,7 +94,7 @@ test("wraps text into balanced lines that fit", () => {
 
 test("a figure grows if its legend is taller than its plot", () => {
   const series = Array.from({ length: 8 }, (_, i) => ({
-    series: `${i} at the leader in a region with a very long name indeed`,
+    name: `${i} at the leader in a region with a very long name indeed`,
     model: [{ x: 3, y: 0.1 }],
   }));
   const { layout, data } = seriesFigure({ ...small, series, height: 300 });

@@ -45,7 +45,7 @@ function linesOf(name: string, bytes: number, random: () => number, factor = 1, 
     model.push({ x, y });
     simulated.push(estimate(x, y, 0.006 + (3 * wait) / latency, random));
   }
-  return { series: name, ...(measure === "" ? {} : { measure }), simulated, model };
+  return { name, ...(measure === "" ? {} : { measure }), simulated, model };
 }
 
 function estimate(x: number, y: number, spread: number, random: () => number): EstimatePoint {
@@ -267,7 +267,7 @@ export function distributionFigure(complementary: boolean): Chart {
     note: NOTE,
     x: { name: "commit latency", dimension: "time" },
     series: [series("1000/s", 0.004, 400), series("4000/s", 0.009, 400)],
-    complementary,
+    tail: complementary,
     band: 95,
   });
 }

@@ -21,7 +21,7 @@ const chart = seriesFigure({
   y: { name: "cost" },
   note: "5% of a_b & more",
   series: [
-    { series: "A", simulated: [1, 10, 100].map((y, i) => ({ x: i + 0.5, y, low: 0.9 * y, high: 1.1 * y })) },
+    { name: "A", simulated: [1, 10, 100].map((y, i) => ({ x: i + 0.5, y, low: 0.9 * y, high: 1.1 * y })) },
   ],
 });
 const textsOf = (svg: string): string[] => [...svg.matchAll(/>([^<>\n]+)<\/text>/g)].map((match) => match[1]);

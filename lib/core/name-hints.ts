@@ -8,6 +8,7 @@
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   latency: ["rtt", "responseTime", "commitLatency"],
   delay: ["rtt"],
+  memory: ["kvCacheTokens"],
   ping: ["rtt"],
   roundtrip: ["rtt"],
   size: ["nodes", "payload"],

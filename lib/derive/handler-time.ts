@@ -29,7 +29,7 @@ export function withHandlerTimes(
       // The timed engine is the context of every node.
       if (!patched.has(context)) {
         patched.add(context);
-        const compute = context.compute?.bind(context);
+        const compute = context.compute.bind(context);
         const work = context.work.bind(context);
         context.compute = (seconds) => compute?.(change(seconds, context.self));
         context.work = (timer, seconds, job) => work(timer, change(seconds, context.self), job);

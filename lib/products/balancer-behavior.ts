@@ -70,21 +70,16 @@ const timeout = (
   as,
 });
 
-/** Whether `retries` has its released meaning: the number of times that a failed request is sent again. */
-const resendsRequests = (setting: SettingLookup): boolean =>
-  isPositive(setting("tryTimeout")) || isPositive(setting("queueLimit"));
-
-function retries(value: string, setting: SettingLookup, isStated: boolean): Assignments {
-  if (resendsRequests(setting)) return { reconnects: "3", ...(isStated ? { retries: value } : {}) };
+function retries(value: string, setting: SettingLookup): Assignments {
   const causes = setting("retry-on").split(/[\s,]+/);
   const has = (cause: string): boolean => causes.includes(cause) || causes.includes("all-retryable-errors");
-  const resends = has("response-timeout") && isPositive(setting("timeout-server"));
+  const resends = has("response-timeout") && isPositive(setting("tryTimeout") || setting("timeout-server"));
   // A request that is sent again after a timeout is also sent again after a failed connection.
   return resends ? { retries: value, reconnects: "0" } : { reconnects: has("conn-failure") ? value : "0" };
 }
 
 const reconnects = (setting: SettingLookup): string =>
-  setting("reconnects") || retries(setting("retries"), setting, false)["reconnects"];
+  setting("reconnects") || retries(setting("retries"), setting)["reconnects"];
 
 export const HAPROXY_BEHAVIOR: Behavior = {
   settings: {
@@ -110,8 +105,7 @@ export const HAPROXY_BEHAVIOR: Behavior = {
     fall: check("consecutive failed health checks before a server is marked down", "3", "checkFall"),
     rise: check("consecutive successful health checks before a server is marked up again", "2", "checkRise"),
     retries: {
-      meaning:
-        "number of times that a failed connection is retried; with tryTimeout or queueLimit, the number of times that a failed request is sent again (0 unless given)",
+      meaning: "number of times that a request is retried after a failure that retry-on names",
       default: "3",
       source: `${HAPROXY}, 4.2 retries`,
       as: retries,

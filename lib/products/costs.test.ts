@@ -7,9 +7,6 @@ import { publishedTable } from "../input/published-table.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { LOG_MEASUREMENTS } from "./costs.ts";
-import { haproxy } from "./load-balancers.ts";
-import { simulationSettings } from "./product.ts";
-import { nats, rabbitmq, zookeeper } from "./replicated-logs.ts";
 import { products } from "./system.ts";
 
 const { rows } = publishedTable("replicated_writes_measured");
@@ -54,10 +51,4 @@ test("a network's own connection settings and the user's stalls override a produ
     products.nats({ network: lan(), stalls: { lasts: "5 ms", every: "2 s" } }).cpu.stalls?.every,
     2,
   );
-});
-
-test("the costs keep their released fields, and HAProxy's retries replace its reconnects", () => {
-  for (const { costs } of [nats, rabbitmq, zookeeper]) assert.equal(costs.cpuDelay, "0 s");
-  assert.equal(haproxy.costs.reconnects, "3");
-  assert.equal(simulationSettings(haproxy, { retries: "1" }).reconnects, "1");
 });

@@ -12,8 +12,7 @@ export const haproxy: Product = {
   version: "2.6",
   protocol: "balancer",
   ...HAPROXY_BEHAVIOR,
-  // Scripts read `reconnects` from the JSON of `products`. The `retries` setting replaces it in a simulation.
-  costs: { requestDelay: "0.42 ms", reconnects: "3" },
+  costs: { requestDelay: "0.42 ms" },
   calibration: balancerCalibration,
   costsSource:
     "latency added per request by sockets, the proxy, and scheduling, with new connections on both sides",

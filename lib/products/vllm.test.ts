@@ -49,7 +49,7 @@ function measure(texts: readonly string[], clients: number, prompt: number, answ
 
 test("vllm has the defaults of the GPU that its step times come from", () => {
   const { settings } = vllm().system;
-  assert.deepEqual([settings["mostRunning"], settings["stepTokens"]], [1024, 8192]);
+  assert.deepEqual([settings["maxBatchSize"], settings["stepTokens"]], [1024, 8192]);
   assert.deepEqual(products.vllm({ network: networks.lan({ nodes: 2, rtt: 0 }) }).settings, settings);
 });
 
@@ -88,9 +88,9 @@ test("YAML, commands, and manifests give the same settings", () => {
       'command: ["/bin/sh", "-c"]\nargs: [\n  "vllm serve m -tp 2 --max-num-seqs 64 --no-enable-prefix-caching --max-num-batched-tokens 4096"\n]\n',
   };
   for (const [name, text] of Object.entries(files)) {
-    const { mostRunning, stepTokens, gpus, prefixCaching } = vllm(`config=${write(text, name)}`).system
+    const { maxBatchSize, stepTokens, gpus, prefixCaching } = vllm(`config=${write(text, name)}`).system
       .settings;
-    assert.deepEqual([mostRunning, stepTokens, gpus, prefixCaching], [64, 4096, 2, false], name);
+    assert.deepEqual([maxBatchSize, stepTokens, gpus, prefixCaching], [64, 4096, 2, false], name);
   }
 });
 

@@ -36,7 +36,7 @@ const settings = withUnderscores({
     meaning: "maximum number of requests in a batch; vLLM uses 256 on smaller GPUs",
     default: "1024",
     source: LARGE_GPU,
-    as: "mostRunning",
+    as: "maxBatchSize",
   },
   "max-num-batched-tokens": {
     meaning: "maximum number of tokens per step; vLLM uses 2,048 on smaller GPUs",
@@ -79,7 +79,9 @@ const settings = withUnderscores({
     meaning: "capacity of the KV cache, in blocks",
     source: CACHE,
     as: (value, setting) => ({
-      memory: String(count("num-gpu-blocks-override", value) * count("block-size", setting("block-size"))),
+      kvCacheTokens: String(
+        count("num-gpu-blocks-override", value) * count("block-size", setting("block-size")),
+      ),
     }),
   },
   "block-size": {

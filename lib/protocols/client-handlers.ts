@@ -3,7 +3,7 @@
  * on a node's machine shares that node's address, and the kind of a message decides which of the two receives it.
  */
 import { DomainError } from "../core/errors.ts";
-import type { AnyProtocol, HandlerContext, MessageShape, NodeId, Operation } from "../simulation/protocol.ts";
+import type { AnyProtocol, Context, MessageShape, NodeId, Operation } from "../simulation/protocol.ts";
 
 const METHODS = [
   ...(["send", "setTimer", "clearTimer", "reply", "refuse", "tag", "isAwaited"] as const),
@@ -12,7 +12,7 @@ const METHODS = [
 
 /** The context of a client's handlers. Its `broadcast` reaches every node. A client has no disk. */
 export type ClientContext<Settings, Message extends MessageShape, Rules = unknown> = Pick<
-  HandlerContext<Settings, Message, Rules>,
+  Context<Settings, Message, Rules>,
   (typeof METHODS)[number] | "broadcast" | "self" | "nodes" | "settings" | "rules" | "random"
 >;
 
@@ -36,7 +36,7 @@ export interface ClientHandlers<Settings, Client, Message extends MessageShape, 
   >;
 }
 
-type Driver = HandlerContext<unknown, MessageShape>;
+type Driver = Context<unknown, MessageShape>;
 type AnyContext = ClientContext<unknown, MessageShape>;
 export type AnyClient = ClientHandlers<unknown, unknown, MessageShape>;
 

@@ -1,5 +1,4 @@
 /** Fills in the optional fields of a user's protocol definition. */
-import { withStoredKeys } from "../core/settings/preferred-names.ts";
 import { contentsOf } from "../simulation/inspection/message-guard.ts";
 import type { AnyProtocol, Operation } from "../simulation/protocol.ts";
 
@@ -49,13 +48,6 @@ export function estimateBytes(body: object): number {
   return HEADER_BYTES + Math.max(bytes, statedBytes(body) ?? 0);
 }
 
-/** The fields of `Protocol` that are named differently in a user's protocol definition. */
-const RENAMED_FIELDS = {
-  asksOnce: { preferredName: "noWriteRetry" },
-  liars: { preferredName: "maxByzantine" },
-  moments: { preferredName: "recoveryConditions" },
-};
-
 /** Returns a complete protocol, with defaults for the fields that the definition omits. */
 export function completeProtocol(definition: PartialDefinition): AnyProtocol {
   const given = Object.fromEntries(
@@ -77,6 +69,6 @@ export function completeProtocol(definition: PartialDefinition): AnyProtocol {
     bytes: estimateBytes,
     recordBytes: estimateBytes,
     refuses: true,
-    ...withStoredKeys(definition.name, RENAMED_FIELDS, given),
+    ...given,
   } as unknown as AnyProtocol;
 }

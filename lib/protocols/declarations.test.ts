@@ -21,7 +21,7 @@ const flagsOf = (protocol: AnyProtocol, key: string): string[] =>
 
 test("a built-in setting has only the flags that it declares", () => {
   assert.deepEqual(flagsOf(protocolNamed("raft"), "members"), ["zeroIsAutomatic", "countsNodes"]);
-  assert.deepEqual(flagsOf(protocolNamed("epaxos"), "patience"), ["zeroIsAutomatic", "isTimeout"]);
+  assert.deepEqual(flagsOf(protocolNamed("epaxos"), "rpcTimeout"), ["zeroIsAutomatic", "isTimeout"]);
   assert.deepEqual(flagsOf(protocolNamed("log"), "acks"), []);
   assert.deepEqual(flagsOf(protocolNamed("raft"), "servers"), []);
 });

@@ -5,7 +5,6 @@
  */
 
 import type { ParameterTable } from "../core/settings/parameters.ts";
-import { preferredName } from "../core/settings/preferred-names.ts";
 import type { SettingFlags } from "../core/settings/setting-flags.ts";
 import { type Feature, ignoredFeatures } from "../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
@@ -38,7 +37,7 @@ const INFERRED: Readonly<Record<keyof SettingFlags, (table: ParameterTable, key:
   zeroIsAutomatic: (table, key) =>
     /\b0 (uses|derives|selects|means(?! instant| none| no (?!limit|timeout)))\b/.test(table[key].meaning),
   countsNodes: (_, key) => COUNT_KEYS.includes(key),
-  isTimeout: (table, key) => /timeout|^lease$|suspectAfter|recoverAfter/i.test(preferredName(table, key)),
+  isTimeout: (_, key) => /timeout|^lease$|suspectAfter|recoverAfter/i.test(key),
 };
 
 /** Returns whether the setting with this stored key has a flag. Returns false if the protocol has no such setting. */

@@ -12,7 +12,7 @@ import { COMMON_MEASURES } from "../simulation/custom-metrics.ts";
 import type { Mutant } from "../simulation/mutant.ts";
 import type {
   AnyProtocol,
-  HandlerContext,
+  Context,
   MessageShape,
   NodeId,
   Operation,
@@ -30,14 +30,14 @@ import { type ProcessDefinition, processProtocol } from "./process-protocol.ts";
 import { freeName, type OwnProtocol, registerProtocol } from "./registry.ts";
 import { buildSystem, type Machines } from "./system.ts";
 
-type Ctx<Table extends ParameterTable, Message extends MessageShape, Rules> = HandlerContext<
+type Ctx<Table extends ParameterTable, Message extends MessageShape, Rules> = Context<
   ValuesOf<Table>,
   Message,
   Rules
 >;
 
 /** The number that a timer's name carries. A timer without one passes nothing. */
-// biome-ignore lint/suspicious/noExplicitAny: no other type is a number in a handler and also optional for released callers
+// biome-ignore lint/suspicious/noExplicitAny: no other type is a number in a handler and also optional for a caller
 type TimerValue = any;
 
 /** A protocol's event handlers, any of which a mutant may replace. */
@@ -123,16 +123,6 @@ export interface ProtocolDefinition<
    * `context.rules`, so that a mutant can inject a bug by replacing a function.
    */
   readonly rules?: Rules;
-  /** Whether retrying a write is unsafe, especially at another node, because it could be applied twice. */
-  readonly noWriteRetry?: Protocol<Table, Node, Message, Durable, Rules>["asksOnce"];
-  /** Returns the number of Byzantine nodes tolerated. `protolab check` makes up to this many nodes Byzantine. */
-  readonly maxByzantine?: Protocol<Table, Node, Message, Durable, Rules>["liars"];
-  /**
-   * Conditions that mark recovery from a fault, by name. Each condition adds a metric for the time from the
-   * fault until the condition holds. For example, a condition named `dataMoved` defines the metric
-   * `dataMovedAfterCrash`.
-   */
-  readonly recoveryConditions?: Protocol<Table, Node, Message, Durable, Rules>["moments"];
   /** Operator commands by name. Schedule one with `fault.command`. */
   readonly commands?: Readonly<
     Record<string, (node: Node, argument: number, context: Ctx<Table, Message, Rules>) => void>
@@ -179,7 +169,6 @@ const HANDLER_TABLES = [
   "always",
   "sometimes",
   "recoveryConditions",
-  "moments",
   "commands",
 ] as const;
 /** Optional fields that must be functions if present. */
@@ -197,7 +186,7 @@ const OPTIONAL_FUNCTIONS = [
     "describe",
   ] as const),
   ...(["counts", "countOn", "outcome", "revision", "driftBound", "isolation", "brings"] as const),
-  ...(["leastUtilisation", "maxByzantine", "liars", "nagle", "isBilled", "traits"] as const),
+  ...(["leastUtilisation", "maxByzantine", "nagle", "isBilled", "traits"] as const),
   ...([
     "demands",
     "callsPerRequest",
@@ -248,7 +237,6 @@ const KEYS = [
   "executes",
   ...KIND_LISTS,
   "noWriteRetry",
-  "asksOnce",
   "calls",
   "readsPayload",
   "mutants",

@@ -12,21 +12,21 @@ const network = networks.lan({ nodes: 3, rtt: 0.002 });
 const fast = { disk: disk.fsync(0.02) };
 const slow = { disk: disk.fsync(0.2) };
 
-function patience(given: Omit<Machines, "network">, name = "two-phase-commit"): unknown {
-  return buildSystem(protocolNamed(name), { network, ...given }).settings["patience"];
+function rpcTimeout(given: Omit<Machines, "network">, name = "two-phase-commit"): unknown {
+  return buildSystem(protocolNamed(name), { network, ...given }).settings["rpcTimeout"];
 }
 
 test("a default timeout allows for five round trips and ten writes on the slowest disk", () => {
-  assert.equal(patience(slow), 2.01);
-  assert.equal(patience({ machines: { "node 2": slow } }), 2.01);
-  assert.equal(patience({ ...fast, machines: { "node 2": slow } }), 2.01);
-  assert.equal(patience({ ...slow, machines: { "node 2": fast } }), 2.01);
-  assert.equal(patience({ machines: { participant: slow } }, "atomic-commit"), 2.01);
+  assert.equal(rpcTimeout(slow), 2.01);
+  assert.equal(rpcTimeout({ machines: { "node 2": slow } }), 2.01);
+  assert.equal(rpcTimeout({ ...fast, machines: { "node 2": slow } }), 2.01);
+  assert.equal(rpcTimeout({ ...slow, machines: { "node 2": fast } }), 2.01);
+  assert.equal(rpcTimeout({ machines: { participant: slow } }, "atomic-commit"), 2.01);
 });
 
 test("a shared disk that no node uses does not lengthen a timeout", () => {
   const machines = { "node 0": fast, "node 1": fast, "node 2": fast };
-  assert.equal(patience({ ...slow, machines }), patience(fast));
+  assert.equal(rpcTimeout({ ...slow, machines }), rpcTimeout(fast));
 });
 
 test("timeouts are extended for the CPU time per byte of a node's own machine", () => {

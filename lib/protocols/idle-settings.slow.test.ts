@@ -22,8 +22,8 @@ const BRIEF = {
   workers: 1,
   progress: false,
   operations: 100,
-  minReplications: 5,
-  maxReplications: 5,
+  minRuns: 5,
+  maxRuns: 5,
   warmUp: { rule: "fixed", operations: 20 },
 } as const;
 
@@ -174,7 +174,7 @@ thorough("sizing warns about a failure-handling setting only if no scenario incl
   });
   const idleWith = async (survive: readonly string[]): Promise<string[]> => {
     const options = { meet: "clientLatency <= 1 s", survive, seed: 1, workers: 1, progress: false };
-    const { warnings } = await pool.smallest({ servers: [3, 3] }, options);
+    const { warnings } = await pool.size({ servers: [3, 3] }, options);
     return warnings.filter(({ kind }) => kind === "no-effect").map(({ message }) => message);
   };
   assert.deepEqual(await idleWith([]), ["balancer: checkFall has no effect unless a fault is injected"]);

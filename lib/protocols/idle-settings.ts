@@ -5,7 +5,6 @@
 
 import { DomainError } from "../core/errors.ts";
 import { type ParameterTable, readParameters, type ValuesOf } from "../core/settings/parameters.ts";
-import { preferredName } from "../core/settings/preferred-names.ts";
 import { calibrationOf } from "../core/spec/calibration.ts";
 import { hasClients } from "../core/spec/no-clients.ts";
 import type { ProductChange } from "../core/spec/origin.ts";
@@ -113,9 +112,7 @@ function idleOf(
       parameter === undefined
         ? IS_GIVEN[name as SharedName](setup.system, setup.workload)
         : !isDefault(protocol, name, value);
-    const idle = isStated
-      ? firstFailure(name, conditions, setup, preferredName(protocol.parameters, name))
-      : undefined;
+    const idle = isStated ? firstFailure(name, conditions, setup) : undefined;
     if (idle === undefined) return [];
     // If the user gave a value that cannot take full effect, report it even when it equals the derived
     // default. For example, a user who specifies five groups expects to get five.
@@ -128,14 +125,13 @@ function firstFailure(
   name: string,
   conditions: readonly Condition<Settings>[],
   setup: Setup<Settings>,
-  shown = name,
 ): IdleSetting | undefined {
   for (const condition of conditions) {
     if ("shortfall" in condition) {
       const message = condition.shortfall(setup);
       if (message !== null) return { name, message, isExact: false, rejects: false };
     } else if (!condition.holds(setup)) {
-      const message = `${shown} has no effect unless ${condition.unless}`;
+      const message = `${name} has no effect unless ${condition.unless}`;
       return { name, message, isExact: true, rejects: condition.rejects ?? false };
     }
   }

@@ -30,7 +30,7 @@ const certified = defineProtocol({
   name: "certified",
   entry: "leader",
   answers: "none",
-  liars: faultsBorne,
+  maxByzantine: faultsBorne,
   rules: { mayVote: (voted: ReadonlySet<number>, id: number): boolean => !voted.has(id) },
   boot: ({ nodes }) => ({
     certificates: new Certificates<Block>(nodes - faultsBorne(nodes)),
@@ -39,16 +39,16 @@ const certified = defineProtocol({
   bytes: (_message: Message) => 64,
   request(_node, write, context) {
     if (context.self !== 0) return context.refuse(write, 0);
-    const blocks = [0, context.lies ? 1 : 0].map((variant) => ({ write, variant }));
+    const blocks = [0, context.isByzantine ? 1 : 0].map((variant) => ({ write, variant }));
     for (let to = 0; to < context.nodes; to++)
-      context.send(to, { kind: "propose", block: blocks[context.lies ? to % 2 : 0] });
-    if (!context.lies) return;
+      context.send(to, { kind: "propose", block: blocks[context.isByzantine ? to % 2 : 0] });
+    if (!context.isByzantine) return;
     for (const block of blocks)
       for (let to = 0; to < context.nodes; to++) context.send(to, { kind: "propose", block });
   },
   messages: {
     propose(node, { block }, _from, context) {
-      if (!context.lies && !context.rules.mayVote(node.voted, block.write.id)) return;
+      if (!context.isByzantine && !context.rules.mayVote(node.voted, block.write.id)) return;
       node.voted.add(block.write.id);
       const vote = node.certificates.sign(block, context);
       context.broadcast({ kind: "vote", vote });
@@ -66,8 +66,8 @@ const certified = defineProtocol({
 });
 
 const network = networks.lan({ nodes: 4, rtt: 0.001 });
-const run = (...faults: Parameters<typeof fault.lying>[0][]) => {
-  const system = certified({ network, faults: faults.map(fault.lying) });
+const run = (...faults: Parameters<typeof fault.byzantine>[0][]) => {
+  const system = certified({ network, faults: faults.map(fault.byzantine) });
   const load = workload.poisson(100, { timeout: 1 });
   return simulateRun(certified.protocol, system, load, { seed: 1, operations: 50 });
 };
@@ -96,7 +96,7 @@ slow(
   () => {
     const runs = { walks: cases(3000), schedules: 2, nodes: 4 };
     assert.equal(campaign(certified.protocol, runs).walks.violations, 0);
-    const tooMany = { ...certified.protocol, liars: () => 2 };
+    const tooMany = { ...certified.protocol, maxByzantine: () => 2 };
     assert.ok(campaign(tooMany, { ...runs, schedules: 0 }).walks.violations > 0);
   },
 );

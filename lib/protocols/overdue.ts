@@ -20,15 +20,15 @@ export function waitsSince(since: readonly number[], at: CountedAt<unknown> | un
 
 /**
  * Returns the number and total duration of the unfinished waits that have outlasted the protocol's timeout
- * (`patience`). Such waits may never end. Shorter waits are left out, because they would probably have
+ * (`rpcTimeout`). Such waits may never end. Shorter waits are left out, because they would probably have
  * finished soon, and counting their partial duration would bias the mean.
  */
 export function overdue(
   since: readonly number[],
-  at: CountedAt<{ readonly patience: number }> | undefined,
+  at: CountedAt<{ readonly rpcTimeout: number }> | undefined,
 ): Waits {
   if (at === undefined) return NO_WAITS;
-  const latest = at.now - at.settings.patience;
+  const latest = at.now - at.settings.rpcTimeout;
   return waitsSince(
     since.filter((began) => began < latest),
     at,

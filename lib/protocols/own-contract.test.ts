@@ -14,7 +14,7 @@ import { ServiceStation } from "./balancing/service-station.ts";
 import { defineProtocol } from "./define-protocol.ts";
 import { Calls, Group } from "./parts/calls.ts";
 import { inGroups, withParts } from "./parts/own-parts.ts";
-import type { PartAnswer } from "./parts/part.ts";
+import type { PartReply } from "./parts/part.ts";
 import { type Holder, partIn } from "./parts/with-parts.ts";
 
 slow("a mutant can replace one rule, and random walks catch it", () => {
@@ -53,7 +53,7 @@ interface Store extends Holder {
   readonly calls: Calls<StoreMessage>;
 }
 type StoreMessage =
-  | PartAnswer
+  | PartReply
   | { kind: "ask"; operation: Operation }
   | { kind: "answer"; operation: Operation };
 
@@ -78,7 +78,7 @@ test("a user-defined protocol can embed Raft groups and use Calls", () => {
           ask: (node, { operation }, _from, context) =>
             partIn(node, operation.key % 2)?.request(operation, context),
           replied: (_node, { operation }, _from, context) => context.send(0, { kind: "answer", operation }),
-          turnedAway: () => {},
+          rejected: () => {},
           answer(node, { operation }, _from, context) {
             node.calls.answered(operation.id);
             context.reply(operation, operation.id);
@@ -105,14 +105,14 @@ slow(
           name: "on-a-ledger",
           answers: "none",
           boot: (_context, _disk, parts): Holder => ({ parts }),
-          bytes: (_message: PartAnswer) => 64,
+          bytes: (_message: PartReply) => 64,
           request(node, operation, context) {
-            if (observes !== undefined) context.observed?.(observes, 1);
+            if (observes !== undefined) context.observed(observes, 1);
             partIn(node, 0)?.request(operation, context);
           },
           messages: {
             replied: (_node, { operation, value }, _from, context) => context.reply(operation, value),
-            turnedAway: (_node, { operation, leader }, _from, context) => context.refuse(operation, leader),
+            rejected: (_node, { operation, leader }, _from, context) => context.refuse(operation, leader),
           },
         },
         inGroups(inner, { members: [[0, 1, 2, 3]] }),

@@ -1,6 +1,5 @@
 /** Helpers for declaring common kinds of protocol settings. */
 
-import { knownAs } from "../core/settings/preferred-names.ts";
 import type { FlaggedParameter, SettingFlags } from "../core/settings/setting-flags.ts";
 
 /** A numeric setting that has a default. */
@@ -43,10 +42,6 @@ export const timeSetting = (meaning: string, fallback: Fallback, source?: string
 
 /** Declares a timeout or a lease. */
 export const timeoutSetting: typeof timeSetting = (...given) => flagged(["isTimeout"], timeSetting(...given));
-
-/** Declares the timeout of the requests that nodes send to each other. Its key is `patience`. */
-export const rpcTimeoutSetting: typeof timeSetting = (...given) =>
-  knownAs("rpcTimeout", timeoutSetting(...given));
 
 /**
  * The variability of a service time around its mean. It has no effect if the time is given as a distribution.

@@ -7,7 +7,6 @@ import {
   readParameters,
   type ValuesOf,
 } from "../core/settings/parameters.ts";
-import { preferredName, preferredNames } from "../core/settings/preferred-names.ts";
 import type { FaultSpec } from "../core/spec/fault-types.ts";
 import { withAttachedNotes } from "../core/spec/file-notes.ts";
 import { FREE_CPU } from "../core/spec/machines.ts";
@@ -71,8 +70,7 @@ export function buildSystem(
     throw new UsageError(`${where}: settings must be an object, got ${show(given)}`);
   const { network, cpu, disk, machines: own = {}, faults, leaderIn, ...settingsGiven } = given;
   const { parameters } = protocol;
-  const named = Object.entries(settingsGiven).map(([key, value]) => [preferredName(parameters, key), value]);
-  checkKeys(where, "parameter", Object.fromEntries(named), [...preferredNames(parameters), ...MACHINE_KEYS]);
+  checkKeys(where, "parameter", settingsGiven, [...Object.keys(parameters), ...MACHINE_KEYS]);
   if (network === undefined) throw new DomainError(`${where}: network must be given, got undefined`);
   for (const [machine, made] of Object.entries({ network, cpu, disk })) requireBuilt(where, machine, made);
   checkMachineKeys(where, given);

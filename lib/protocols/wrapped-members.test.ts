@@ -110,10 +110,10 @@ test("a group's facts have only its own members' disks", () => {
 
 test("a protocol with groups takes their limits on retries and on Byzantine nodes, unless it states its own", () => {
   const registers = inGroups("abd", { members: [[0, 1, 2]] });
-  const asksOnce = ({ asksOnce: once }: AnyProtocol): unknown =>
+  const noWriteRetry = ({ noWriteRetry: once }: AnyProtocol): unknown =>
     typeof once === "function" ? once({}) : once;
   assert.deepEqual(
-    [holderOf({}, registers), holderOf({ noWriteRetry: false }, registers), holderOf({})].map(asksOnce),
+    [holderOf({}, registers), holderOf({ noWriteRetry: false }, registers), holderOf({})].map(noWriteRetry),
     [true, false, undefined],
   );
   const ledgers = inGroups("pbft", {
@@ -122,7 +122,7 @@ test("a protocol with groups takes their limits on retries and on Byzantine node
       [3, 4, 5, 6],
     ],
   });
-  assert.deepEqual([holderOf({}, ledgers).liars?.(7, {}), holderOf({}).liars], [1, undefined]);
+  assert.deepEqual([holderOf({}, ledgers).maxByzantine?.(7, {}), holderOf({}).maxByzantine], [1, undefined]);
 });
 
 test("a group's settings are checked against its own network", () => {

@@ -12,7 +12,7 @@ after(() => rmSync(folder, { recursive: true }));
 const journal = join(folder, "a.journal");
 const lock = `${journal}.lock`;
 const run = (): Promise<unknown> =>
-  mm1Study([100]).run({ seed: 1, operations: 500, maxReplications: 5, workers: 1, progress: false, journal });
+  mm1Study([100]).run({ seed: 1, operations: 500, maxRuns: 5, workers: 1, progress: false, journal });
 
 slow("only one process can use a journal at a time", async () => {
   writeFileSync(lock, `${process.ppid} ${hostname()}\n`);

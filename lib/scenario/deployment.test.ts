@@ -147,7 +147,7 @@ thorough(
     const found = await study({
       system: ({ rate }: { rate: number }) => services({ api: { ...api, queue: 1000 + rate } }, { network }),
       workload: ({ rate }: { rate: number }) => workload.deterministic(rate),
-    }).smallest({ rate: { values: [50] } }, { meet: "clientLatency.p99 <= 1 s", survive: "1 zone", ...JOB });
+    }).size({ rate: { values: [50] } }, { meet: "clientLatency.p99 <= 1 s", survive: "1 zone", ...JOB });
     assert.match(String(found), /^rate = 50.*Replicas by zone: x: api 1; y: api 1/);
   },
 );

@@ -103,7 +103,6 @@ export const KINDS: Readonly<Record<string, Kind>> = {
       }),
   },
   byzantine: BYZANTINE,
-  lying: BYZANTINE,
   command: {
     options: ["node", "role", "site", "command", "argument"],
     make: (w) =>

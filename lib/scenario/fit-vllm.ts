@@ -96,15 +96,15 @@ function minimize(residualsAt: (factors: readonly number[]) => number[], start: 
   return factors;
 }
 
-function checkRuns(runs: readonly ServingResult[], { memory }: LlmSettings): void {
+function checkRuns(runs: readonly ServingResult[], { kvCacheTokens }: LlmSettings): void {
   for (const { where, failed, requests, prompt, answer } of runs) {
     if (failed > MAX_FAILED * (failed + requests))
       throw new DataError(
         `${where}: at most 1% of the requests may fail, got ${failed} of ${failed + requests}`,
       );
-    if (prompt + answer + 1 > memory)
+    if (prompt + answer + 1 > kvCacheTokens)
       throw new DataError(
-        `${where}: a request must fit into kvCacheTokens ${memory}, got ${prompt + answer}`,
+        `${where}: a request must fit into kvCacheTokens ${kvCacheTokens}, got ${prompt + answer}`,
       );
   }
   const tokens = runs.reduce(

@@ -85,13 +85,13 @@ test("a missing value is rejected with its row and field", () => {
 test("a request that exceeds the KV cache is rejected, and random truncation is reported", () => {
   for (const given of ['requests=[{"prompt":30000,"answer":500}]', "prompt=30300"])
     assert.throws(
-      () => read("llm-serving", "memory=8000", given),
+      () => read("llm-serving", "kvCacheTokens=8000", given),
       /kvCacheTokens must be >= 30500 .* got 8000/,
     );
   // An exponential prompt with mean 1000 exceeds 3000 tokens with probability e^-3.
   const { system, workload } = read(
     "llm-serving",
-    "memory=3100",
+    "kvCacheTokens=3100",
     "prompt=exponential(mean=1000)",
     "answer=100",
   );

@@ -1,7 +1,6 @@
 /** Builds a system, a workload, and run options from settings. */
 
 import { isData } from "../core/settings/data-settings.ts";
-import { preferredName } from "../core/settings/preferred-names.ts";
 import { readSettings, type Settings } from "../core/settings/setting-texts.ts";
 import { SHARED_KEYS } from "../core/settings/shared-settings.ts";
 import { fileNotes, withAttachedNotes, withFileNotes, withNotes } from "../core/spec/file-notes.ts";
@@ -155,7 +154,7 @@ function ownSettings(protocol: AnyProtocol, system: SystemSpec, given: Settings)
     const text = asWritten
       ? given[key]
       : (profileOf(protocol).ownDefaults[key] ?? settingText(system.settings[key], p));
-    return { key, name: preferredName(protocol.parameters, key), text, default: !set };
+    return { key, name: key, text, default: !set };
   });
 }
 

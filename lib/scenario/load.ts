@@ -5,7 +5,6 @@ import { DomainError, show, UsageError, unknownName } from "../core/errors.ts";
 import { type PopularitySpec, popularity } from "../core/random/key-popularity.ts";
 import { namesIn } from "../core/settings/names-in.ts";
 import { readParameter } from "../core/settings/parameters.ts";
-import { preferredName } from "../core/settings/preferred-names.ts";
 import { readSettings, type Settings } from "../core/settings/setting-texts.ts";
 import { domainOf, LOAD_SETTINGS } from "../core/settings/shared-settings.ts";
 import { changes } from "../core/spec/features.ts";
@@ -49,7 +48,7 @@ function insteadOfRate({ protocol }: SystemSpec): string {
   const { parameters } = protocolNamed(protocol);
   const having = (wanted: string): string[] =>
     Object.entries(parameters).flatMap(([key, one]) =>
-      "dimension" in one && one.dimension === wanted ? preferredName(parameters, key) : [],
+      "dimension" in one && one.dimension === wanted ? key : [],
     );
   const intervals = having("time").filter((name) => /interval|period|round|heartbeat|slotTime/i.test(name));
   const [names = ["nodes"]] = [having("rate"), intervals].filter(({ length }) => length > 0);

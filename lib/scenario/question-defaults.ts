@@ -80,12 +80,12 @@ function runDefaults(
   ofRun: readonly string[],
   options: object,
 ): object {
-  const { minReplications: runs, precision, operations, duration, warmUp, horizon } = runOptionsOf(input);
+  const { minRuns: runs, precision, operations, duration, warmUp, horizon } = runOptionsOf(input);
   const ifStated = <Value>(value: Value, ...keys: string[]): Value | undefined =>
     keys.some((key) => ofRun.includes(key)) ? value : undefined;
   const shared = {
     operations,
-    runs: ifStated(runs, "runs", "replications"),
+    runs: ifStated(runs, "runs"),
     horizon: ifStated(horizon, "horizon"),
   };
   if (method === "size") {

@@ -8,7 +8,7 @@ import { study } from "../study/study.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
 import { readSystem } from "./systems.ts";
 
-const QUICK = { seed: 1, workers: 1, progress: false, operations: 300, maxReplications: 5 } as const;
+const QUICK = { seed: 1, workers: 1, progress: false, operations: 300, maxRuns: 5 } as const;
 
 test("scenario builds the same system as the command line for every protocol and product", () => {
   for (const name of [...protocolIndex.keys(), ...productIndex.keys()]) {

@@ -15,7 +15,7 @@ test("the types accept every form of settings that works", () => {
   const given: ScenarioSettings = { nodes: 3 };
   for (const make of [generic, narrow]) assert.ok(make("raft"));
   assert.ok(scenario("raft", given));
-  assert.ok(scenario("raft", { ...given, fsync: { p50: "1 ms", p99: "5 ms" }, replications: 5 }));
+  assert.ok(scenario("raft", { ...given, fsync: { p50: "1 ms", p99: "5 ms" }, runs: 5 }));
   assert.ok(scenario(["raft", "etcd"], { "heartbeat-interval": 50 }));
   assert.ok(scenario("etcd", { configText: "heartbeat-interval: 50" }));
   const compileOnly = (own: OwnSystemBuilder, name: string): unknown => [
@@ -26,7 +26,7 @@ test("the types accept every form of settings that works", () => {
     scenario({ first: "raft", second: own }, { copies: 2 }),
     scenario(name === "" ? "raft" : "etcd", { "heartbeat-interval": 50 }),
     scenario(name === "" ? "raft" : "registered", { copies: 2 }),
-    scenario("epaxos", { patience: "1 s" }),
+    scenario("epaxos", { rpcTimeout: "1 s" }),
     scenario("raft", (p) => ({ nodes: p.size })),
     scenario("services", { "api.replicas": 2 }),
   ];

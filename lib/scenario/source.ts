@@ -199,8 +199,7 @@ function optionWords(
   const settings: Record<string, unknown> = {};
   const flags: string[] = [];
   const run = question.options as Partial<RunOptions>;
-  const least = run.minRuns ?? run.minReplications;
-  const most = run.maxRuns ?? run.maxReplications;
+  const { minRuns: least, maxRuns: most } = run;
   for (const [name, given] of explicitOptions(question)) {
     const value = name === "meet" ? targetTexts(given as Targets, protocol) : given;
     const texts = [value].flat().map((one) => valueText(one, TIMES.includes(name) ? "time" : "one"));

@@ -2,7 +2,6 @@
 
 import { UsageError } from "../core/errors.ts";
 import { readParameter } from "../core/settings/parameters.ts";
-import { storedKey } from "../core/settings/preferred-names.ts";
 import { type Settings, without } from "../core/settings/setting-texts.ts";
 import { RUN_SETTINGS, sharedRow } from "../core/settings/shared-settings.ts";
 import { parseQuantity } from "../core/units.ts";
@@ -11,7 +10,7 @@ import { isModelFile } from "../measure/comparison/stated-model.ts";
 import type { ReadRunOptions } from "../measure/planning/options.ts";
 import { gridFactors, type PointShape, type PointValue } from "../measure/planning/points.ts";
 import { type Study, study } from "../study/study.ts";
-import { isRange, readAxis } from "./axis-text.ts";
+import { readAxis } from "./axis-text.ts";
 import { isIntegerPath, pathDimension } from "./deployment.ts";
 import { scenario } from "./scenario.ts";
 import { readRunSettings } from "./settings/run-settings.ts";
@@ -46,10 +45,9 @@ export function readAxes(where: string, fixed: Omit<SweepPlan, "axes">, over: Se
       throw new UsageError(`${where}: ${key} must be either set or swept, got both`);
     const [parameter = sharedRow(key) ?? {}] = systems
       .map(protocolOf)
-      .flatMap(({ parameters }): object => parameters[storedKey(parameters, key)] ?? []);
+      .flatMap(({ parameters }): object => parameters[key] ?? []);
     const isInteger = isIntegerPath(key) || ("integer" in parameter && parameter.integer === true);
-    const dimension =
-      "keepsText" in parameter && !isRange(text) ? "one" : (dimensions[key] ?? pathDimension(key));
+    const dimension = dimensions[key] ?? pathDimension(key);
     return [key, readAxis(`${where}: --over ${key}`, text, dimension, isInteger)];
   };
   return Object.fromEntries(Object.entries(over).map(read));

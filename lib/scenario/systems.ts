@@ -2,7 +2,6 @@
 
 import { withUnitTexts } from "../core/cell-units.ts";
 import { UsageError, unknownName } from "../core/errors.ts";
-import { preferredName, preferredNames, storedKey } from "../core/settings/preferred-names.ts";
 import { readSettings, type Settings, without } from "../core/settings/setting-texts.ts";
 import { sharedRow } from "../core/settings/shared-settings.ts";
 import type { CalibrationOrigin } from "../core/spec/calibration.ts";
@@ -48,13 +47,13 @@ export function settingNames(name: string): string[] {
       ? []
       : [...Object.keys(product.settings), ...omittedSettings(product), ...CONFIG_SETTINGS];
   const protocol = protocolOf(name);
-  return [...own, ...preferredNames(protocol.parameters), ...profileOf(protocol).sharedKeys];
+  return [...own, ...Object.keys(protocol.parameters), ...profileOf(protocol).sharedKeys];
 }
 
-/** Returns the documented name of a setting that may be given under an older name. */
+/** Returns the documented name of a setting that may be given under another name that its product accepts. */
 function documentedName(name: string, key: string): string {
   const product = productIndex.get(name);
-  return preferredName(protocolOf(name).parameters, product === undefined ? key : currentName(product, key));
+  return product === undefined ? key : currentName(product, key);
 }
 
 /** Whether a setting applies to a protocol or product. */
@@ -202,8 +201,8 @@ export function dimensionsOf(names: readonly string[]): Record<string, Dimension
   const dimensions: Record<string, Dimension> = {};
   for (const name of new Set(names)) {
     const { parameters } = protocolOf(name);
-    for (const key of [...settingNames(name), ...Object.keys(parameters)]) {
-      const parameter = parameters[storedKey(parameters, key)];
+    for (const key of settingNames(name)) {
+      const parameter = parameters[key];
       const own = parameter !== undefined && "dimension" in parameter ? parameter.dimension : undefined;
       dimensions[key] = own ?? sharedRow(key)?.dimension ?? "one";
     }
@@ -219,7 +218,7 @@ export function withTexts(systems: readonly string[], given: object): PointShape
   const all = typeof named === "string" ? [named] : systems;
   const textOf = (key: string, value: object): unknown => {
     checkSettingNames("scenario", all, [key]);
-    const own = all.map(protocolOf).flatMap(({ parameters }) => parameters[storedKey(parameters, key)] ?? []);
+    const own = all.map(protocolOf).flatMap(({ parameters }) => parameters[key] ?? []);
     if (key === CALIBRATION || own.some(({ kind }) => kind === "list" || kind === "table" || kind === "text"))
       return JSON.stringify(value, (_, part) => (typeof part?.sample === "function" ? part.spec : part));
     return plainValue("scenario", key, value, dimensionsOf(all)[key], own.length > 0 ? {} : sharedRow(key));

@@ -20,5 +20,5 @@ export const lengthenedTimeout = (timeout: number, transferDelay: number): numbe
 /** Returns the current length of an adaptive timeout, for handlers that compare clock readings themselves. */
 export const adaptiveTimeout = (
   timeout: number,
-  context: { transferDelay?(window: number): number },
-): number => lengthenedTimeout(timeout, context.transferDelay?.(timeout) ?? 0);
+  context: { transferDelay(window: number): number },
+): number => lengthenedTimeout(timeout, context.transferDelay(timeout));

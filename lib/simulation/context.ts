@@ -43,9 +43,6 @@ export type UntypedMessage = Readonly<Record<"kind" | (string & {}), any>>;
 /**
  * The API that a handler uses to send messages, set timers, write to disk, and reply to clients. Messages are
  * sent in call order.
- *
- * Some members are optional so that custom contexts written for earlier releases still compile. The built-in
- * drivers implement all of them (see `HandlerContext`).
  */
 export interface Context<Settings, Message extends MessageShape, Rules = unknown> {
   readonly self: NodeId;
@@ -54,20 +51,15 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
   /** The protocol's `rules`, or a mutant's version of them. */
   readonly rules: Rules;
   /** True while a fault makes this node Byzantine. Its handlers may then equivocate or do anything else. */
-  readonly isByzantine?: boolean;
-  /**
-   * An older name for `isByzantine`. Built-in protocols still read `lies`, because a custom context may set
-   * it and not `isByzantine`.
-   */
-  readonly lies?: boolean;
+  readonly isByzantine: boolean;
   /** The protocol's random stream, independent of the streams for arrivals, links, and faults. */
   readonly random: RandomStream;
   /**
    * Returns a shared random stream for a numbered item, such as a transaction. Every call with that number,
    * on any node, yields the same sequence. The sequence depends on the run's seed. The stream is valid only
-   * until the next call. See `lotsOf` in `lib/protocols/shared-random.ts`.
+   * until the next call.
    */
-  lots?(thing: number): RandomStream;
+  lots(thing: number): RandomStream;
   /**
    * Sends a message. A message to `self` costs nothing and is delivered after this handler returns. If the
    * handler called `persist` first, such a message is delivered only once the record is durable.
@@ -87,7 +79,7 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
   setTimer(name: string, delay: number, kind?: "adaptive"): void;
   clearTimer(name: string): void;
   /** Like `setTimer`, but counts only time when the process is running, so a pause delays the timer. */
-  setWorkTimer?(name: string, seconds: number): void;
+  setWorkTimer(name: string, seconds: number): void;
   /**
    * Occupies this node's worker for `seconds`, then fires `timer`. The node keeps receiving messages in the
    * meantime. The worker runs one job at a time, so wait for the timer before starting another. The work
@@ -111,12 +103,12 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    * Returns this node's current slowdown factor, which is 1 when healthy. `setWorkTimer` does not apply the
    * factor, so multiply by it yourself.
    */
-  slowness?(): number;
+  slowness(): number;
   /**
    * Spends `seconds` of CPU time in this handler, for example to verify signatures. This delays the handler's
    * later sends and the node's next incoming message.
    */
-  compute?(seconds: number): void;
+  compute(seconds: number): void;
   /**
    * Spends the machine's `cpuExecute` for each of `commands` commands. Call it when a replica applies a write or
    * serves a read, and declare `executes` in the protocol.
@@ -124,7 +116,7 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    * The commands run in order, and take turns with incoming messages. The handler continues at once, but its later
    * replies, messages, and disk writes wait for them. With `blockingExecution`, this method works like `compute`.
    */
-  execute?(commands: number): void;
+  execute(commands: number): void;
   /**
    * Writes a record to disk. The protocol's `recordBytes` gives the record's size. Messages and replies that
    * this handler sends after the call wait until the record is durable. Those sent before the call do not
@@ -150,7 +142,7 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    * Returns whether the client is still waiting for a reply. A client that times out closes its connection,
    * so servers can skip abandoned requests. Always true in untimed drivers, whose clients wait forever.
    */
-  isAwaited?(operation: Operation): boolean;
+  isAwaited(operation: Operation): boolean;
   /**
    * Reads this node's monotonic clock (CLOCK_MONOTONIC), in seconds. Clocks drift and are not synchronized,
    * so only the difference between two readings on one node is meaningful, and only to within the drift. The
@@ -158,7 +150,7 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    */
   localTime(): number;
   /** Returns how long this node's process has run, in true seconds, excluding pauses. Use it to time work. */
-  runTime?(): number;
+  runTime(): number;
   /**
    * Reads this node's wall clock (CLOCK_REALTIME), in seconds. It drifts like `localTime`, and a clock
    * fault's `offset` can step it forward or backward, so the difference between two readings is not a
@@ -175,14 +167,14 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    * Returns the longest delay, in seconds, that a message or disk write incurred because of its size. Only
    * transfers that were in progress during the last `window` seconds count.
    */
-  transferDelay?(window: number): number;
+  transferDelay(window: number): number;
   /** Returns a node's region, as an operator would have configured it. */
   regionOf(node: NodeId): number;
   /**
    * Returns the mean round-trip time to a node, in seconds, as an operator would have measured it without
    * load or faults. Returns 0 in untimed drivers.
    */
-  roundTripTo?(node: NodeId): number;
+  roundTripTo(node: NodeId): number;
   /**
    * Asserts a permanent fact: all claims with the same name and slot, from any node at any time, must have
    * the same value. For example, `claim("leader", 7, 2)` says that node 2 leads term 7, and `claim("chosen",
@@ -194,23 +186,12 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    * Starts timing instance `id` of the `observed` metric `name`. Call `ended`, on any node, to stop the
    * timing. `began` and `ended` use true simulation time, and they do nothing in untimed drivers.
    */
-  began?(name: string, id: number): void;
-  ended?(name: string, id: number): void;
+  began(name: string, id: number): void;
+  ended(name: string, id: number): void;
   /** Records one sample of an `observed` metric, in its SI unit. */
-  observed?(name: string, value: number): void;
+  observed(name: string, value: number): void;
   /** Gives a request one of the protocol's `tags`. The last call before the request ends decides. */
-  tag?(operation: Operation, tag: string): void;
+  tag(operation: Operation, tag: string): void;
   /** A global view of the run. Use it only for metrics and to model external services that never fail. */
   readonly oracle?: Oracle;
 }
-
-/**
- * The context that the handlers of `defineProtocol` receive. Every driver supplies all of its methods.
- * `Context` keeps some of them optional, so that contexts written for earlier releases still work.
- */
-export type HandlerContext<Settings, Message extends MessageShape, Rules = unknown> = Context<
-  Settings,
-  Message,
-  Rules
-> &
-  Required<Omit<Context<Settings, Message, Rules>, "oracle">>;

@@ -11,7 +11,7 @@ export function nearestNodes(
   context: Pick<Context<unknown, never>, "self" | "nodes" | "roundTripTo">,
 ): NodeId[] {
   const { self, nodes } = context;
-  const distance = (node: NodeId): number => (node === self ? -1 : (context.roundTripTo?.(node) ?? 0));
+  const distance = (node: NodeId): number => (node === self ? -1 : context.roundTripTo(node));
   return Array.from({ length: nodes }, (_, i) => (self + i) % nodes).sort(
     (a, b) => distance(a) - distance(b),
   );

@@ -81,7 +81,7 @@ export interface ClientContract<Settings> {
   /** Whether the reply to a scan is as large as all values in its range. By default, it counts as one value. */
   readonly repliesWithRange?: boolean;
   /** Whether retrying a write is unsafe, especially at another node, because it could be applied twice. */
-  readonly asksOnce?: boolean | ((settings: Settings) => boolean);
+  readonly noWriteRetry?: boolean | ((settings: Settings) => boolean);
   /**
    * Set this if rejections are part of normal operation (aborts, held locks, full queues). Otherwise, a
    * rejection counts as an outage.
@@ -150,5 +150,5 @@ export interface FaultTolerance<Settings, Durable, Rules> {
    */
   readonly driftBound?: (settings: Settings) => number;
   /** Number of Byzantine nodes tolerated. `protolab check` makes up to this many nodes Byzantine. */
-  readonly liars?: (nodes: number, settings: Settings) => number;
+  readonly maxByzantine?: (nodes: number, settings: Settings) => number;
 }

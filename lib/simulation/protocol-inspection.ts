@@ -57,7 +57,7 @@ export interface Measuring<Settings, Node, Rules> {
    * `replicasAgreeAfterPartitionEnd` and `replicasAgreeNeverAfterPartitionEnd`. Each function takes the nodes
    * that are up when the fault occurs and returns the predicate to wait for.
    */
-  readonly moments?: Readonly<
+  readonly recoveryConditions?: Readonly<
     Record<string, (atFault: readonly Node[]) => (nodes: readonly Node[]) => boolean>
   >;
   /** Describes the one log that all replicas apply. It gives the protocol the metrics `replicaLag` and `replicationDelay`. */

@@ -28,7 +28,7 @@ import type { Checking, Labels, Measuring } from "./protocol-inspection.ts";
 import type { Settling } from "./settling.ts";
 
 export type { NodeId } from "../core/spec/system.ts";
-export type { Context, HandlerContext, MessageShape, Operation } from "./context.ts";
+export type { Context, MessageShape, Operation } from "./context.ts";
 export type { Answers, DurableState } from "./protocol-behavior.ts";
 export type { KeptClocks, TimeInterval } from "./synchronized-clocks.ts";
 export type { RunEnd, ServedLoad, SystemFacts } from "./system-facts.ts";
@@ -144,8 +144,10 @@ export function replySemanticsOf(
 }
 
 /** Returns whether retrying a write is unsafe under the given settings. */
-export const forbidsWriteRetry = ({ asksOnce }: AnyProtocol, settings: ValuesOf<ParameterTable>): boolean =>
-  typeof asksOnce === "function" ? asksOnce(settings) : asksOnce === true;
+export const forbidsWriteRetry = (
+  { noWriteRetry }: AnyProtocol,
+  settings: ValuesOf<ParameterTable>,
+): boolean => (typeof noWriteRetry === "function" ? noWriteRetry(settings) : noWriteRetry === true);
 
 /** Resolves `Protocol.isolation` for the given settings. */
 export const isolationOf = ({ isolation }: AnyProtocol, settings: ValuesOf<ParameterTable>): IsolationLevel =>

@@ -53,9 +53,8 @@ export const isClientCondition = (name: string): boolean => CLIENT_CONDITIONS.in
 export function readRecoveryMetric(name: string): RecoveryMetricName | undefined {
   const [, until, never, fault, ends] = NAME.exec(name) ?? [];
   if (until === undefined) return undefined;
-  // `leaderStands` is the original name of `leaderElected`.
   return {
-    until: until === "leaderStands" ? "leaderElected" : until,
+    until,
     fault: FAULTS[fault],
     ends: ends !== undefined,
     never: never !== undefined,
@@ -101,7 +100,7 @@ export function recoveryMetricInfo(name: string): MetricInfo | undefined {
 export const recoveryConditionsOf = (protocol: AnyProtocol): string[] => [
   ...(protocol.leads === undefined ? [] : LEADER_CONDITIONS),
   ...CLIENT_CONDITIONS,
-  ...Object.keys(protocol.moments ?? {}),
+  ...Object.keys(protocol.recoveryConditions ?? {}),
 ];
 
 /**

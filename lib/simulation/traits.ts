@@ -19,8 +19,6 @@ export interface Traits {
   readonly copies?: number;
   /** True if a write is acknowledged before a second node has it. */
   readonly isAsynchronous?: boolean;
-  /** @deprecated A short run measures whether spread clients spread the load. */
-  readonly spreadsLoad?: boolean;
   /** True if concurrent requests take longer when they use the same key. */
   readonly hasKeyConflicts?: boolean;
   /** True if concurrent writes to one key are all kept, so that its value grows with their number. */

@@ -60,7 +60,8 @@ export class StudyAnalyses {
     this.presets = presets;
   }
 
-  async size(where: string, given: Subject<Range | string>, options: Seedless<SizingOptions>) {
+  async size(given: Subject<Range | string>, options: Seedless<SizingOptions>) {
+    const where = "size";
     const { findSmallest } = await import("../analyses/sizing/smallest.ts");
     const ranges: Record<string, Range> = {};
     const units: Record<string, Dimension> = {};

@@ -5,7 +5,6 @@ import { inspect } from "../charts/display-symbols.ts";
 import { withUnitTexts } from "../core/cell-units.ts";
 import { mapValues } from "../core/collections/records.ts";
 import { checkNames } from "../core/errors.ts";
-import { sharedRow } from "../core/settings/shared-settings.ts";
 import { NO_CLIENTS } from "../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
@@ -113,7 +112,7 @@ export abstract class StudyGrid<P extends PointShape> {
   protected read(axes: Axes<P>): Record<string, unknown> {
     const given = axes as Record<string, unknown>;
     if (this.definition.presets === undefined) return given;
-    return withQuantities(given, (name) => (sharedRow(name)?.keepsText ? "one" : this.unitOf(name)));
+    return withQuantities(given, (name) => this.unitOf(name));
   }
 
   /** Returns all points, in sweep order. */

@@ -149,7 +149,7 @@ test("an error map has a cell for every point, with its error and verdict", asyn
 });
 
 test("a grid has one capacity limit for each combination of the other parameters", () => {
-  const knees = group.knee({ mean: "1 s" });
+  const knees = group.capacity({ mean: "1 s" });
   assert.deepEqual(
     knees.map(({ point }) => point),
     [
@@ -161,15 +161,15 @@ test("a grid has one capacity limit for each combination of the other parameters
   );
   assert.equal(knees[0].simulated.note, "the highest value of rate still meets the target");
   const cases: [KneeRequest, string][] = [
-    [{}, "study: knee needs exactly one target such as { p99: ms(200) }, got 0"],
-    [{ mean: 1, p99: 1 }, "study: knee needs exactly one target such as { p99: ms(200) }, got 2"],
-    [{ p99: "200" }, 'study: knee: p99 needs a unit (s, ms, us, µs, μs, ns), got "200"'],
-    [{ p99: -1 }, "study: knee: p99 must be > 0 s, got -1"],
-    [{ p95: 1 }, "study: knee: commitLatency.p95 was not measured; run the study with quantiles: [0.95]"],
-    [{ mean: 1, along: "speed" }, 'study: knee: unknown parameter "speed" (known: nodes, rate, payload)'],
+    [{}, "study: capacity needs exactly one target such as { p99: ms(200) }, got 0"],
+    [{ mean: 1, p99: 1 }, "study: capacity needs exactly one target such as { p99: ms(200) }, got 2"],
+    [{ p99: "200" }, 'study: capacity: p99 needs a unit (s, ms, us, µs, μs, ns), got "200"'],
+    [{ p99: -1 }, "study: capacity: p99 must be > 0 s, got -1"],
+    [{ p95: 1 }, "study: capacity: commitLatency.p95 was not measured; run the study with quantiles: [0.95]"],
+    [{ mean: 1, along: "speed" }, 'study: capacity: unknown parameter "speed" (known: nodes, rate, payload)'],
   ];
   for (const [request, message] of cases) {
-    assert.throws(() => group.knee(request), { message });
+    assert.throws(() => group.capacity(request), { message });
     assert.throws(() => group.capacity(request), { message: message.replace("knee", "capacity") });
   }
   assert.deepEqual(group.capacity({ mean: "1 s" }), knees, "capacity and knee are aliases");

@@ -511,19 +511,8 @@ export class StudyResult<P extends PointShape = PointShape>
    * predicted limit for each combination of the other parameters.
    */
   capacity(request: KneeRequest<P>): KneeRow[] {
-    const limits = capacitiesOf(this, request as KneeRequest, "capacity");
-    return shownAs(limits, () => capacityTable(this, limits));
-  }
-
-  /** Alias of `capacity`. */
-  knee(request: KneeRequest<P>): KneeRow[] {
     const limits = capacitiesOf(this, request as KneeRequest);
     return shownAs(limits, () => capacityTable(this, limits));
-  }
-
-  /** Returns the result of `capacity` as a table. */
-  kneeTable(request: KneeRequest<P>): TextTable {
-    return capacityTable(this, this.knee(request));
   }
 
   /** Writes the data, charts, an HTML report, and provenance into a folder. */

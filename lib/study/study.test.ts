@@ -19,7 +19,7 @@ slow("simulated M/M/1 agrees with its closed form at 50% utilization and above",
     operations: 20_000,
     warmUp: { rule: "fixed", operations: 2000 },
     measure: "clientLatency",
-    maxReplications: 400,
+    maxRuns: 400,
   });
   for (const row of result.rows) {
     const [mean] = row.comparisons;
@@ -91,7 +91,7 @@ slow("runs are lengthened near saturation, and no biased mean is reported", asyn
     ...QUIET,
     seed: 5,
     measure: "clientLatency",
-    maxReplications: 40,
+    maxRuns: 40,
   });
   const [settled, edge] = result.rows;
   assert.ok(settled.state === "steady" && settled.operations <= 20_000, `${settled.operations}`);
@@ -111,7 +111,7 @@ slow("a row is unsettled if the requested run length is too short to reach a ste
     measure: "clientLatency",
     operations: 2000,
     warmUp: { rule: "fixed", operations: 0 },
-    maxReplications: 30,
+    maxRuns: 30,
   });
   const [row] = result.rows;
   assert.equal(row.state, "unsettled");
@@ -218,7 +218,7 @@ slow(
       measure: "clientLatency",
     });
     // Mean 1/(mu - lambda) = 5 ms at 800/s.
-    const [mean] = result.knee({ mean: ms(5) });
+    const [mean] = result.capacity({ mean: ms(5) });
     assert.equal(mean.target, "mean of clientLatency <= 5 ms");
     assert.equal(mean.simulated.meets, 700);
     assert.equal(mean.simulated.misses, 900);
@@ -226,20 +226,24 @@ slow(
     assert.ok(value > 700 && value < 900, `${value}`);
     assert.ok(Math.abs((mean.modelled[0].value ?? 0) - 800) < 1e-6);
     // p99 = -ln(0.01)/(mu - lambda) = 20 ms at 769.74/s.
-    const [p99] = result.knee({ p99: "20 ms" });
+    const [p99] = result.capacity({ p99: "20 ms" });
     assert.ok(Math.abs((p99.modelled[0].value ?? 0) - (1000 + Math.log(0.01) / 0.02)) < 1e-6);
-    const [all] = result.knee({ mean: 10 });
+    const [all] = result.capacity({ mean: 10 });
     assert.deepEqual(
       [all.simulated.meets, all.simulated.misses, all.simulated.note],
       [900, 1200, "the first point that misses the target is unstable"],
     );
-    const [none] = result.knee({ mean: "1 us" });
+    const [none] = result.capacity({ mean: "1 us" });
     assert.deepEqual([none.simulated.meets, none.simulated.misses], [null, 500]);
     assert.equal(none.simulated.note, "the lowest value of rate does not meet the target");
     assert.equal(none.modelled[0].note, "the lowest value of rate does not meet the target");
-    const table = result.kneeTable({ mean: ms(5) }).toString();
+    const table = result.capacity({ mean: ms(5) }).toString();
     assert.match(table, /700 1\/s .* 900 1\/s +800 1\/s/);
-    assert.equal(inspect(result.knee({ mean: ms(5) })), table, "consoles and notebooks display the table");
+    assert.equal(
+      inspect(result.capacity({ mean: ms(5) })),
+      table,
+      "consoles and notebooks display the table",
+    );
   },
 );
 

@@ -310,17 +310,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
     ranges: Readonly<Record<string, Range | string>>,
     options: Seedless<SizingOptions>,
   ): Promise<SizingAnswer> {
-    return this.now(() => this.analyses.size("size", ranges, withRowUnits(options)));
-  }
-
-  /** Alias of `size`. */
-  smallest(range: Readonly<Record<string, Range>>, options: Seedless<SizingOptions>): Promise<SizingAnswer> {
-    return this.now(() => this.analyses.size("study: smallest", range, withRowUnits(options)));
-  }
-
-  /** Alias of `size`. */
-  cheapest(ranges: Readonly<Record<string, Range>>, options: Seedless<SizingOptions>): Promise<SizingAnswer> {
-    return this.now(() => this.analyses.size("study: cheapest", ranges, withRowUnits(options)));
+    return this.now(() => this.analyses.size(ranges, withRowUnits(options)));
   }
 
   /**

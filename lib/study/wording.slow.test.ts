@@ -182,7 +182,7 @@ test("unfinished measurements concern only their own metric", async () => {
   const warnings = rows[2].warnings.filter(({ kind }) => kind === "unfinished");
   const result = new StudyResult(study, [rows[0], { ...rows[1], warnings }], facts);
   const expected = { latency: "none", own: "warning", ownMedian: "warning" };
-  const views = { own: chartOf("untilConsumed"), ownMedian: chartOf("untilConsumed.p50") };
+  const views = { own: chartOf("endToEndLatency"), ownMedian: chartOf("endToEndLatency.p50") };
   assertSameSelection(result, /end-to-end latency never finished/, expected, views);
 });
 

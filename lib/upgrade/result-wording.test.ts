@@ -15,7 +15,7 @@ test("the warnings of an older result get fields, and keep their place in tables
     row.warnings.map(({ code, metrics, fraction }) => [code, metrics, fraction?.toFixed(3)]),
     [
       ["lost-requests", LATENCIES, "0.886"],
-      ["unfinished-measurements", ["untilConsumed"], "0.905"],
+      ["unfinished-measurements", ["endToEndLatency"], "0.905"],
       [undefined, undefined, undefined],
       ["no-stalls", undefined, undefined],
     ],
@@ -30,7 +30,7 @@ test("the warnings of an older result get fields, and keep their place in tables
   };
   assert.deepEqual(warns("throughput"), [false, false]);
   assert.deepEqual(warns("clientLatency"), [true, false]);
-  assert.deepEqual(warns("untilConsumed"), [true, true]);
+  assert.deepEqual(warns("endToEndLatency"), [true, true]);
 });
 
 test("each wording of release 0.1.0 that outputs treat differently gets its fields", () => {

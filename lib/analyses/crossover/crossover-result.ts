@@ -267,7 +267,7 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
   plot(words?: FigureWords): Chart {
     const { axis, curve, duels } = this.found;
     const all = this.sides.map(({ name }, i) => ({
-      series: name,
+      name,
       simulated: duels.flatMap(({ value: x, simulated }) => {
         const one = simulated[i];
         return one === null ? [] : [{ x, y: one.mean, low: one.low, high: one.high }];

@@ -48,9 +48,9 @@ slow("the difference in a quantile of a protocol's metric matches the quantiles 
   const network = networks.lan({ nodes: 5, rtt: "0.1 ms" });
   const { designs, differences } = await compareDesigns(
     { A: log({ network, work: "2 ms" }), B: log({ network, work: "6 ms" }) },
-    { ...QUIET, workload: workload.poisson(100, { clients: "node 3" }), measure: "untilConsumed.p99" },
+    { ...QUIET, workload: workload.poisson(100, { clients: "node 3" }), measure: "endToEndLatency.p99" },
   );
-  const [a, b] = designs.map(({ measures }) => measures["untilConsumed.p99"].mean);
+  const [a, b] = designs.map(({ measures }) => measures["endToEndLatency.p99"].mean);
   const mean = differences[0].difference?.mean ?? Number.NaN;
   assert.ok(Math.abs(mean / (b - a) - 1) < 0.02, `${mean}, not ${b - a}`);
 });
@@ -71,9 +71,12 @@ thorough(
         { A: group(0.15), B: group(0.6) },
         { ...QUIET, operations: 100, workload: load, measure },
       );
-    const { differences } = await compare("leaderStandsNeverAfterCrash");
+    const { differences } = await compare("leaderElectedNeverAfterCrash");
     assert.equal(differences[0].difference?.mean, 0);
-    await assert.rejects(compare("leaderStandsAfterCrash.p50"), /statistic of \w+ must be mean, .* got p50$/);
+    await assert.rejects(
+      compare("leaderElectedAfterCrash.p50"),
+      /statistic of \w+ must be mean, .* got p50$/,
+    );
   },
 );
 

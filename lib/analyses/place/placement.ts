@@ -149,8 +149,8 @@ export class PlacementResult extends BaseResult implements Result<PlacementRow> 
       names: best[0].sites.map(({ site }) => site),
       x: { name: `${minimize} client latency`, dimension: "time" },
       series: best.flatMap(({ system: series, sites, failure }) => [
-        { series, ...(hasFailures && { measure: "healthy" }), ...points(sites) },
-        ...(failure ? [{ series, measure: "after the worst failure", ...points(failure.sites) }] : []),
+        { name: series, ...(hasFailures && { measure: "healthy" }), ...points(sites) },
+        ...(failure ? [{ name: series, measure: "after the worst failure", ...points(failure.sites) }] : []),
       ]),
     });
   }

@@ -32,7 +32,7 @@ test("the cheapest machine type and count match those from Erlang C and the pric
         serviceTime: MACHINES[p.machine][0],
       }),
     workload: workload.poisson(rate),
-  }).cheapest(
+  }).size(
     { servers: [1, 30], machine: { values: Object.keys(MACHINES) } },
     {
       ...quiet,
@@ -92,7 +92,7 @@ test("an autoscaled fleet is priced by its machine time, not by its maximum size
     workload: workload.poisson(20),
   });
   // Ten fixed servers cost $365. The autoscaler keeps two servers at twice the price, which cost $146.
-  const { answer, cost } = await fleets.smallest(
+  const { answer, cost } = await fleets.size(
     { servers: [10, 11], fleet: { values: ["fixed", "autoscaled"] } },
     { ...quiet, meet: "clientLatency <= 1 s", price: ({ fleet }) => (fleet === "fixed" ? 0.05 : 0.1) },
   );
@@ -106,10 +106,10 @@ thorough("health checks remove a dead server, so the target holds again within 1
     workload: workload.poisson(20),
   });
   const meet = "clientLatency <= 250 ms";
-  const enough = await servers.smallest({ count: [1, 12] }, { ...quiet, meet });
+  const enough = await servers.size({ count: [1, 12] }, { ...quiet, meet });
   assert.deepEqual(enough.answer, { count: 4 }, "M/M/1 each: 0.1/(1 - 2/4) = 0.2 s");
   for (const survive of few(["1 server within 13 s", "1 server"]))
-    assert.deepEqual((await servers.smallest({ count: [1, 12] }, { ...quiet, meet, survive })).answer, {
+    assert.deepEqual((await servers.size({ count: [1, 12] }, { ...quiet, meet, survive })).answer, {
       count: 5,
     });
 });
@@ -131,8 +131,8 @@ thorough("a non-numeric candidate must pass every scenario, not just the last on
   });
   const homes = { home: { values: Object.keys(places) } };
   const options = { ...quiet, meet: "clientLatency <= 1 s" };
-  assert.deepEqual((await group.smallest(homes, { ...options, survive: "a" })).answer, { home: "b" });
-  const none = await group.smallest(homes, { ...options, survive: ["a", "b"] });
+  assert.deepEqual((await group.size(homes, { ...options, survive: "a" })).answer, { home: "b" });
+  const none = await group.size(homes, { ...options, survive: ["a", "b"] });
   assert.match(none.headline, /^No: no home meets clientLatency <= 1 s in every scenario\.$/);
 });
 

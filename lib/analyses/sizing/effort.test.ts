@@ -163,14 +163,14 @@ thorough("sizing a long schedule agrees with M/M/1 over the day and at the peak"
   const options = { meet: "clientLatency <= 210 ms", seed: 1, effort: 0.05, workers: 1, progress: false };
   const mean = (servers: number): number => overDay(20, 60, (rate) => 1 / (10 - rate / servers));
   assert.ok(mean(7) > 0.21 && mean(8) < 0.21, `${mean(7)} and ${mean(8)}`);
-  const day = await sized.smallest({ servers: [1, 20] }, options);
+  const day = await sized.size({ servers: [1, 20] }, options);
   assert.deepEqual(day.answer, { servers: 8 });
   assert.match(
     String(day),
     /all 2\.3 million requests of the schedule together, and were checked on samples/,
   );
   // At the peak, the mean latency is 220 ms with 11 servers and 200 ms with 12.
-  const peak = await sized.smallest({ servers: [1, 20] }, { ...options, during: "peak" });
+  const peak = await sized.size({ servers: [1, 20] }, { ...options, during: "peak" });
   assert.deepEqual(peak.answer, { servers: 12 });
 });
 

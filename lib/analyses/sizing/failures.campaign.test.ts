@@ -183,7 +183,7 @@ const QUESTIONS = 25;
 const FIRST_SEED = 1000;
 
 const ask = ({ system, rate, load, range, meet, survive }: Question, seed: number): Promise<SizingAnswer> =>
-  study({ system: ({ count }) => system(count), workload: workload.poisson(rate, load) }).smallest(
+  study({ system: ({ count }) => system(count), workload: workload.poisson(rate, load) }).size(
     { count: range },
     { meet, survive, seed, progress: false, workers: 1 },
   );

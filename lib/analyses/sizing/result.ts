@@ -75,7 +75,7 @@ export interface SizingScenario {
   readonly measured: string;
 }
 
-/** The result of `smallest` or `cheapest`. Converting it to a string gives the headline and the reasons. */
+/** The result of `size`. Converting it to a string gives the headline and the reasons. */
 export class SizingAnswer extends BaseResult implements Result<TriedCandidate> {
   /** The chosen parameter values, such as `{ servers: 11 }`. Null if no candidate meets the targets. */
   readonly answer: PointShape | null;

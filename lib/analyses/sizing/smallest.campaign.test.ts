@@ -125,7 +125,7 @@ test("at least 38 of 40 results are correct, and none is off by more than one", 
     const [kind, question] = Object.entries(KINDS)[i % 3];
     const random = randomStreams(i).stream("question");
     const { study: asked, name, range, meet, isEnough } = question(random);
-    const answer = await asked.smallest({ [name]: range }, { meet, seed: i, progress: false, workers: 1 });
+    const answer = await asked.size({ [name]: range }, { meet, seed: i, progress: false, workers: 1 });
     operations += answer.tried.reduce((sum, one) => sum + one.operations, 0);
     let truth: number | null = range[0];
     while (truth <= range[1] && !isEnough(truth)) truth++;
@@ -150,7 +150,7 @@ test("a search simulates less than a fifth as many operations as a full sweep wi
     workload: workload.poisson(900),
   });
   const meet = "clientLatency.p99 <= 57 ms";
-  const answer = await asked.smallest({ servers: [1, 200] }, { meet, seed: 3, progress: false });
+  const answer = await asked.size({ servers: [1, 200] }, { meet, seed: 3, progress: false });
   const simulated = answer.tried.reduce((sum, one) => sum + one.operations, 0);
   // Sweep the same range, minus the overloaded sizes, with just enough precision to distinguish 10 servers
   // from 11.

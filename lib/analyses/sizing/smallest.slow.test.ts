@@ -23,7 +23,7 @@ const sized = (
   meet: SizingOptions["meet"],
   more: Partial<SizingOptions> = {},
 ): Promise<SizingAnswer> =>
-  study({ system: ({ servers }) => queue(servers), workload: () => workload.poisson(rate) }).smallest(
+  study({ system: ({ servers }) => queue(servers), workload: () => workload.poisson(rate) }).size(
     { servers: [1, 60] },
     { meet, seed: 7, progress: false, ...more },
   );
@@ -83,7 +83,7 @@ thorough(
     const options = { meet: "clientLatency.p99 <= 20 ms", seed: 2, progress: false };
     // With two cores, overlapping stalls and their backlog still make 1.2% of requests late (from an M/G/2
     // recursion over 2·10⁸ requests).
-    assert.deepEqual((await stalling.smallest({ cores: [1, 4] }, options)).answer, { cores: 3 });
+    assert.deepEqual((await stalling.size({ cores: [1, 4] }, options)).answer, { cores: 3 });
   },
 );
 
@@ -98,7 +98,7 @@ thorough("an overloaded candidate fails even a very loose target", async () => {
       }),
     workload: workload.poisson(2500),
   });
-  const { answer } = await overloaded.smallest(
+  const { answer } = await overloaded.size(
     { cores: [1, 8] },
     { meet: { clientLatency: 1000 }, seed: 7, progress: false },
   );
@@ -112,9 +112,9 @@ thorough("sizes a Raft cluster to survive node failures", async () => {
   });
   const options = { meet: "clientLatency <= 12 ms", seed: 1, progress: false };
   const sizes = { nodes: { values: [1, 3, 5, 7] } };
-  assert.deepEqual((await group.smallest(sizes, options)).answer, { nodes: 1 });
-  assert.deepEqual((await group.smallest(sizes, { ...options, survive: "1 node" })).answer, { nodes: 3 });
-  const two = await group.smallest(sizes, { ...options, survive: "2 nodes" });
+  assert.deepEqual((await group.size(sizes, options)).answer, { nodes: 1 });
+  assert.deepEqual((await group.size(sizes, { ...options, survive: "1 node" })).answer, { nodes: 3 });
+  const two = await group.size(sizes, { ...options, survive: "2 nodes" });
   assert.deepEqual(two.answer, { nodes: 5 });
   assert.match(String(two), /but 3 are not enough while the initial leader and 1 follower are down/);
 });
@@ -133,7 +133,7 @@ test("invalid options are rejected before anything is simulated", async () => {
   await refused("clientLatency <= 1 s", /unknown option "servive"/, { servive: "1 server" });
   await assert.rejects(
     () =>
-      study({ system: queue(3), workload: workload.poisson(100) }).smallest(
+      study({ system: queue(3), workload: workload.poisson(100) }).size(
         { servers: [1, 9] },
         { meet: "clientLatency <= 1 s", seed: 1 },
       ),

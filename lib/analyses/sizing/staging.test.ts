@@ -100,7 +100,7 @@ test("a leader's clients retry if they have no timeout or the leader is down", (
 });
 
 test("writes are not retried if the protocol forbids it", () => {
-  const once = stub({ entry: "leader", asksOnce: true });
+  const once = stub({ entry: "leader", noWriteRetry: true });
   assert.deepEqual(addedFor(once, [0], { reads: 0.9 }), ["a client timeout of 3 s"]);
   assert.deepEqual(addedFor(once, [0], { reads: 1 }), [
     "client retries after 3 s",

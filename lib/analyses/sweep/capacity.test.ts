@@ -32,8 +32,8 @@ slow("the minimum number of servers is an integer between the swept values", asy
       map: { commitLatency: "responseTime" },
       inputs: (p) => ({ arrivalRate: RATE, serviceTime: SERVICE, servers: p.servers }),
     })
-    .run({ seed: 3, operations: 20_000, minReplications: 5, maxReplications: 8, workers: 1 });
-  const [knee] = result.knee({ mean: limit, along: "servers" });
+    .run({ seed: 3, operations: 20_000, minRuns: 5, maxRuns: 8, workers: 1 });
+  const [knee] = result.capacity({ mean: limit, along: "servers" });
   const least = needed(limit);
   assert.ok(least === 12 || least === 13, `${least}`);
   assert.equal(knee.side, "from");
@@ -47,10 +47,10 @@ slow("the minimum number of servers is an integer between the swept values", asy
       `^servers: about ${value} or more, certainly between ${misses + 1} and ${meets}; model ${least}$`,
     ),
   );
-  const table = result.kneeTable({ mean: limit, along: "servers" }).toString();
+  const table = result.capacity({ mean: limit, along: "servers" }).toString();
   assert.match(table, /servers: met from +estimate +missed up to +mmc/);
   // No number of servers can meet a target below the service time.
-  const [never] = result.knee({ mean: 0.001, along: "servers" });
+  const [never] = result.capacity({ mean: 0.001, along: "servers" });
   assert.deepEqual(
     [never.simulated.meets, never.simulated.note],
     [null, "the highest value of servers does not meet the target"],
@@ -64,10 +64,10 @@ slow("the maximum rate is bracketed and summarized", async () => {
     workload: (p) => workload.poisson(p.rate),
   })
     .sweep({ rate: [20, 50, 80] })
-    .run({ seed: 3, operations: 5000, minReplications: 5, maxReplications: 5, workers: 1 });
-  const [knee] = result.knee({ mean: 0.03 });
+    .run({ seed: 3, operations: 5000, minRuns: 5, maxRuns: 5, workers: 1 });
+  const [knee] = result.capacity({ mean: 0.03 });
   assert.deepEqual([knee.side, knee.simulated.meets, knee.simulated.misses], ["up to", 50, 80]);
-  assert.match(result.kneeTable({ mean: 0.03 }).toString(), /rate: met up to +estimate +missed from/);
+  assert.match(result.capacity({ mean: 0.03 }).toString(), /rate: met up to +estimate +missed from/);
   // M/M/1: 10 ms / (1 - 10 ms · rate) is 30 ms at 66.7/s.
   assert.match(knee.text, /^rate \[1\/s\]: about 6\d(\.\d)?, certainly between 50 and 80$/);
 });
@@ -79,8 +79,8 @@ slow("a target that only intermediate values meet has two limits", async () => {
     workload: workload.deterministic(1),
   })
     .sweep({ batch: [1, 3, 4, 6, 9] })
-    .run({ seed: 3, operations: 50, minReplications: 5, maxReplications: 5, quantiles: [0.5], workers: 1 });
-  const knees = result.knee({ mean: 0.003, along: "batch" });
+    .run({ seed: 3, operations: 50, minRuns: 5, maxRuns: 5, quantiles: [0.5], workers: 1 });
+  const knees = result.capacity({ mean: 0.003, along: "batch" });
   assert.deepEqual(
     knees.map(({ side, simulated: { meets, misses } }) => [side, meets, misses]),
     [

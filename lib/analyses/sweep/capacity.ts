@@ -113,12 +113,8 @@ interface Target {
  *
  * @param method the public method's name, for error messages
  */
-export function capacitiesOf(
-  result: ResultData,
-  request: KneeRequest,
-  method: "capacity" | "knee" = "knee",
-): KneeRow[] {
-  const where = `study: ${method}`;
+export function capacitiesOf(result: ResultData, request: KneeRequest): KneeRow[] {
+  const where = "study: capacity";
   if (request === null || typeof request !== "object")
     throw new UsageError(`${where} needs a target such as { p99: ms(200) }`);
   const { rows } = result;

@@ -33,7 +33,7 @@ test("figure text cannot close the script element, and the figure reaches Plotly
     title,
     x: { name: "x" },
     y: { name: "y" },
-    series: [{ series: title, model: [{ x: 1, y: 1 }] }],
+    series: [{ name: title, model: [{ x: 1, y: 1 }] }],
   });
   const html = figureHtml(figure, { id: "f" });
   assert.equal(html.match(/<\/script>/g)?.length, 1);

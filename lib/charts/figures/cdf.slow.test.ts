@@ -23,7 +23,7 @@ test("the empirical CDF steps at each sample", () => {
 });
 
 test("the CCDF ends at 1/n and omits zero", () => {
-  const [stairs] = curves([{ name: "a", samples: [0.001, 0.002, 0.003, 0.004] }], { complementary: true });
+  const [stairs] = curves([{ name: "a", samples: [0.001, 0.002, 0.003, 0.004] }], { tail: true });
   assert.equal(stairs.y[0], 1);
   assert.equal(Math.min(...stairs.y), 0.25);
 });
@@ -31,7 +31,7 @@ test("the CCDF ends at 1/n and omits zero", () => {
 test("downsampling a million samples keeps exact points, including the extreme tail", () => {
   const random = generator(1);
   const samples = Float64Array.from({ length: 1e6 }, () => -Math.log(random()));
-  const [stairs] = curves([{ name: "a", samples }], { complementary: true });
+  const [stairs] = curves([{ name: "a", samples }], { tail: true });
   assert.ok(stairs.x.length < 1000);
   assert.ok(Math.min(...stairs.y) < 1.5e-6);
   const sorted = samples.slice().sort((a, b) => a - b);

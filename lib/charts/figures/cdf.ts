@@ -40,8 +40,6 @@ export interface CdfFigureInput extends FigureText {
   readonly series: readonly CdfSeries[];
   /** Whether to plot the CCDF, P(X > x), on a log axis, which makes the tail visible. */
   readonly tail?: boolean;
-  /** @deprecated Use `tail`. */
-  readonly complementary?: boolean;
   /**
    * Confidence level, in percent, of a band around each empirical CDF. The band uses the
    * Dvoretzky-Kiefer-Wolfowitz inequality with Massart's constant (Ann. Prob. 18(3), 1990). It is valid only
@@ -50,11 +48,11 @@ export interface CdfFigureInput extends FigureText {
   readonly band?: number;
 }
 
-const KEYS = ["x", "series", "tail", "complementary", "band", "colors"];
+const KEYS = ["x", "series", "tail", "band", "colors"];
 /** Maximum number of steps drawn per CDF. Half are spaced evenly, and half are concentrated in the tail. */
 const MAX_STEPS = 400;
 
-const isTail = ({ tail, complementary }: CdfFigureInput): boolean => tail ?? complementary ?? false;
+const isTail = ({ tail }: CdfFigureInput): boolean => tail ?? false;
 
 type Point = readonly [number, number];
 
@@ -125,7 +123,7 @@ function readSeries(where: string, index: number, series: CdfSeries, input: CdfF
     "percentiles",
     "measured",
   ]);
-  const complementary = isTail(input) ?? false;
+  const complementary = isTail(input);
   if (typeof series.name !== "string" || series.name === "")
     throw new DomainError(`${where}: ${at}.name must be a non-empty string, got ${show(series.name)}`);
   if ((series.samples ?? series.steps ?? series.model) === undefined)

@@ -14,7 +14,7 @@ const sites = (options: Partial<DotsFigureInput> = {}) =>
     names: SITES,
     x: { name: "latency", dimension: "time" },
     series: [..."ABCDEFGH"].map((series, i) => ({
-      series,
+      name: series,
       simulated: estimates(i),
       model: estimates(i).map(({ x, y }) => ({ x, y })),
     })),
@@ -24,8 +24,8 @@ const sites = (options: Partial<DotsFigureInput> = {}) =>
 test("a series that has only a model gets one legend entry, a tick in its color", () => {
   const points = [{ x: 0, y: 1 }];
   const series = [
-    { series: "runs", simulated: points, model: points },
-    { series: "limit", model: points },
+    { name: "runs", simulated: points, model: points },
+    { name: "limit", model: points },
   ];
   const { traces } = viewOf(sites({ series }));
   const keys = traces.filter(({ showlegend }) => showlegend);

@@ -15,7 +15,7 @@ function drawnWith(factor: number): { mode: string; dash: unknown; tooltip: unkn
     settings: "n = 3",
   }));
   const model = [1, 2, 3, 4].map((x) => ({ x, y: factor * x * x }));
-  const panel = { series: [{ series: "a", simulated, model, agrees: false }] };
+  const panel = { series: [{ name: "a", simulated, model, agrees: false }] };
   const pairs = [{ heading: [], shortHeading: [], panels: [panel, panel] as const }];
   const chart = pairedMultiples({ x: { name: "rate" }, y: [{ name: "cost" }, { name: "load" }], pairs });
   const named = (name: string) =>
@@ -37,7 +37,7 @@ test("a point's tooltip has its settings, its value with the interval, and the p
 
 test("a point without a value is marked at the bottom, away from the curve that rises there", () => {
   const model = [1, 2, 3].map((x) => ({ x, y: x ** 4 }));
-  const panel = { series: [{ series: "a", simulated: model.slice(0, 2), model, missing: [3] }] };
+  const panel = { series: [{ name: "a", simulated: model.slice(0, 2), model, missing: [3] }] };
   const pairs = [{ heading: [], shortHeading: [], panels: [panel, panel] as const }];
   const chart = pairedMultiples({ x: { name: "rate" }, y: [{ name: "cost" }, { name: "load" }], pairs });
   const word = viewOf(chart).traces.find(({ name }) => name === "a without a value");
@@ -45,7 +45,7 @@ test("a point without a value is marked at the bottom, away from the curve that 
   assert.ok(Number(word?.y[0]) < 0.1 * top, `${word?.y} of ${top}`);
 });
 
-const PANEL = { series: [{ series: "a", model: [1, 2, 3].map((x) => ({ x, y: x })) }] };
+const PANEL = { series: [{ name: "a", model: [1, 2, 3].map((x) => ({ x, y: x })) }] };
 
 function layoutOf(count: number, width: number, heading = ["n = 3"]): Partial<Layout> {
   const pair = { heading, shortHeading: ["3"], panels: [PANEL, PANEL] as const };

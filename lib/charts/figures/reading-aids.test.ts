@@ -6,7 +6,7 @@ import type { PanelInput } from "./series-input.ts";
 /** Two series, of which the second is `factor` times the first. */
 const panelOf = (xs: readonly number[], factor: number, error: number): PanelInput => ({
   series: [1, factor].map((times, i) => ({
-    series: `s${i}`,
+    name: `s${i}`,
     simulated: xs.map((x, at) => {
       const y = times * (at + 1);
       return { x, y, low: y * (1 - error), high: y * (1 + error) };

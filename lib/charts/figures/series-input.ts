@@ -37,8 +37,6 @@ export type ModelPoint =
 export interface SeriesInput {
   /** Series name, such as `1 MiB`. Lines of the same series share a color. */
   readonly name?: string;
-  /** Alias of `name`. */
-  readonly series?: string;
   /** Metric name, such as `p50` or `p99`. Metrics of the same series differ in marker fill. */
   readonly measure?: string;
   readonly simulated?: readonly EstimatePoint[];
@@ -115,7 +113,6 @@ export const MAX_ERROR_BARS = 40;
 const POINT_KEYS = ["x", "y", "low", "high", "range", "settings", "predicted", "note", "warned", "fitted"];
 const SERIES_KEYS = [
   "name",
-  "series",
   "measure",
   "simulated",
   "measured",
@@ -167,9 +164,9 @@ function withBounds(line: SeriesLine): SeriesLine {
 
 function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
   if (input === null || typeof input !== "object")
-    throw new DomainError(`${where}: ${name} must be { series, simulated, model }, got ${show(input)}`);
+    throw new DomainError(`${where}: ${name} must be { name, simulated, model }, got ${show(input)}`);
   checkNames(where, `option of ${name}`, Object.keys(input), SERIES_KEYS);
-  const { series = input.name ?? "", measure = "", simulated = [], model = [], modelName = "" } = input;
+  const { name: series = "", measure = "", simulated = [], model = [], modelName = "" } = input;
   const { measured = [], measuredName = "measured", modelGaps = [], overloaded = [], missing = [] } = input;
   if ([simulated, measured, model, overloaded, missing].every(({ length }) => length === 0))
     throw new DomainError(`${where}: ${name} must contain at least one simulated or model point, got none`);

@@ -41,8 +41,8 @@ const point = (x: number, y: number, half: number) => ({ x, y, low: y - half, hi
 
 test("simulated points are markers in display units, and a model that misses some is a dashed line of the same color", () => {
   const figure = figureOf([
-    { series: "a", simulated: [point(1, 0.01, 0.001), point(2, 0.02, 0.002)], model: [{ x: 1, y: 0.011 }] },
-    { series: "b", simulated: [point(1, 0.03, 0.001)] },
+    { name: "a", simulated: [point(1, 0.01, 0.001), point(2, 0.02, 0.002)], model: [{ x: 1, y: 0.011 }] },
+    { name: "b", simulated: [point(1, 0.03, 0.001)] },
   ]);
   const [simulated] = traces(figure, "a · simulated");
   const [model] = traces(figure, "a · model");
@@ -179,7 +179,10 @@ test("the legend has only the series, and the subtitle explains the marks", () =
 
 test("series are labeled at their lines, unless the labels would collide or the user asks for the legend", () => {
   const lines = (gap: number): SeriesInput[] =>
-    [..."abcde"].map((series, i) => ({ series, simulated: [1, 2].map((x) => ({ x, y: 1 + gap * i })) }));
+    [..."abcde"].map((series, i) => ({
+      name: series,
+      simulated: [1, 2].map((x) => ({ x, y: 1 + gap * i })),
+    }));
   const apart = figureOf(lines(1));
   assert.deepEqual([labelsOf(apart), apart.layout.showlegend], [[..."abcde"], false]);
   for (const figure of [figureOf(lines(0)), figureOf(lines(1), { layout: { showlegend: true } })])
@@ -187,7 +190,7 @@ test("series are labeled at their lines, unless the labels would collide or the 
 });
 
 test("points can be labeled as measured, and other labels are rejected", () => {
-  const series = [{ series: "a", simulated: [point(1, 0.01, 0.001)] }];
+  const series = [{ name: "a", simulated: [point(1, 0.01, 0.001)] }];
   const names = (figureOf(series, { points: "measured" }).data as unknown as Trace[]).map((t) => t.name);
   assert.ok(names.includes("a · measured"), names.join(", "));
   assert.ok(!names.some((name) => name.includes("simulated")), names.join(", "));
@@ -203,8 +206,8 @@ test("a second model has its own dash pattern and legend entry", () => {
     { x: 2, y: 0.02 },
   ];
   const lines = ["a", "b"].flatMap((series): SeriesInput[] => [
-    { series, simulated: [point(1, 0.01, 0.001), point(2, 0.02, 0.001)], model },
-    { series, measure: "rule of thumb", model },
+    { name: series, simulated: [point(1, 0.01, 0.001), point(2, 0.02, 0.001)], model },
+    { name: series, measure: "rule of thumb", model },
   ]);
   const shown = (figureOf(lines).data as unknown as Trace[]).filter((trace) => trace.showlegend);
   assert.deepEqual(
@@ -223,7 +226,9 @@ test("a second model has its own dash pattern and legend entry", () => {
 });
 
 test("all series have markers of one size", () => {
-  const figure = figureOf([..."abc"].map((series, i) => ({ series, simulated: [point(1, 1 + i, 0.1)] })));
+  const figure = figureOf(
+    [..."abc"].map((series, i) => ({ name: series, simulated: [point(1, 1 + i, 0.1)] })),
+  );
   assert.equal(new Set(traces(figure, "simulated").map((trace) => trace.marker.size)).size, 1);
 });
 
@@ -233,8 +238,8 @@ test("models are the solid lines only if each passes through all points of its s
   const saturated = { simulated, model: [...model, { x: 4, unstable: "full" }], overloaded: [4] };
   const styleBeside = (other: SeriesInput): string[] => {
     const figure = figureOf([
-      { series: "a", simulated, model },
-      { series: "b", ...other },
+      { name: "a", simulated, model },
+      { name: "b", ...other },
     ]);
     return [traces(figure, "a · simulated")[0].mode, traces(figure, "a · model")[0].line.dash].map(String);
   };
@@ -261,7 +266,7 @@ test("errors identify the invalid point", () => {
   const cases: readonly [readonly SeriesInput[], RegExp][] = [
     [[], /^DomainError: seriesFigure: series must contain at least one series, got \[\]$/],
     [
-      [{ series: "a" }],
+      [{ name: "a" }],
       /^DomainError: seriesFigure: series\[0\] must contain at least one simulated or model point, got none$/,
     ],
     [
@@ -284,12 +289,12 @@ test("errors identify the invalid point", () => {
       /each pair of series and measure must be unique, got \["",""\] twice/,
     ],
     [
-      Array.from({ length: 9 }, (_, i) => ({ series: `${i}`, simulated: [good] })),
+      Array.from({ length: 9 }, (_, i) => ({ name: `${i}`, simulated: [good] })),
       /seriesFigure: a panel must have 1 to 8 series .* got 9/,
     ],
     [
       ["a", "b"].flatMap((series) =>
-        ["1", "2", "3", "4"].map((measure) => ({ series, measure, simulated: [good] })),
+        ["1", "2", "3", "4"].map((measure) => ({ name: series, measure, simulated: [good] })),
       ),
       /a chart with several series can show at most 3 metrics/,
     ],
@@ -310,10 +315,8 @@ test("figures take the option names of the other figures and of a result's plots
   const lines = (line: SeriesInput): unknown =>
     seriesFigure({ title: "t", x, y: { name: "y" }, series: [{ ...line, simulated: [{ x: 1, y: 1 }] }] })
       .data;
-  assert.deepEqual(lines({ name: "Raft" }), lines({ series: "Raft" }));
   assert.notDeepEqual(lines({ name: "Raft" }), lines({}));
   const cdf = (options: object): unknown =>
     cdfFigure({ title: "t", x, series: [{ name: "run", samples: [1, 2, 3] }], ...options }).data;
-  assert.deepEqual(cdf({ tail: true }), cdf({ complementary: true }));
   assert.notDeepEqual(cdf({ tail: true }), cdf({}));
 });

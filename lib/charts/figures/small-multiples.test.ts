@@ -53,7 +53,7 @@ slow("each panel has a heading, and each series has one legend entry and one col
 
 test("a panel labels one unstable model, but not several", () => {
   const unstable = (series: string) => ({
-    series,
+    name: series,
     model: [
       { x: 3, y: 0.1 },
       { x: 5, unstable: "utilisation 1.2" },

@@ -12,11 +12,11 @@ const curve = (y: number) => [0, 1].map((x) => ({ x, y }));
 
 /** Two series, each with its own model and a rival, and one formula that belongs to neither. */
 const SERIES: readonly SeriesInput[] = [
-  { series: "a", simulated: [point(0, 2.7207), point(1, 3)], model: curve(2.705), modelName: "own" },
-  { series: "a", measure: "rival", model: curve(4) },
-  { series: "b", simulated: [point(0, 5), point(1, 6)], model: curve(7), modelName: "own" },
-  { series: "b", measure: "rival", model: curve(8) },
-  { series: "common", model: curve(9), isShared: true },
+  { name: "a", simulated: [point(0, 2.7207), point(1, 3)], model: curve(2.705), modelName: "own" },
+  { name: "a", measure: "rival", model: curve(4) },
+  { name: "b", simulated: [point(0, 5), point(1, 6)], model: curve(7), modelName: "own" },
+  { name: "b", measure: "rival", model: curve(8) },
+  { name: "common", model: curve(9), isShared: true },
 ];
 
 const FORMS: Readonly<Record<string, () => Chart>> = {

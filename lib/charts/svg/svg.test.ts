@@ -101,7 +101,7 @@ test("escapes markup in text", () => {
       title: '</text><script>alert("x")</script>\u0000\u0007',
       x: { name: "a & b" },
       y: { name: "c" },
-      series: [{ series: 'x"><y', model: [{ x: 1, y: 1 }] }],
+      series: [{ name: 'x"><y', model: [{ x: 1, y: 1 }] }],
     }),
   );
   assert.equal(illFormed(svg), undefined);

@@ -17,7 +17,6 @@ import {
 import { checkNames, DomainError, show } from "../errors.ts";
 import { type DataOf, type DataParameter, isData, readData } from "./data-settings.ts";
 import { checkNumber, domainText, fillTable, type NumberParameter, readNumber } from "./numbers.ts";
-import { preferredName, withStoredKeys } from "./preferred-names.ts";
 import type { FlaggedParameter } from "./setting-flags.ts";
 
 export { checkNumber, domainText, type NumberParameter };
@@ -175,12 +174,11 @@ export function readParameters<T extends ParameterTable>(
 ): ValuesOf<T> {
   const { text = false } = options;
   const distributions: Record<string, string> = {};
-  const stated = withImplied(table, withStoredKeys(where, table, withUnitTexts(given)));
-  const filled = fillTable<Parameter>(where, table, stated, (key, value, p) => {
-    const name = preferredName(table, key);
+  const stated = withImplied(table, withUnitTexts(given));
+  const filled = fillTable<Parameter>(where, table, stated, (name, value, p) => {
     if (!isVarying(p) || !isDistributionInput(value)) return readParameter(where, name, value, p, text);
     const distribution = readDistribution(where, name, value, p);
-    distributions[distributionKey(key)] = JSON.stringify(distribution.spec);
+    distributions[distributionKey(name)] = JSON.stringify(distribution.spec);
     return distribution.mean;
   });
   // Defaults of structured settings are written in user syntax, so they need parsing too.

@@ -173,12 +173,12 @@ export interface CommandFault extends AtNode {
  * A Byzantine fault, in which a node deviates from the protocol.
  *
  * The node either runs one of the protocol's known bugs, or misbehaves as its handlers choose while
- * `context.lies` is true.
+ * `context.isByzantine` is true.
  */
 export interface LyingFault extends AtNode {
   readonly fault: "lying";
   /**
-   * Name of the known protocol bug that the node runs. If absent, the node's handlers see `context.lies` as
+   * Name of the known protocol bug that the node runs. If absent, the node's handlers see `context.isByzantine` as
    * true and choose how to misbehave.
    */
   readonly bug?: string;

@@ -234,8 +234,6 @@ const members = {
    * @example fault.byzantine({ node: [0, 1], at: 0 }).nodes; // => [0, 1]
    */
   byzantine,
-  /** @deprecated Use `fault.byzantine`. */
-  lying: byzantine,
   /** Shifts a node's wall clock by `offset`, and makes its clocks run fast by the fraction `drift`. */
   clock: (given: OnNode & { readonly offset?: TimeInput; readonly drift?: number }): ClockFault => ({
     ...onNode("clock", given, ["offset", "drift"]),

@@ -86,6 +86,7 @@ export function quickStream(seed: number, index = 0): RandomStream {
 
 export class Replay implements Context<Settings, MessageShape> {
   self = 0;
+  readonly isByzantine = false;
   readonly nodes: number;
   readonly settings: Settings;
   readonly rules: unknown;
@@ -279,6 +280,8 @@ export class Replay implements Context<Settings, MessageShape> {
     const { network } = this.trial.system;
     return realSite(network, network.placement[node]);
   }
+
+  tag(): void {}
 
   roundTripTo(node: number): number {
     this.readsGeography = true;

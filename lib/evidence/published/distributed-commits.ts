@@ -100,7 +100,7 @@ function simulatedCommits(
     // Use long timeouts, so that a slow disk never triggers an election.
     heartbeatInterval: 1,
     electionTimeoutMin: 5,
-    patience: 2,
+    rpcTimeout: 2,
   });
   const size = { keys: participants, transactionSize: participants };
   const load = workload.closed(1, { clients: `node ${SERVERS + 1}`, ...size });

@@ -165,8 +165,8 @@ async function medianOf(
 ): Promise<Median | null> {
   const result = await study({ system, workload: load }).run({
     seed: context.seed,
-    minReplications: 5,
-    maxReplications: 5,
+    minRuns: 5,
+    maxRuns: 5,
     operations: 100,
     warmUp: { rule: "fixed", operations: 10 },
     quantiles: [0.5],

@@ -23,7 +23,7 @@ const QWEN = {
   questions: 5,
   prompt: 1200,
   answer: 1000,
-  mostRunning: 1024,
+  maxBatchSize: 1024,
   stepTokens: 8192,
   // Prefill runs at 15,928 tokens/s, as measured for the router (llm-d, configuration-matrix.md).
   promptToken: 61e-6,
@@ -33,7 +33,7 @@ const QWEN = {
   stepRequest: 22e-6,
   stepContext: 46.5e-9,
   // KV cache capacity in tokens: 90% of two 80 GB GPUs, minus the weights.
-  memory: 320_000,
+  kvCacheTokens: 320_000,
 };
 /** The table's "round robin" is a Kubernetes Service, which actually picks a server at random. */
 const ROUTINGS = { "round robin": "random", "by prefix and load": "prefix" } as const;

@@ -54,7 +54,7 @@ function simulated(
 ) {
   const system = build({
     network: networks.lan({ nodes: run.servers + 1, rtt: 0 }),
-    mostRunning: 128,
+    maxBatchSize: 128,
     ...run.steps,
     requests: rows.map((row) => ({ prompt: Number(row["prompt"]), answer: Number(row["answer"]) })),
   });

@@ -31,7 +31,7 @@ const SLOWDOWN = 4.5;
 const RUNS = 4;
 
 interface Sort {
-  readonly secondAttempts?: boolean;
+  readonly speculation?: boolean;
   readonly slow?: number;
   readonly killed?: number;
 }
@@ -41,13 +41,13 @@ const around = (mean: number) => normalTruncated({ mean, sd: mean / 10 });
 
 /** Simulates the sort and returns the seconds until the map phase ends and until the job ends. */
 async function sort(
-  { secondAttempts = true, slow = SLOW, killed = 0 }: Sort,
+  { speculation = true, slow = SLOW, killed = 0 }: Sort,
   { seed, signal }: Pick<ReproduceContext, "seed" | "signal">,
 ): Promise<{ readonly maps: Interval; readonly total: Interval }> {
   const system = build({
     network: networks.lan({ nodes: WORKERS + 1, rtt: 0.001 }),
     startUp: 60,
-    secondAttempts,
+    speculation,
     stages: [
       { tasks: 15_000, duration: around(MAP) },
       { tasks: 4000, duration: around(REDUCE), after: [1] },
@@ -83,7 +83,7 @@ export const mapreducePhases: Reproduction = {
     cases.calibrated("sort", "maps done, simulated [s]", 200, maps, tolerance);
     cases.calibrated("sort", "total, simulated [s]", 891, total, tolerance);
     context.progress(0.5);
-    const others = await sort({ secondAttempts: false, slow: 0 }, context);
+    const others = await sort({ speculation: false, slow: 0 }, context);
     cases.simulated(
       "sort without backups",
       "all but 5 reducers done, simulated [s]",
@@ -108,7 +108,7 @@ export const mapreduceBackup: Reproduction = {
     /** Returns the percentage increase over the simulated normal sort. */
     const more = (total: Interval) => shifted(total, -100, 100 / usual.mean);
     const increase = (seconds: number): number => 100 * (seconds / normal - 1);
-    const noBackups = (await sort({ secondAttempts: false }, context)).total;
+    const noBackups = (await sort({ speculation: false }, context)).total;
     cases.calibrated("no backup tasks", "increase, simulated [%]", increase(alone), more(noBackups), without);
     context.progress(0.6);
     const lost = (await sort({ killed: KILLED }, context)).total;

@@ -29,7 +29,7 @@ async function meanTime(
   const held = { tasks: slots, duration: exponential(1) };
   const system = build({
     network: networks.lan({ nodes: slots + 1, rtt: 0 }),
-    secondAttempts: false,
+    speculation: false,
     heartbeat: 10,
     stages: work === 0 ? [held] : [held, { tasks: Math.round(work / TASK_LENGTH), duration: TASK_LENGTH }],
   });

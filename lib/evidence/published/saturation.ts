@@ -16,8 +16,8 @@ export async function saturate(
   const result = await study({ name: "saturation", system, workload: load }).run({
     seed: context.seed,
     measure: "throughput",
-    minReplications: REPLICATIONS,
-    maxReplications: REPLICATIONS,
+    minRuns: REPLICATIONS,
+    maxRuns: REPLICATIONS,
     operations: Math.ceil(operations * context.effort),
     warmUp: { rule: "fixed", operations: Math.ceil(operations / 10) },
     workers: context.workers,

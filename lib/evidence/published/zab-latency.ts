@@ -65,8 +65,8 @@ async function latency(
   const load = workload.poisson(10, { payload: 1024 });
   const result = await study({ name: "zab", system, workload: load }).run({
     seed: context.seed,
-    minReplications: 5,
-    maxReplications: 5,
+    minRuns: 5,
+    maxRuns: 5,
     operations: 500,
     warmUp: { rule: "fixed", operations: 50 },
     workers: 1,

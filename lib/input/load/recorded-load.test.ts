@@ -92,8 +92,8 @@ slow(
     const run = (load: WorkloadSpec) =>
       study({ system: server, workload: load }).run({
         seed: 1,
-        minReplications: 5,
-        maxReplications: 5,
+        minRuns: 5,
+        maxRuns: 5,
         workers: 1,
       });
     const steady = Array.from({ length: 2000 }, (_, i) => i / 800);
@@ -125,8 +125,8 @@ slow("the latency of a single burst can be measured", async () => {
     const { rows } = await study({ system, workload: workload.replay(instants) }).run({
       seed: 1,
       workers: 1,
-      minReplications: 5,
-      maxReplications: 5,
+      minRuns: 5,
+      maxRuns: 5,
       ...options,
     });
     return rows[0];

@@ -411,8 +411,8 @@ slow("a study's provenance includes the notes on its network file", async () => 
   const result = await study({ system, workload: workload.poisson(1) }).run({
     seed: 1,
     workers: 1,
-    minReplications: 5,
-    maxReplications: 5,
+    minRuns: 5,
+    maxRuns: 5,
     operations: 20,
   });
   assert.match(String(result.table()), /Network file: decimal commas/);

@@ -1,6 +1,5 @@
 /** Derives a system's sliders from the tables of settings that `scenario` reads. */
 import type { NumberParameter, Parameter } from "../../core/settings/parameters.ts";
-import { preferredName } from "../../core/settings/preferred-names.ts";
 import { SHARED_SETTINGS } from "../../core/settings/shared-settings.ts";
 import { type Dimension, parseQuantity } from "../../core/units.ts";
 import type { Product, ProductSetting } from "../../products/product.ts";
@@ -155,7 +154,7 @@ export const protocolKnobs = (protocol: AnyProtocol): Knob[] =>
     const p = isCountSetting(protocol.name, key)
       ? { ...given, integer: true, min: Math.min(1, Number(given.default)) }
       : given;
-    const knob = parameterKnob(preferredName(protocol.parameters, key), p);
+    const knob = parameterKnob(key, p);
     const shape = profileOf(protocol).ownDefaults[key];
     return described(knob && { ...knob, ...(shape && { shape }) }, p);
   });

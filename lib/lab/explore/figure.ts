@@ -47,7 +47,7 @@ export function exploreFigure(
   const variants = variantsOf(state);
   const series = variants
     .map(({ label }, i) => ({
-      series: label,
+      name: label,
       simulated: points.flatMap(({ variant, x, simulated }) =>
         variant !== i || simulated === null
           ? []

@@ -140,8 +140,8 @@ export function timeLine(state: ExploreState, width: number, height = 380): Time
       scale: middle.every(({ y }) => y > 0) ? "log" : "linear",
     },
     series: [
-      { series: "slowest", simulated: slowest },
-      { series: "median", simulated: middle },
+      { name: "slowest", simulated: slowest },
+      { name: "median", simulated: middle },
     ],
     knees: [
       { x: at, label: "crash" },

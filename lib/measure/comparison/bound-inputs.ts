@@ -3,7 +3,6 @@ import { type Distribution, deterministic, toDistribution } from "../../core/dis
 import { DomainError, orElse, REJECTIONS } from "../../core/errors.ts";
 import type { NumberParameter } from "../../core/settings/numbers.ts";
 import { lawOfSetting } from "../../core/settings/parameters.ts";
-import { storedKey } from "../../core/settings/preferred-names.ts";
 import { domainOf, type SharedKey, sharedRow } from "../../core/settings/shared-settings.ts";
 import { hasJitter } from "../../core/spec/one-way-delay.ts";
 import { SETTING_VALUES, settingTexts } from "../../core/spec/setting-values.ts";
@@ -53,7 +52,7 @@ function numberIn(given: unknown, dimension: Dimension): number | undefined {
 /** Returns the declaration of a protocol's own setting or of a shared one, if it is a number. */
 export function numericSetting(protocol: string, name: string): NumberParameter | undefined {
   const { parameters = {} } = findProtocol(protocol) ?? {};
-  const own = parameters[storedKey(parameters, name)];
+  const own = parameters[name];
   if (own !== undefined) return "dimension" in own ? (own as NumberParameter) : undefined;
   return sharedRow(name)?.dimension && domainOf(name as SharedKey);
 }
@@ -61,12 +60,11 @@ export function numericSetting(protocol: string, name: string): NumberParameter 
 /** Returns the distribution of a setting, or undefined if it may vary in a way that the setting does not state. */
 export function lawAt({ system, workload }: Case, name: string): Distribution | undefined {
   const { parameters = {}, isUserDefined } = findProtocol(system.protocol) ?? {};
-  const key = storedKey(parameters, name);
   const dimension = numericSetting(system.protocol, name)?.dimension;
   if (dimension === undefined) return undefined;
-  if (key in parameters)
+  if (name in parameters)
     return (
-      lawOfSetting(system.settings, key) ?? (isUserDefined && deterministic(Number(system.settings[key])))
+      lawOfSetting(system.settings, name) ?? (isUserDefined && deterministic(Number(system.settings[name])))
     );
   const built = {
     fsync: system.disk?.fsync,
@@ -95,12 +93,11 @@ export function settingAt(
   // A stored result may name a protocol that is not loaded.
   const protocol = findProtocol(system.protocol);
   const { parameters = {} } = protocol ?? {};
-  const key = storedKey(parameters, name);
-  if (protocol !== undefined && Object.hasOwn(parameters, key)) {
-    const own = parameters[key];
-    if (system.settings[key] === 0 && hasFlag(protocol, key, "zeroIsAutomatic")) return undefined;
+  if (protocol !== undefined && Object.hasOwn(parameters, name)) {
+    const own = parameters[name];
+    if (system.settings[name] === 0 && hasFlag(protocol, name, "zeroIsAutomatic")) return undefined;
     return "dimension" in own && own.dimension === dimension
-      ? numberIn(system.settings[key], dimension)
+      ? numberIn(system.settings[name], dimension)
       : undefined;
   }
   const texts = settingTexts(system);

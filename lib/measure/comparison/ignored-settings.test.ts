@@ -23,7 +23,7 @@ slow("a comparison lists the changed settings that its model never reads", async
   })
     .sweep({ fast: [0, 1] })
     .compareWith(balancedLatency, { tolerance: 0.1 })
-    .run({ ...QUICK, operations: 300, maxReplications: 5 });
+    .run({ ...QUICK, operations: 300, maxRuns: 5 });
   assert.deepEqual(
     result.rows.map(({ predictions }) => predictions[0].ignoredSettings),
     [undefined, ["fastServers", "fastSpeed"]],
@@ -35,7 +35,7 @@ slow("sizing lists the ignored settings with the model's estimate", async () => 
   const { formula } = await study({
     system: ({ servers }) => balancer({ network: network(servers), ...FAST }),
     workload: workload.poisson(100),
-  }).smallest({ servers: [2, 3] }, { ...QUICK, meet: ["clientLatency <= 100 ms"] });
+  }).size({ servers: [2, 3] }, { ...QUICK, meet: ["clientLatency <= 100 ms"] });
   assert.deepEqual(formula?.ignores, ["fastServers", "fastSpeed"]);
 });
 

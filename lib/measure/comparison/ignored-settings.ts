@@ -1,10 +1,8 @@
 /** Finds the protocol settings that a user changed and that a model never reads. */
 
-import { preferredName } from "../../core/settings/preferred-names.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { givenOf } from "../../protocols/given-settings.ts";
 import { changedSettings, idleSettings } from "../../protocols/idle-settings.ts";
-import { findProtocol } from "../../protocols/index.ts";
 
 /**
  * Settings that need no separate warning, because each model already declares whether it covers the
@@ -21,8 +19,7 @@ const FEATURE_SETTINGS = [
 
 /** Returns the name under which the user set a protocol's setting, which may be a product's own. */
 export const typedName = (system: SystemSpec, setting: string): string =>
-  givenOf(system)?.product?.changed.find(({ changes }) => changes.includes(setting))?.name ??
-  preferredName(findProtocol(system.protocol)?.parameters ?? {}, setting);
+  givenOf(system)?.product?.changed.find(({ changes }) => changes.includes(setting))?.name ?? setting;
 
 /**
  * Lists the changed settings that affect the simulation but that a model never reads. Faults count as the

@@ -22,7 +22,7 @@ test("consumer lag does not depend on the number of records per poll", () => {
     const system = log({ network, work: "50 ms", pollRecords });
     const load = workload.poisson(18, { clients: "node 3" });
     const options = { seed: 1, operations: 3000, warmUp: 0 };
-    return simulateRun(protocolNamed("log"), system, load, options).own["untilConsumed"];
+    return simulateRun(protocolNamed("log"), system, load, options).own["endToEndLatency"];
   };
   // Both are the same M/D/1 queue with the same arrivals.
   assert.ok(Math.abs(lag(500) / lag(1) - 1) < 0.02, `${lag(500)}, ${lag(1)}`);
@@ -31,7 +31,7 @@ test("consumer lag does not depend on the number of records per poll", () => {
 test("a log without a live consumer is unstable", async () => {
   const system = log({ network, work: "1 ms", faults: [fault.crash({ node: 4, at: 0 })] });
   const load = workload.poisson(100, { clients: "node 3", timeout: 10 });
-  const options = { ...QUIET, measure: "untilConsumed.p99", operations: 500, maxReplications: 5 };
+  const options = { ...QUIET, measure: "endToEndLatency.p99", operations: 500, maxRuns: 5 };
   const [{ state, reason }] = (await study({ system, workload: load }).run(options)).rows;
   assert.equal(state, "unstable");
   assert.match(

@@ -18,11 +18,11 @@ const QUIET = { seed: 1, workers: 1, progress: false } as const;
 const lan = (nodes: number) => networks.lan({ nodes, rtt: 0 });
 
 /** An M/M/1 queue at 50% load, whose mean response time is 2 ms without faults. */
-async function paused(pause: FaultSpec, maxReplications = 5): Promise<StudyRow> {
+async function paused(pause: FaultSpec, maxRuns = 5): Promise<StudyRow> {
   const system = station({ network: lan(1), serviceTime: "1 ms", faults: [pause] });
   const { rows } = await study({ system, workload: workload.poisson(500) }).run({
     ...QUIET,
-    maxReplications,
+    maxRuns,
   });
   return rows[0];
 }
@@ -48,7 +48,7 @@ test("sizing is uncertain if its runs are too short to contain a random crash", 
   const answer = await study({
     system: ({ servers }) => balancer({ network: lan(servers + 1), serviceTime: "2 ms", faults }),
     workload: workload.poisson(300, { timeout: 1 }),
-  }).smallest({ servers: [1, 2] }, { ...QUIET, meet: ["unansweredShare <= 0.1%"] });
+  }).size({ servers: [1, 2] }, { ...QUIET, meet: ["unansweredShare <= 0.1%"] });
   assert.ok(answer.confidence <= 0.5);
   assert.match(String(answer), /too short, so the verdict is uncertain/);
 });
@@ -58,10 +58,7 @@ thorough("sizing waits for the backlog of a crash to drain", async () => {
   const { answer } = await study({
     system: ({ consumers }) => log({ network: lan(10), consumers, partitions: 6, work: "25 ms" }),
     workload: workload.poisson(100, { clients: "node 3", keys: 6000 }),
-  }).smallest(
-    { consumers: [3, 4] },
-    { ...QUIET, meet: ["untilConsumed.p99 <= 500 ms"], survive: ["node 9"] },
-  );
+  }).size({ consumers: [3, 4] }, { ...QUIET, meet: ["endToEndLatency.p99 <= 500 ms"], survive: ["node 9"] });
   assert.deepEqual(answer, { consumers: 4 });
 });
 
@@ -71,9 +68,7 @@ test("messages rejected by a full queue are counted and cause a warning", async 
     mailer: { workers: 1, queue: 2, steps: [{ work: "10 ms" }] },
   };
   const system = services(graph, { network: lan(3) });
-  const [row] = (
-    await study({ system, workload: workload.poisson(80) }).run({ ...QUIET, maxReplications: 5 })
-  ).rows;
+  const [row] = (await study({ system, workload: workload.poisson(80) }).run({ ...QUIET, maxRuns: 5 })).rows;
   // M/M/1/3 at 80% load rejects 17.3%.
   assert.ok(Math.abs((row.measures.lostMessageShare?.mean ?? 0) - 0.173) < 0.015);
   assert.deepEqual([row.state, row.warnings.map(({ kind }) => kind)], ["steady", ["losses"]]);

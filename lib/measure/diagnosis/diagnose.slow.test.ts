@@ -25,7 +25,7 @@ const lan = (nodes: number, more: object = {}) => ({
   network: networks.lan({ nodes, rtt: "0.5 ms", ...more }),
 });
 const QUIET = { seed: 1, workers: 1, progress: false } as const;
-const FIVE = { ...QUIET, minReplications: 5, maxReplications: 5, histories: false } as const;
+const FIVE = { ...QUIET, minRuns: 5, maxRuns: 5, histories: false } as const;
 const SHORT = { operations: 1500, warmUp: { rule: "fixed", operations: 300 } } as const;
 
 async function rowOf(
@@ -66,8 +66,11 @@ test("a disk that is always busy with group commits is limited only by its bandw
 test("an overloaded consumer makes the log unstable, and its lag has no mean", async () => {
   const system = log({ ...lan(5), work: "2 ms" });
   const row = await rowOf(system, workload.poisson(800, { clients: "node 3" }));
-  assert.deepEqual([row.state, row.bottleneck?.demand, row.measures.untilConsumed], ["unstable", 1.6, null]);
-  assert.ok(row.unfinished.untilConsumed > 5 * 1500 * (1 - 1 / 1.6));
+  assert.deepEqual(
+    [row.state, row.bottleneck?.demand, row.measures.endToEndLatency],
+    ["unstable", 1.6, null],
+  );
+  assert.ok(row.unfinished.endToEndLatency > 5 * 1500 * (1 - 1 / 1.6));
   assert.match(warningsOf(row, "unfinished"), /measurements of the end-to-end latency never finished/);
 });
 

@@ -37,10 +37,7 @@ test("a short run tells whether clients at every node would spread the load", ()
 
 test("a size whose users starve misses a target that all its served requests meet", async () => {
   const described = scenario("redlock", { hold: "14 ms", users: 6, clients: "every node" });
-  const sized = await study(described).smallest(
-    { nodes: [3] },
-    { ...QUIET, meet: ["clientLatency.p50 <= 1 s"] },
-  );
+  const sized = await study(described).size({ nodes: [3] }, { ...QUIET, meet: ["clientLatency.p50 <= 1 s"] });
   assert.equal(sized.answer, null);
   assert.match(String(sized), /2 of 6 users/);
 });

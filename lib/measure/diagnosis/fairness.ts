@@ -114,7 +114,7 @@ function slowReads(contenders: readonly Contender[]): string[] {
       ];
 }
 
-const isByzantine = (one: Contender): boolean => protocolOf(one).liars !== undefined;
+const isByzantine = (one: Contender): boolean => protocolOf(one).maxByzantine !== undefined;
 
 const GUARANTEES: readonly Guarantee[] = [
   {

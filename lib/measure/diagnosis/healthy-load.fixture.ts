@@ -61,9 +61,9 @@ const NEEDS: Readonly<Record<string, Needs>> = {
   mysticeti: { nodes: BYZANTINE },
   // Concurrent proposals collide, and each collision costs another round.
   "fast-paxos": { serial: {} },
-  epaxos: { hotKey: { patience: NEVER } },
+  epaxos: { hotKey: { rpcTimeout: NEVER } },
   // A write carries all concurrent versions of its key.
-  "dynamo-store": { hotKey: { patience: NEVER } },
+  "dynamo-store": { hotKey: { rpcTimeout: NEVER } },
   "sharded-store": { load: { keys: 8 } },
   sentinel: { nodes: [6, 8] },
   "transaction-store": TRANSACTIONS,

@@ -11,7 +11,7 @@ import { services } from "../../protocols/services/describe-services.ts";
 import type { StudyRow } from "../../results/row.ts";
 import { study } from "../../study/study.ts";
 
-const RUNS = { seed: 2, workers: 1, progress: false, minReplications: 5, maxReplications: 5 } as const;
+const RUNS = { seed: 2, workers: 1, progress: false, minRuns: 5, maxRuns: 5 } as const;
 const LENGTH = { operations: 3000, warmUp: { rule: "fixed", operations: 400 }, histories: false } as const;
 
 const rowOf = async (system: SystemSpec, load: WorkloadSpec): Promise<StudyRow> =>

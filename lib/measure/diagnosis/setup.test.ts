@@ -57,7 +57,7 @@ test("a product's warnings get the requested metrics", () => {
     textOf(runs({}, { system, measures: [{ measure, statistic: "mean" }] })).includes(
       "promotion of a standby",
     );
-  assert.deepEqual(["throughput", "leaderStandsAfterCrash"].map(isWarned), [false, true]);
+  assert.deepEqual(["throughput", "leaderElectedAfterCrash"].map(isWarned), [false, true]);
 });
 
 test("delays that in-order delivery inflates by over 10% are stated, if the links are random", () => {

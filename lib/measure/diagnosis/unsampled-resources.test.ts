@@ -21,7 +21,7 @@ async function assertBottleneck(
   resource: string,
   busy: number,
 ): Promise<string | null> {
-  const options = { seed: 1, workers: 1, progress: false, maxReplications: 5, operations: 200 } as const;
+  const options = { seed: 1, workers: 1, progress: false, maxRuns: 5, operations: 200 } as const;
   const { rows } = await study({ system, workload: load }).run({
     ...options,
     warmUp: { rule: "fixed", operations: 20 },

@@ -51,7 +51,7 @@ for (const rate of [400, 4000])
         ...QUIET,
         seed: 0,
         operations: 50_000,
-        minReplications: 20,
+        minRuns: 20,
       })
     ).rows;
     await assertCovers(system, rate, measures.clientLatency?.mean ?? assert.fail());

@@ -29,7 +29,7 @@ async function intervalsOf(system: SystemSpec, rate: number, seeds: number): Pro
       precision: 0.05,
       operations: 5000,
       warmUp: { rule: "fixed", operations: 1000 },
-      maxReplications: 1000,
+      maxRuns: 1000,
       histories: false,
       workers: 1,
       progress: false,

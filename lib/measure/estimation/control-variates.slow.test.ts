@@ -25,7 +25,7 @@ const RUN: RunOptions = {
   precision: 0.03,
   operations: 5000,
   warmUp: { rule: "fixed", operations: 1000 },
-  maxReplications: 400,
+  maxRuns: 400,
   histories: false,
   workers: 1,
   progress: false,

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
 import { scenario } from "../../scenario/scenario.ts";
-import type { HandlerContext } from "../../simulation/protocol.ts";
+import type { Context } from "../../simulation/protocol.ts";
 import { study } from "../../study/study.ts";
 
 test("a request that waits behind another one's timer is not reported as lost", async () => {
-  const begin = (server: number, context: HandlerContext<unknown, never>): void =>
+  const begin = (server: number, context: Context<unknown, never>): void =>
     context.setTimer(`done/${server}`, context.random.uniform() < 0.00002 ? 30 : 0.001);
   const queues = defineProtocol({
     name: "queues",

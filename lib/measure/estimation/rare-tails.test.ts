@@ -99,7 +99,7 @@ async function few(system: SystemSpec, load: WorkloadSpec, options: Partial<RunO
   const result = await study({ system, workload: load }).run({
     seed: 1,
     operations: 2000,
-    maxReplications: 10,
+    maxRuns: 10,
     workers: 1,
     progress: false,
     ...options,

@@ -11,7 +11,7 @@ import { splitIntoParts } from "./part.ts";
 const OPTIONS = {
   seed: 1,
   operations: 500,
-  maxReplications: 5,
+  maxRuns: 5,
   workers: 1,
   progress: false,
   warmUp: { rule: "fixed", operations: 100 },

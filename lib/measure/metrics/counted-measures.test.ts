@@ -17,8 +17,8 @@ after(closeWorkers);
 const QUIET: Omit<RunOptions, "seed"> = {
   progress: false,
   workers: 1,
-  minReplications: 5,
-  maxReplications: 5,
+  minRuns: 5,
+  maxRuns: 5,
 };
 
 slow("no stale reads out of 1,250 gives an upper bound of 0.3%, in the row and in the table", async () => {

@@ -16,7 +16,7 @@ import { study } from "../../study/study.ts";
 after(closeWorkers);
 
 const lan = (nodes: number) => network.lan({ nodes, rtt: ms(1) });
-const RUN = { seed: 2, workers: 1, progress: false, operations: 1500, maxReplications: 5 } as const;
+const RUN = { seed: 2, workers: 1, progress: false, operations: 1500, maxRuns: 5 } as const;
 
 test("the cache hit rate has a confidence interval, agrees with Che's approximation, and appears in the table and chart", async () => {
   const keys = 200;
@@ -85,7 +85,7 @@ thorough(
     const compared = (fastVotes: "first" | "named", window: number, rate: readonly number[]) =>
       study({
         title: "fast path",
-        system: epaxos({ network: lan, patience: 10, fastVotes }),
+        system: epaxos({ network: lan, rpcTimeout: 10, fastVotes }),
         workload: (p: { readonly rate: number }) => workload.poisson(p.rate, { keys, clients }),
       })
         .sweep({ rate })
@@ -100,7 +100,7 @@ thorough(
             window,
           }),
         })
-        .run({ ...RUN, operations: 4000, maxReplications: 30, precision: 0.01, measure: "fastPathShare" });
+        .run({ ...RUN, operations: 4000, maxRuns: 30, precision: 0.01, measure: "fastPathShare" });
     for (const result of [
       await compared("named", ms(10), few([800, 200, 2000])),
       ...(await Promise.all(few([[200, 800]], 0).map((rates) => compared("first", ms(30), rates)))),

@@ -7,7 +7,6 @@ import { mapValues } from "../../core/collections/records.ts";
 import { checkNames, DomainError, nearest, show, UsageError, unknownName } from "../../core/errors.ts";
 import { GENERAL_NAMES, LATENCIES, RESPONSE_TIME, SCALARS, SHARES } from "../../core/general-metrics.ts";
 import { synonym } from "../../core/name-hints.ts";
-import { preferredName, storedKey } from "../../core/settings/preferred-names.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { findProtocol, protocolIndex } from "../../protocols/index.ts";
 import { ownProtocols } from "../../protocols/registry.ts";
@@ -295,8 +294,7 @@ function ordinal(number: string): string {
  */
 export function shownReference(reference: MeasureReference, protocols: readonly string[]): string {
   const own = reference.measure === "commitLatency" && commitsNothing(protocols);
-  const name = preferredName(findProtocol(protocols[0] ?? "")?.measures ?? {}, reference.measure);
-  return referenceText({ ...reference, measure: own ? RESPONSE_TIME.name : name });
+  return referenceText(own ? { ...reference, measure: RESPONSE_TIME.name } : reference);
 }
 
 /** Whether only some shipped protocols have a metric. */
@@ -474,8 +472,7 @@ export function readMetric(where: string, text: unknown): MeasureReference {
   const names = metricNames();
   // Only a level has a maximum.
   const written = metricIn(names.includes(text) ? text : text.replace(/\.max$/, ""));
-  const key = names.includes(written) ? written : storedKey(PROTOCOL_METRICS, written);
-  const measure = written === RESPONSE_TIME.name ? "commitLatency" : key;
+  const measure = written === RESPONSE_TIME.name ? "commitLatency" : written;
   const statistic = written === text ? "mean" : text.slice(written.length + 1);
   const moment = readRecoveryMetric(measure);
   if (!names.includes(measure) && patternedInfo(measure) === undefined) {

@@ -18,7 +18,7 @@ const queue = station({
   network: network.lan({ nodes: 1, rtt: 0 }),
   cpu: cpu({ receive: exponential("1 ms") }),
 });
-const RUN = { seed: 7, minReplications: 5, maxReplications: 5, progress: false, workers: 1 } as const;
+const RUN = { seed: 7, minRuns: 5, maxRuns: 5, progress: false, workers: 1 } as const;
 
 slow(
   "a queue's latency is called response time in tables, charts, and targets, and accepts either name",
@@ -47,8 +47,8 @@ slow(
       assert.equal(result.plot({ x: "rate", quantiles }).layout.yaxis?.title?.text, title);
     const predicted = result.comparisonPlot({ measure: "responseTime" }).layout;
     assert.equal(predicted.xaxis?.title?.text, "error in response time [%]");
-    assert.equal(result.knee({ p99: "1 s" })[0].target, "p99 of responseTime <= 1 s");
-    const shown = [result.table(), result.comparison(), result.kneeTable({ p99: "1 s" })].join("\n");
+    assert.equal(result.capacity({ p99: "1 s" })[0].target, "p99 of responseTime <= 1 s");
+    const shown = [result.table(), result.comparison(), result.capacity({ p99: "1 s" })].join("\n");
     assert.doesNotMatch(shown, /commit/i);
     // The data keeps the name `commitLatency`.
     assert.ok(result.rows[0].measures.commitLatency !== null);

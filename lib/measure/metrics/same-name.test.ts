@@ -29,8 +29,8 @@ slow(
     const run = {
       seed: 1,
       operations: 100,
-      minReplications: 5,
-      maxReplications: 5,
+      minRuns: 5,
+      maxRuns: 5,
       workers: 1,
       warmUp: { rule: "fixed", operations: 100 },
     } as const;

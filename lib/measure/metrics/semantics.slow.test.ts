@@ -46,8 +46,8 @@ const apart = workload.poisson(500, { semantics: seats, reads: 0.3, clients: ["n
 const RUN = {
   seed: 3,
   operations: 300,
-  minReplications: 5,
-  maxReplications: 5,
+  minRuns: 5,
+  maxRuns: 5,
   progress: false,
   warmUp: { rule: "fixed", operations: 100 },
 } as const;

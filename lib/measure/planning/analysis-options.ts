@@ -9,7 +9,7 @@ import { MIN_RUNS, type RunOptions, type RunSettings, readRunOptions, withRunLim
 
 /** The options of `Study.run` that set the number, the length, and the confidence level of runs. */
 export const SHARED_RUN_KEYS = [
-  ...(["runs", "replications", "minRuns", "maxRuns", "minReplications", "maxReplications"] as const),
+  ...(["runs", "minRuns", "maxRuns"] as const),
   ...(["operations", "duration", "warmUp", "horizon", "maxEvents", "level"] as const),
 ];
 export type SharedRunOptions = Pick<RunOptions, (typeof SHARED_RUN_KEYS)[number]>;
@@ -40,8 +40,7 @@ export function readAnalysisOptions(
       ([key, value]) => value !== undefined && (SHARED_RUN_KEYS as string[]).includes(key),
     ),
   );
-  const least = stated.minRuns ?? stated.minReplications;
-  const most = stated.maxRuns ?? stated.maxReplications;
+  const { minRuns: least, maxRuns: most } = stated;
   const settings = readRunOptions({
     ...usual,
     ...(least === undefined && { minRuns: Math.max(MIN_RUNS, Math.min(minRuns, Number(most) || minRuns)) }),

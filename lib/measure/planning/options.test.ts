@@ -25,17 +25,9 @@ test("invalid options are rejected with consistent messages", () => {
     [{ seed: 7, precision: 0 }, "DomainError", "study: precision must be > 0 and < 1, got 0"],
     [{ seed: 7, precision: Number.NaN }, "DomainError", "study: precision must be > 0 and < 1, got NaN"],
     [{ seed: 7, level: 1 }, "DomainError", "study: level must be > 0 and < 1, got 1"],
-    [
-      { seed: 7, minReplications: 1 },
-      "DomainError",
-      "study: minReplications must be an integer >= 5 and <= 1000000, got 1",
-    ],
-    [{ seed: 7, maxReplications: 1 }, "DomainError", "study: maxReplications must be an integer >= 5, got 1"],
-    [
-      { seed: 7, minReplications: 9, maxReplications: 8 },
-      "DomainError",
-      "study: minReplications 9 must be <= maxReplications 8",
-    ],
+    [{ seed: 7, minRuns: 1 }, "DomainError", "study: minRuns must be an integer >= 5 and <= 1000000, got 1"],
+    [{ seed: 7, maxRuns: 1 }, "DomainError", "study: maxRuns must be an integer >= 5, got 1"],
+    [{ seed: 7, minRuns: 9, maxRuns: 8 }, "DomainError", "study: minRuns 9 must be <= maxRuns 8"],
     [
       { seed: 7, operations: 0 },
       "DomainError",
@@ -96,7 +88,7 @@ test("invalid options are rejected with consistent messages", () => {
   for (const [options, name, message] of cases) assert.throws(bad(options), { name, message });
   assert.throws(bad({ seed: 7, precison: 0.1 }), {
     name: "UsageError",
-    message: /^study: unknown option "precison" \(known: precision, .*; did you mean precision\?\)$/,
+    message: /^study: unknown option "precison" \(known: seed, precision, .*; did you mean precision\?\)$/,
   });
   assert.throws(bad(JSON.parse('{"seed": 7, "__proto__": {}}')), { message: /unknown option "__proto__"/ });
 });
@@ -116,15 +108,11 @@ test("defaults are filled in, omitting quantiles that need longer runs", () => {
   assert.deepEqual(readRunOptions({ seed: 1, operations: 100 }).quantiles, [0.5, 0.9]);
 });
 
-test("minRuns and maxRuns alias minReplications and maxReplications, and an option cannot be given under both names", () => {
+test("minRuns and maxRuns bound the number of runs", () => {
   const usual = readRunOptions({ seed: 1, minRuns: 7, maxRuns: 9 });
-  assert.deepEqual(usual, readRunOptions({ seed: 1, minReplications: 7, maxReplications: 9 }));
   assert.deepEqual([usual.minReplications, usual.maxReplications], [7, 9]);
-  assert.throws(bad({ seed: 1, minRuns: 7, minReplications: 7 }), {
-    message: "study: minRuns and minReplications are aliases, so only one may be given, got both",
-  });
-  assert.throws(bad({ seed: 1, minRuns: 9, maxReplications: 7 }), {
-    message: "study: minRuns 9 must be <= maxReplications 7",
+  assert.throws(bad({ seed: 1, minRuns: 9, maxRuns: 7 }), {
+    message: "study: minRuns 9 must be <= maxRuns 7",
   });
 });
 
@@ -135,7 +123,7 @@ test("per-metric tolerances apply to verdicts, tables, and JSON", async () => {
       inputs: () => ({ arrivalRate: 500, serviceTime: 0.001 }),
       map: { commitLatency: "responseTime", clientLatency: { output: "responseTime", tolerance: 0 } },
     })
-    .run({ seed: 1, operations: 2000, minReplications: 5, maxReplications: 5, workers: 1, progress: false });
+    .run({ seed: 1, operations: 2000, minRuns: 5, maxRuns: 5, workers: 1, progress: false });
   const [loose, strict] = result.rows[0].comparisons;
   assert.equal(loose.verdict, "agrees");
   assert.notEqual(strict.verdict, "agrees", "a tolerance of zero cannot be met");

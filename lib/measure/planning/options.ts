@@ -47,17 +47,11 @@ export interface RunOptions {
    * `precision`, and the length of the runs have their defaults, expensive runs stop sooner, with a warning.
    */
   readonly maxRuns?: number;
-  /** Alias of `minRuns`. */
-  readonly minReplications?: number;
-  /** Alias of `maxRuns`. */
-  readonly maxReplications?: number;
   /**
    * Fixed number of runs of each point. It replaces `precision`, `minRuns`, and `maxRuns`. With fewer than 5, the
    * confidence intervals come from consecutive batches, which needs a constant load and no temporary faults.
    */
   readonly runs?: number;
-  /** Alias of `runs`. */
-  readonly replications?: number;
   /**
    * Number of operations to measure per run. Defaults to 5000, or to 1000 at a lightly loaded point where such
    * short runs prove sufficient. The default is raised if needed to cover each of these:
@@ -213,10 +207,7 @@ const KEYS: readonly (keyof RunOptions)[] = [
   "level",
   "minRuns",
   "maxRuns",
-  "minReplications",
-  "maxReplications",
   "runs",
-  "replications",
   "operations",
   "duration",
   "minOperations",
@@ -316,44 +307,31 @@ export function readRunOptions(stated: RunOptions): RunSettings {
 export const hasFixedLength = ({ operations, duration }: RunSettings): boolean =>
   operations !== null || duration !== undefined;
 
-/**
- * Validates the minimum and maximum number of runs per point. Errors use the option names that the caller
- * used.
- */
-function readRuns(given: RunOptions): Pick<RunSettings, "minReplications" | "maxReplications"> {
-  const minName = usedOptionName(given, "minRuns", "minReplications");
-  const maxName = usedOptionName(given, "maxRuns", "maxReplications");
-  const rule = { integer: true, min: given[minName] === given[maxName] ? 1 : MIN_RUNS } as const;
-  const minReplications = number(minName, given[minName] ?? MIN_RUNS, {
-    ...rule,
-    max: RUN_SETTINGS.runs.max,
-  });
-  const maxReplications = number(maxName, given[maxName] ?? Math.max(200, minReplications), rule);
+/** Validates the minimum and maximum number of runs per point. */
+function readRuns({
+  minRuns,
+  maxRuns,
+}: RunOptions): Pick<RunSettings, "minReplications" | "maxReplications"> {
+  const rule = { integer: true, min: minRuns === maxRuns ? 1 : MIN_RUNS } as const;
+  const minReplications = number("minRuns", minRuns ?? MIN_RUNS, { ...rule, max: RUN_SETTINGS.runs.max });
+  const maxReplications = number("maxRuns", maxRuns ?? Math.max(200, minReplications), rule);
   if (minReplications > maxReplications)
-    throw new DomainError(`${WHERE}: ${minName} ${minReplications} must be <= ${maxName} ${maxReplications}`);
+    throw new DomainError(`${WHERE}: minRuns ${minReplications} must be <= maxRuns ${maxReplications}`);
   return { minReplications, maxReplications };
 }
 
 /** Replaces a fixed number of runs by equal limits. */
 export function withRunLimits<Options extends Partial<RunOptions>>(given: Options): Options {
-  const name = usedOptionName(given ?? {}, "runs", "replications");
-  if (given?.[name] === undefined) return given;
-  const { runs: _, replications: __, ...others } = given;
+  if (given?.runs === undefined) return given;
+  const { runs, ...others } = given;
   const idle = RUN_COUNT_OPTIONS.find((key) => given[key] !== undefined);
-  if (idle !== undefined) throw new UsageError(`${WHERE}: ${idle} has no effect with ${name}`);
-  const count = setting(name, given[name]);
-  return { ...others, minReplications: count, maxReplications: count } as Options;
+  if (idle !== undefined) throw new UsageError(`${WHERE}: ${idle} has no effect with runs`);
+  const count = setting("runs", runs);
+  return { ...others, minRuns: count, maxRuns: count } as Options;
 }
 
 /** The options that decide the number of runs, unless it is fixed. */
-const RUN_COUNT_OPTIONS = ["precision", "minRuns", "maxRuns", "minReplications", "maxReplications"] as const;
-
-/** Returns whichever of an option's two names the caller used. Throws if both were used. */
-function usedOptionName<K extends keyof RunOptions>(given: Partial<RunOptions>, usual: K, other: K): K {
-  if (given[other] === undefined) return usual;
-  if (given[usual] === undefined) return other;
-  throw new UsageError(`${WHERE}: ${usual} and ${other} are aliases, so only one may be given, got both`);
-}
+const RUN_COUNT_OPTIONS = ["precision", "minRuns", "maxRuns"] as const;
 
 /**
  * Minimum number of operations in a steady-state run. A shorter run is treated as a one-time event, such as a
@@ -452,7 +430,7 @@ export function mergeRunOptions<Stated extends Partial<RunOptions>>(
   const usual: Partial<RunOptions> = Object.fromEntries(
     Object.entries(withRunLimits(defaults)).filter(([name]) => !replaced.includes(name)),
   );
-  const { minRuns, maxRuns, minReplications, maxReplications, ...others } = usual;
+  const { minRuns, maxRuns, ...others } = usual;
   const setsRuns = RUN_COUNT_OPTIONS.some((name) => name in (stated ?? {}));
   return { ...(setsRuns ? others : usual), ...stated };
 }

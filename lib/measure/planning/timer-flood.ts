@@ -1,7 +1,6 @@
 /** Rejects a system whose periodic timers would cause more events than a run can handle. */
 import { DomainError, EventLimitError } from "../../core/errors.ts";
 import { HOW_TO_LIFT, LIMITS } from "../../core/limits.ts";
-import { preferredName } from "../../core/settings/preferred-names.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
@@ -58,7 +57,7 @@ export function rejectTimerFlood(system: SystemSpec, seconds: number): void {
   if (!(events > LIMITS.timerEvents && rateWithLonger(suspects) < rate / 2)) return;
   const alone = suspects.filter((one) => rateWithLonger([one]) < rate / 2);
   const causes = (alone.length > 0 ? alone : suspects).map(
-    ([key, value]) => `${preferredName(parameters, key)} (${formatQuantity(value, "time")})`,
+    ([key, value]) => `${key} (${formatQuantity(value, "time")})`,
   );
   const estimate = Number.isFinite(events) ? `about ${events.toExponential(1)}` : "more";
   throw new DomainError(

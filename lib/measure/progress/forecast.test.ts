@@ -222,7 +222,7 @@ slow("a day, a search over days, and a derivation announce themselves", async (t
   const size = { meet: "clientLatency <= 25 ms", during: "day" } as const;
   assert.match(
     await firstNotice(t, 5, (options) =>
-      study({ system, workload: load }).smallest({ servers: [1, 4] }, { ...options, ...size }),
+      study({ system, workload: load }).size({ servers: [1, 4] }, { ...options, ...size }),
     ),
     /^size: this will probably take .* The main cost is during="day": .* set during to "peak"\.$/,
   );

@@ -53,7 +53,12 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
     ),
     "stages must run in sequence and have exponential task times",
   );
-  const { launch, startUp, lookEvery } = numbersOf(system, "launch", "startUp", "lookEvery");
+  const { launch, startUp, speculationInterval } = numbersOf(
+    system,
+    "launch",
+    "startUp",
+    "speculationInterval",
+  );
   const workers = system.network.placement.length - 1;
   const slots = workers * Number(system.settings.slots);
   const traffic = new Traffic(clusterOf(where, system, workload));
@@ -63,7 +68,7 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
   // A scheduler that checks for stragglers less often than a stage's tail lasts rarely shortens that tail.
   requireThat(
     where,
-    !system.settings.secondAttempts || Math.max(...taskTimes) * harmonic(slots) < lookEvery,
+    !system.settings.speculation || Math.max(...taskTimes) * harmonic(slots) < speculationInterval,
     "speculative execution must be off for tasks this long",
   );
   return { tasks, taskTimes, slots, overhead, startUp, clientDelay: clientDelayOf(where, system, workload) };

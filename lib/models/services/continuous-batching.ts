@@ -213,7 +213,7 @@ export const batchedAnswers = defineModel({
     const [prompt, answer] = ["prompt", "answer"].map((name) =>
       distributionFrom(dataOf<DistributionSpec>(system, name)),
     );
-    const { mostRunning, memory } = numbersOf(system, "mostRunning", "memory");
+    const { maxBatchSize, kvCacheTokens } = numbersOf(system, "maxBatchSize", "kvCacheTokens");
     return {
       ...numbersOf(system, "servers", "stepTokens"),
       ...readStepCosts(system),
@@ -225,7 +225,10 @@ export const batchedAnswers = defineModel({
       answer: answer.mean,
       answerScv: answer.scv,
       // The KV cache limits the batch too.
-      mostRunning: Math.min(mostRunning, memory / (prompt.mean + (answer.mean * (1 + answer.scv)) / 2)),
+      mostRunning: Math.min(
+        maxBatchSize,
+        kvCacheTokens / (prompt.mean + (answer.mean * (1 + answer.scv)) / 2),
+      ),
     };
   },
 });

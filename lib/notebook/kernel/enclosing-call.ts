@@ -1,7 +1,6 @@
 /** Completion and help that depend on the call around the cursor. */
 import type ts from "typescript";
-import { storedKey } from "../../core/settings/preferred-names.ts";
-import { MEASURES, metricIn } from "../../measure/metrics/metrics.ts";
+import { metricIn } from "../../measure/metrics/metrics.ts";
 import type { StudyResult } from "../../study/study-result.ts";
 import { loadKernelTypeScript } from "../compiler/typescript.ts";
 
@@ -52,7 +51,7 @@ export function namesInResult(
   if (!Array.isArray(rows) || rows[0]?.measures === undefined) return names;
   if (PARAMETER_OPTIONS.includes(option)) return Object.keys(rows[0].point);
   const isMeasured = (name: string): boolean => {
-    const key = storedKey(MEASURES, metricIn(name));
+    const key = metricIn(name);
     return rows.some(({ measures }) => key in measures);
   };
   const kept = names.filter(isMeasured);

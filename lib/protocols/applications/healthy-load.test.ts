@@ -97,7 +97,7 @@ slow("a healthy log serves large payloads over long links, without failovers or 
     100,
     draw,
     ({ outcome, own, unfinished }) =>
-      outcome.epoch === 0 && own.lostRecords === 0 && unfinished.untilConsumed < 20,
+      outcome.epoch === 0 && own.lostRecords === 0 && unfinished.endToEndLatency < 20,
   );
 });
 
@@ -140,7 +140,7 @@ test("a healthy job scheduler runs large jobs over long links without repeating 
       { tasks, duration, after: [1] },
     ];
     return {
-      settings: { network, stages, secondAttempts: false },
+      settings: { network, stages, speculation: false },
       load: { payload: 1e7, clients: network.sites[0] },
       demand: Math.max(upload, (2 * tasks * (duration + rtt)) / workers),
       latency: upload + 2 * Math.ceil(tasks / workers) * (duration + rtt),

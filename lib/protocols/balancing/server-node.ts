@@ -24,8 +24,6 @@ interface RunningJob {
 /** Fraction of the shortest timeout after which a server confirms the connection of an unfinished job. */
 const CONFIRM_AFTER = 0.25;
 
-const runTime = (context: BalancerContext): number => context.runTime?.() ?? context.localTime();
-
 export class ServerNode {
   readonly role = "server";
   readonly waiting = new Fifo<Job>();
@@ -160,7 +158,7 @@ export class ServerNode {
       context.work("served", seconds, job);
       return;
     }
-    const ends = runTime(context) + seconds * (context.slowness?.() ?? 1);
+    const ends = context.runTime() + seconds * context.slowness();
     let at = this.serving.length;
     while (at > 0 && this.serving[at - 1].ends > ends) at--;
     this.serving.splice(at, 0, { job, began, ends });
@@ -170,9 +168,8 @@ export class ServerNode {
   /** Sets the timer for the job that finishes first. All workers share one timer. */
   private awaitNext(context: BalancerContext): void {
     if (this.serving.length === 0) return;
-    const seconds = Math.max(0, this.serving[0].ends - runTime(context));
-    if (context.setWorkTimer === undefined) context.setTimer("served", seconds);
-    else context.setWorkTimer("served", seconds);
+    const seconds = Math.max(0, this.serving[0].ends - context.runTime());
+    context.setWorkTimer("served", seconds);
   }
 
   private reportLength(context: BalancerContext): void {

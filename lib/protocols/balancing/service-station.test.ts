@@ -15,8 +15,8 @@ function departures(discipline: Discipline, servers: number, arrivals: readonly 
   let now = 0;
   let due = Number.POSITIVE_INFINITY;
   const host = {
-    localTime: () => now,
-    setTimer: (_name: string, delay: number) => {
+    runTime: () => now,
+    setWorkTimer: (_name: string, delay: number) => {
       due = now + delay;
     },
     queued: () => {},

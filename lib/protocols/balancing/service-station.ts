@@ -27,7 +27,7 @@ export type Discipline = (typeof DISCIPLINES)[number];
 /** The parts of a node's context that a `ServiceStation` uses. */
 export type StationHost = Pick<
   Context<object, MessageShape>,
-  "runTime" | "localTime" | "setWorkTimer" | "setTimer" | "queued" | "served"
+  "runTime" | "setWorkTimer" | "queued" | "served"
 >;
 
 interface JobEntry<Job> {
@@ -140,7 +140,7 @@ export class ServiceStation<Job extends object> {
 
   /** Advances the busy time and virtual time to the present, and returns the current time. */
   private advanceClock(node: StationHost): number {
-    const now = node.runTime?.() ?? node.localTime();
+    const now = node.runTime();
     const passed = now - this.updatedAt;
     const { length } = this.served;
     this.busy += Math.min(this.servers, length) * passed;
@@ -198,8 +198,7 @@ export class ServiceStation<Job extends object> {
       seconds = next.left + next.since - now;
     }
     this.next = next;
-    if (node.setWorkTimer === undefined) node.setTimer(this.timer, Math.max(0, seconds));
-    else node.setWorkTimer(this.timer, Math.max(0, seconds));
+    node.setWorkTimer(this.timer, Math.max(0, seconds));
   }
 }
 

@@ -30,7 +30,7 @@ import {
 import { clockMeasures } from "../../simulation/timed/clock-checker.ts";
 import { headerBytesSetting, heartbeatIntervalSetting } from "../consensus/settings.ts";
 import { LOGS, logOf, logSetting } from "../parts/logs.ts";
-import type { Part, PartAnswer } from "../parts/part.ts";
+import type { Part, PartReply } from "../parts/part.ts";
 import {
   type Holder,
   type Own,
@@ -99,7 +99,7 @@ export const commitRules: CommitRules = {
   hasPassed: (stamp, { earliest }) => earliest > stamp,
 };
 
-type Ctx = Context<Settings, PartAnswer, CommitRules>;
+type Ctx = Context<Settings, PartReply, CommitRules>;
 
 /**
  * Returns the node's uncertainty interval (TT.now() in Spanner). It comes from the embedded clock-sync
@@ -162,7 +162,7 @@ function derive(settings: Settings, facts: SystemFacts): Settings {
   };
 }
 
-const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> = {
+const own: Own<typeof parameters, CommitNode, PartReply, object, CommitRules> = {
   name: "commit-wait",
   title: "Commit wait: externally consistent timestamps, as in Spanner",
   source: "Corbett et al., OSDI 2012, §4.1.2 and §4.2.1",
@@ -195,7 +195,7 @@ const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> =
       commit.logged = ctx.localTime();
       acknowledgePassed(node, ctx);
     },
-    turnedAway(node, { operation, leader }, _from, ctx) {
+    rejected(node, { operation, leader }, _from, ctx) {
       node.commits.delete(operation.id);
       ctx.refuse(operation, leader);
     },
@@ -231,7 +231,7 @@ const own: Own<typeof parameters, CommitNode, PartAnswer, object, CommitRules> =
   },
 };
 
-type CommitWait = Protocol<typeof parameters, CommitNode, PartAnswer, SharedDisk<object>, CommitRules>;
+type CommitWait = Protocol<typeof parameters, CommitNode, PartReply, SharedDisk<object>, CommitRules>;
 
 /**
  * Placeholder description of the system, for deriving the settings of the embedded clock-sync protocol. Those

@@ -83,19 +83,17 @@ const blockStoreConditions: ConditionsOf<typeof blockStore> = {
   diskRate: transfers,
   clientRate: [clients],
   clientNodes: transfers,
-  patience: [clients],
+  rpcTimeout: [clients],
   copyTimeout: transfers,
 };
 
-const speculation = [
-  given<{ readonly secondAttempts: boolean }>("speculation=true", (s) => s.secondAttempts),
-];
+const speculation = [given<{ readonly speculation: boolean }>("speculation=true", (s) => s.speculation)];
 
 const jobSchedulerConditions: ConditionsOf<typeof jobScheduler> = {
   slowFactor: [given("slowTasks or slowWorkers is above 0", (s) => s.slowTasks > 0 || s.slowWorkers > 0)],
   doneShare: speculation,
   slowerThan: speculation,
-  lookEvery: speculation,
+  speculationInterval: speculation,
   cores: [workElsewhere("tasks occupy slots, not cores")],
   payload: [clientLinks("node 0")],
 };

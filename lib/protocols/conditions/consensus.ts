@@ -155,7 +155,7 @@ const epaxosConditions: ConditionsOf<typeof epaxos> = {
   ...COMMITS,
   preset: [rejecting(anyOf(peers, disk))],
   answerWhen: [rejecting(writes), oneProposer("answerWhen")],
-  patience: [peersOrFaults],
+  rpcTimeout: [peersOrFaults],
   thrifty: [rejecting(peers)],
   execution: [rejecting(peersOrFaults), oneProposer("execution")],
 };

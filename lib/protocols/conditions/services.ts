@@ -67,7 +67,7 @@ const llmServingConditions: ConditionsOf<typeof llmServing> = {
           : null,
     },
   ],
-  memory: [
+  kvCacheTokens: [
     {
       shortfall({ settings }) {
         const percent = 100 * truncatedFraction(settings);

@@ -43,7 +43,7 @@ const spannerConditions: ConditionsOf<typeof spanner> = {
 };
 
 const sagaConditions: ConditionsOf<typeof saga> = {
-  // `compensationTime` can matter even if no step fails, because the default of the `patience` timeout
+  // `compensationTime` can matter even if no step fails, because the default of the `rpcTimeout` timeout
   // depends on it. A fault or a long queue can trigger that timeout.
   compensationTime: [
     {

@@ -21,7 +21,7 @@ const QUIET = {
   electionTimeoutMax: 20_000,
   skipDelay: 1000,
   suspectAfter: 10_000,
-  patience: 1000,
+  rpcTimeout: 1000,
 };
 const PAYLOAD = 1000;
 const lone = (more: Given = {}): WorkloadSpec =>
@@ -158,7 +158,7 @@ test("a Zab follower whose client waits gets a commit, even if commits are piggy
 });
 
 test("EPaxos sends a commit by itself if no message takes it along", () => {
-  const given = { commitMessages: "piggybacked", patience: 0.1 };
+  const given = { commitMessages: "piggybacked", rpcTimeout: 0.1 };
   assert.equal(perRequest("epaxos", given, sent), 6);
 });
 

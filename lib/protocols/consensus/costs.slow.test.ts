@@ -28,7 +28,7 @@ const QUIET = {
   electionTimeoutMax: 20_000,
   skipDelay: 1000,
   suspectAfter: 10_000,
-  patience: 1000,
+  rpcTimeout: 1000,
 };
 const ROUND = ms(100);
 const WRITE = ms(1);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RetransmitTimer } from "./retransmission.ts";
 
-const IDLE = { backlog: () => 0 };
+const IDLE = { backlog: () => 0, transferDelay: () => 0 };
 
 /** Returns which of the next `looks` checks trigger a retransmission if there is no progress. */
 function dueAt(patience: RetransmitTimer, looks: number, backlog = 0, delay = 0): number[] {

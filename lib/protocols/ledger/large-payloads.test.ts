@@ -114,7 +114,7 @@ slow("large blocks do not lengthen the time that tendermint waits for a dead pro
 });
 
 slow("pbft replaces a Byzantine primary with one view change", () => {
-  const system = pbft({ ...machines(4, 1e9, ms(10)), faults: [fault.lying({ node: [0], at: 0 })] });
+  const system = pbft({ ...machines(4, 1e9, ms(10)), faults: [fault.byzantine({ node: [0], at: 0 })] });
   const { own } = serveAll(system, workload.poisson(10, { clients: ["node 2"], timeout: 60 }), 200);
   assert.equal(Math.round(200 * own["viewChangesPerBatch"]), 1);
 });

@@ -48,7 +48,7 @@ export const bftDefaults = {
   defaults: { nodes: 4 },
   entry: "any",
   traits: (_: unknown, nodes: number) => ({ copies: nodes }),
-  liars: maxFaulty,
+  maxByzantine: maxFaulty,
   walkLength: 500,
   readsPayload: true,
   calls: true,
@@ -63,7 +63,7 @@ type Signing = Context<{ readonly signTime: number; readonly verifyTime: number 
 
 /** Spends the CPU time to create `made` signatures and verify `checked` signatures. */
 export const chargeSignatures = (context: Signing, made: number, checked = 0): void =>
-  context.compute?.(made * context.settings.signTime + checked * context.settings.verifyTime);
+  context.compute(made * context.settings.signTime + checked * context.settings.verifyTime);
 
 type Replies = Pick<Context<never, MessageShape>, "reply" | "execute">;
 
@@ -126,7 +126,7 @@ export class Ledger {
   /** Executes a block's transactions and replies to local clients. */
   execute(operations: readonly Operation[], context: Replies): void {
     for (const operation of operations) {
-      if (operation.kind === "write" || this.clientRequests.has(operation.id)) context.execute?.(1);
+      if (operation.kind === "write" || this.clientRequests.has(operation.id)) context.execute(1);
       execute(this.machine, operation);
       this.waiting.delete(operation.id);
       this.replyToClient(operation.id, context);

@@ -9,10 +9,10 @@ import type { Operation } from "../../simulation/protocol.ts";
  */
 export function nextAwaited(
   operations: Operation[],
-  ctx: { isAwaited?(operation: Operation): boolean },
+  ctx: { isAwaited(operation: Operation): boolean },
 ): Operation | undefined {
   let gone = 0;
-  while (gone < operations.length && ctx.isAwaited?.(operations[gone]) === false) gone++;
+  while (gone < operations.length && !ctx.isAwaited(operations[gone])) gone++;
   if (gone > 0) operations.splice(0, gone);
   return operations[0];
 }

@@ -324,7 +324,7 @@ export const failureDetector: Protocol<
   messages: { heartbeat },
   bytes: (_message, { headerBytes }) => headerBytes,
   always: {},
-  moments: {
+  recoveryConditions: {
     failureDetected,
     failureKnown: () => untilAllKnow(isSuspectedBy),
     trusted: () => allTrust,

@@ -256,7 +256,7 @@ export const swim: Protocol<typeof parameters, SwimNode, SwimMessage, object, Sw
   messages,
   bytes: ({ changes }, { headerBytes }) => headerBytes + CHANGE_BYTES * changes.length,
   always: {},
-  moments: { failureDetected, failureKnown: () => untilAllKnow(considersFailed) },
+  recoveryConditions: { failureDetected, failureKnown: () => untilAllKnow(considersFailed) },
   sometimes: { failed: (nodes) => nodes.some(({ failures }) => failures > 0) },
   describe: ({ failed, suspicions }) => `${failed} failed, ${suspicions.length} suspected`,
   counts({ sent, probe, unanswered, failures, mistakes, failedSince }, at) {

@@ -65,15 +65,15 @@ type Ctx<Message extends MessageShape> = Pick<
 export class Calls<Message extends MessageShape> {
   private readonly open = new Map<number, Call<Message>>();
   private readonly timer: string;
-  private readonly patience: number;
+  private readonly rpcTimeout: number;
 
   /**
    * @param timer the name of a protocol timer whose handler calls `look`
-   * @param patience the timer's period, in seconds
+   * @param rpcTimeout the timer's period, in seconds
    */
-  constructor(timer: string, patience: number) {
+  constructor(timer: string, rpcTimeout: number) {
     this.timer = timer;
-    this.patience = patience;
+    this.rpcTimeout = rpcTimeout;
   }
 
   /**
@@ -81,7 +81,7 @@ export class Calls<Message extends MessageShape> {
    * replaced.
    */
   ask(ticket: number, group: Group, message: Message, ctx: Ctx<Message>): void {
-    if (this.open.size === 0) ctx.setTimer(this.timer, this.patience, "adaptive");
+    if (this.open.size === 0) ctx.setTimer(this.timer, this.rpcTimeout, "adaptive");
     const call = { group, message, asked: group.to, looks: 0, redirects: 0, again: false };
     this.open.set(ticket, call);
     ctx.send(group.to, message);
@@ -118,8 +118,8 @@ export class Calls<Message extends MessageShape> {
   /** Retries the requests that have timed out. Call this from the timer's handler. */
   look(ctx: Ctx<Message>): void {
     if (this.open.size === 0) return;
-    ctx.setTimer(this.timer, this.patience, "adaptive");
-    if (isBusy(ctx.backlog(), this.patience)) return;
+    ctx.setTimer(this.timer, this.rpcTimeout, "adaptive");
+    if (isBusy(ctx.backlog(), this.rpcTimeout)) return;
     for (const call of this.open.values()) {
       if (!isDue(++call.looks, TICKS_BEFORE_RETRY)) continue;
       if (call.asked === call.group.to) call.group.turn();

@@ -1,10 +1,10 @@
 /** Wraps a protocol as the only part of an otherwise empty node. It must behave as it does on its own. */
 import type { ParameterTable } from "../../core/settings/parameters.ts";
 import type { AnyProtocol, Context } from "../../simulation/protocol.ts";
-import type { PartAnswer } from "./part.ts";
+import type { PartReply } from "./part.ts";
 import { type Holder, partIn, withParts } from "./with-parts.ts";
 
-type Ctx = Context<Record<string, string | number | boolean>, PartAnswer>;
+type Ctx = Context<Record<string, string | number | boolean>, PartReply>;
 
 /**
  * @param groups number of groups, each containing every node, with operations routed by key. With 0, there is
@@ -13,7 +13,7 @@ type Ctx = Context<Record<string, string | number | boolean>, PartAnswer>;
 export function onlyPart(protocol: AnyProtocol, nodes = 3, groups = 0): AnyProtocol {
   const { name, title, source, promises, assumes, leavesOut, parameters, entry, answers } = protocol;
   const members = Array.from({ length: nodes }, (_, node) => node);
-  const held = withParts<ParameterTable, Holder, PartAnswer>(
+  const held = withParts<ParameterTable, Holder, PartReply>(
     {
       name,
       title,
@@ -32,7 +32,7 @@ export function onlyPart(protocol: AnyProtocol, nodes = 3, groups = 0): AnyProto
       messages: {
         replied: (_node, { operation, value, answer }, _from, ctx: Ctx) =>
           ctx.reply(operation, value, 0, answer),
-        turnedAway: (_node, { operation, leader }, _from, ctx: Ctx) => ctx.refuse(operation, leader),
+        rejected: (_node, { operation, leader }, _from, ctx: Ctx) => ctx.refuse(operation, leader),
       },
       bytes: () => 0,
       sometimes: {},

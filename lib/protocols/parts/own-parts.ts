@@ -1,7 +1,6 @@
 /** The public `withParts` and `inGroups`, which embed protocols such as Raft in a user-defined protocol. */
 import { checkNames } from "../../core/errors.ts";
 import { type ParameterTable, readParameters, type ValuesOf } from "../../core/settings/parameters.ts";
-import { preferredName, preferredNames } from "../../core/settings/preferred-names.ts";
 import type { Context, MessageShape, NodeId } from "../../simulation/protocol.ts";
 import { completeProtocol } from "../complete-protocol.ts";
 import type { ProtocolDefinition } from "../define-protocol.ts";
@@ -55,8 +54,7 @@ export function inGroups<Settings>(
 ): Parts<Settings> {
   const protocol = protocolNamed(name);
   const { parameters } = protocol;
-  const named = Object.keys(settings).map((key) => preferredName(parameters, key));
-  checkNames("inGroups", `setting of ${name}`, named, preferredNames(parameters));
+  checkNames("inGroups", `setting of ${name}`, Object.keys(settings), Object.keys(parameters));
   const all = (outer: Settings): Members => (typeof members === "function" ? members(outer) : members);
   // The settings are checked when a group starts, because only then is its network known.
   const unchecked = (nodes: number): Inner["settings"] => {
@@ -64,15 +62,17 @@ export function inGroups<Settings>(
     return protocol.derive?.(read, { ...DERIVED, nodes }) ?? read;
   };
   const sizes = (outer: Settings): number[] => all(outer).map(({ length }) => length);
-  const { asksOnce, liars } = protocol;
+  const { noWriteRetry, maxByzantine } = protocol;
   const asksOnceWith = (size: number): boolean =>
-    typeof asksOnce === "function" ? asksOnce(unchecked(size)) : true;
+    typeof noWriteRetry === "function" ? noWriteRetry(unchecked(size)) : true;
   return {
     protocols: [protocol],
     groups: (outer) => all(outer).length,
     inner: (outer, group) => ({ protocol, settings: unchecked(all(outer)[group].length) }),
-    asksOnce: asksOnce ? (outer) => sizes(outer).some(asksOnceWith) : undefined,
-    liars: liars && ((_, outer) => Math.min(...sizes(outer).map((size) => liars(size, unchecked(size))))),
+    noWriteRetry: noWriteRetry ? (outer) => sizes(outer).some(asksOnceWith) : undefined,
+    maxByzantine:
+      maxByzantine &&
+      ((_, outer) => Math.min(...sizes(outer).map((size) => maxByzantine(size, unchecked(size))))),
     settingsAmong: (facts) => settingsOfPart(protocol, settings, facts),
     seatsOf: (node, outer) =>
       all(outer).flatMap((nodes, group) => (nodes.includes(node) ? [{ group, members: nodes }] : [])),

@@ -12,13 +12,11 @@ import type { Oracle } from "../../simulation/oracle.ts";
 import {
   type AnyProtocol,
   type Context,
-  type HandlerContext,
   type MessageShape,
   type NodeId,
   type Operation,
   timerName,
 } from "../../simulation/protocol.ts";
-import { lotsOf } from "../shared-random.ts";
 
 type Settings = ValuesOf<ParameterTable>;
 
@@ -26,7 +24,7 @@ type Settings = ValuesOf<ParameterTable>;
  * An embedded protocol's reply to an operation, or its rejection of an operation. The result reaches the
  * enclosing node as a message. Like any message, it is held until pending disk writes complete.
  */
-export type PartAnswer =
+export type PartReply =
   | {
       readonly kind: "replied";
       readonly group: number;
@@ -35,22 +33,11 @@ export type PartAnswer =
       readonly answer?: Plain;
     }
   | {
-      readonly kind: "turnedAway";
+      readonly kind: "rejected";
       readonly group: number;
       readonly operation: Operation;
       readonly leader: NodeId | null;
     };
-
-/**
- * The messages that a user-defined protocol receives from its embedded protocols: a reply, or a rejection
- * with a leader hint.
- */
-export type PartReply =
-  | Extract<PartAnswer, { kind: "replied" }>
-  | (Omit<Extract<PartAnswer, { kind: "turnedAway" }>, "kind"> & { readonly kind: "rejected" });
-
-/** The kind of the message that reports a rejection. `turnedAway` is the original name. */
-export type RejectionKind = "rejected" | "turnedAway";
 
 /**
  * Wraps a message that an embedded protocol sends after it has replied to an operation. The node first sends
@@ -111,7 +98,7 @@ type Outer = Context<Settings, MessageShape>;
  * One node's instance of an embedded protocol. The instance holds the protocol's state, and is also the
  * context that the protocol's handlers receive.
  */
-export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execute"> {
+export class Part implements Context<Settings, MessageShape> {
   readonly self: NodeId;
   readonly nodes: number;
   readonly settings: Settings;
@@ -125,7 +112,6 @@ export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execu
   declare readonly oracle?: Oracle;
   /** Whether the node can belong to several groups. If so, messages and timers are tagged with the group. */
   private readonly isOneOfSeveral: boolean;
-  private readonly rejectionKind: RejectionKind;
   private outer: Outer;
   /** Whether the running handler has sent a reply. */
   private hasReplied = false;
@@ -146,9 +132,7 @@ export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execu
     isOneOfSeveral: boolean,
     disk: object | null,
     outer: Outer,
-    rejectionKind: RejectionKind = "turnedAway",
   ) {
-    this.rejectionKind = rejectionKind;
     this.self = members.indexOf(outer.self);
     this.nodes = members.length;
     this.settings = settings;
@@ -210,7 +194,7 @@ export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execu
   }
 
   lots(id: number): RandomStream {
-    const lots = lotsOf(this.outer, id);
+    const lots = this.outer.lots(id);
     // Different groups request shared random streams for the same item numbers, so mix in the group number to
     // keep their streams independent.
     lots.restart(this.group, lots.nextInt32());
@@ -247,8 +231,7 @@ export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execu
 
   setWorkTimer(name: string, seconds: number): void {
     const timer = this.timerOf(name);
-    if (this.outer.setWorkTimer === undefined) this.outer.setTimer(timer, seconds);
-    else this.outer.setWorkTimer(timer, seconds);
+    this.outer.setWorkTimer(timer, seconds);
   }
 
   work(timer: string, seconds: number, job: object): void {
@@ -288,24 +271,24 @@ export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execu
 
   refuse(operation: Operation, leader: NodeId | null): void {
     this.answer({
-      kind: this.rejectionKind,
+      kind: "rejected",
       group: this.group,
       operation,
       leader: leader === null ? null : this.members[leader],
     });
   }
 
-  private answer(answer: PartAnswer | PartReply): void {
+  private answer(answer: PartReply): void {
     this.outer.send(this.outer.self, answer);
     this.hasReplied = true;
   }
 
   compute(seconds: number): void {
-    this.outer.compute?.(seconds);
+    this.outer.compute(seconds);
   }
 
-  execute?(commands: number): void {
-    this.outer.execute?.(commands);
+  execute(commands: number): void {
+    this.outer.execute(commands);
   }
 
   localTime(): number {
@@ -313,19 +296,15 @@ export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execu
   }
 
   runTime(): number {
-    return this.outer.runTime?.() ?? this.outer.localTime();
+    return this.outer.runTime();
   }
 
   get isByzantine(): boolean {
-    return this.lies;
-  }
-
-  get lies(): boolean {
-    return this.outer.lies ?? false;
+    return this.outer.isByzantine;
   }
 
   slowness(): number {
-    return this.outer.slowness?.() ?? 1;
+    return this.outer.slowness();
   }
 
   /**
@@ -345,30 +324,30 @@ export class Part implements Omit<HandlerContext<Settings, MessageShape>, "execu
   }
 
   transferDelay(window: number): number {
-    return this.outer.transferDelay?.(window) ?? 0;
+    return this.outer.transferDelay(window);
   }
 
   roundTripTo(node: NodeId): number {
-    return this.outer.roundTripTo?.(this.members[node]) ?? 0;
+    return this.outer.roundTripTo(this.members[node]);
   }
   regionOf(node: NodeId): number {
     return this.outer.regionOf(this.members[node]);
   }
 
   began(name: string, id: number): void {
-    this.outer.began?.(name, id);
+    this.outer.began(name, id);
   }
 
   ended(name: string, id: number): void {
-    this.outer.ended?.(name, id);
+    this.outer.ended(name, id);
   }
 
   observed(name: string, value: number): void {
-    this.outer.observed?.(name, value);
+    this.outer.observed(name, value);
   }
 
   tag(operation: Operation, tag: string): void {
-    this.outer.tag?.(operation, tag);
+    this.outer.tag(operation, tag);
   }
 
   claim(fact: string, slot: number, value: number): void {

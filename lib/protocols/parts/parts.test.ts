@@ -28,7 +28,7 @@ function told(protocol: AnyProtocol) {
     workload.poisson(1000, { reads: 0.3, keys: 5, clients: "node 0" }),
     { seed: 5, operations: 500, attribution: true, completion: (_c, latency) => latencies.push(latency) },
   );
-  const { replied: _, turnedAway: __, onward: ___, ...byKind } = messages.byKind;
+  const { replied: _, rejected: __, onward: ___, ...byKind } = messages.byKind;
   return { latencies, byKind, sent: messages.sent, diskWrites, utilisation };
 }
 

@@ -8,7 +8,6 @@
 
 import { DomainError } from "../../core/errors.ts";
 import { type ParameterTable, readParameters, type ValuesOf } from "../../core/settings/parameters.ts";
-import { storedKey } from "../../core/settings/preferred-names.ts";
 import { observedNames } from "../../simulation/observations.ts";
 import type {
   AnyProtocol,
@@ -56,8 +55,8 @@ export interface Parts<Settings> {
   /** Returns the protocol and settings of a group. */
   inner(settings: Settings, group: number): Omit<Inner, "which">;
   /** Limits of the groups that hold for the enclosing protocol too, unless it states its own. */
-  readonly asksOnce?: ((settings: Settings) => boolean) | undefined;
-  readonly liars?: ((nodes: number, settings: Settings) => number) | undefined;
+  readonly noWriteRetry?: ((settings: Settings) => boolean) | undefined;
+  readonly maxByzantine?: ((nodes: number, settings: Settings) => number) | undefined;
   /** Returns the checked settings of a group whose defaults follow its own members' links and disks. */
   settingsAmong?(facts: SystemFacts): Inner["settings"];
   /** Returns the groups that a node belongs to, in ascending order. */
@@ -100,9 +99,7 @@ export function settingsOfPart(
   facts: SystemFacts,
 ): ValuesOf<ParameterTable> {
   rejectTooManyNodes(protocol, facts.nodes);
-  const shared = Object.entries(given).filter(
-    ([name]) => storedKey(protocol.parameters, name) in protocol.parameters,
-  );
+  const shared = Object.entries(given).filter(([name]) => name in protocol.parameters);
   const read = readParameters(protocol.name, protocol.parameters, Object.fromEntries(shared));
   const settings = protocol.derive?.(read, facts) ?? read;
   protocol.check?.(settings, facts.nodes);
@@ -124,13 +121,11 @@ export function withParts<
   const innerOf = memoizeInner(parts);
   const { always = {}, revision, describe } = own;
   const several = parts.groups !== undefined;
-  const rejectionKind =
-    "rejected" in own.messages && !("turnedAway" in own.messages) ? "rejected" : "turnedAway";
   refuseUnfitParts(own.name, parts.protocols);
   const combined: { readonly [Name in Treated<"parts", "combined">]: Whole[Name] | undefined } = {
     executes: own.executes === true || parts.protocols.some(({ executes }) => executes),
-    asksOnce: own.asksOnce ?? parts.asksOnce,
-    liars: own.liars ?? parts.liars,
+    noWriteRetry: own.noWriteRetry ?? parts.noWriteRetry,
+    maxByzantine: own.maxByzantine ?? parts.maxByzantine,
     ...combinedDeclarations(own, parts, innerOf),
     // Messages of the embedded protocols are the most frequent, so list them first for faster dispatch.
     messages: {
@@ -162,7 +157,7 @@ export function withParts<
         // After a crash, an embedded protocol that has written nothing boots with an empty disk. Passing null
         // instead would tell the protocol that this is its first boot.
         const kept = disk && (disk.parts.get(seat.group) ?? emptyDisk(inner, seat));
-        return new Part(inner, seat, several, kept, ctx as unknown as Outer, rejectionKind);
+        return new Part(inner, seat, several, kept, ctx as unknown as Outer);
       });
       return own.boot(ctx, disk?.own ?? null, held);
     },

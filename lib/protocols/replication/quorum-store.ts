@@ -103,7 +103,7 @@ function request(node: QuorumStoreNode, operation: Operation, ctx: Ctx): void {
   if (pending === undefined) {
     // Garbage-collect operations whose clients have given up, oldest first.
     for (const [old, { operation }] of node.pending) {
-      if (ctx.isAwaited?.(operation) !== false) break;
+      if (ctx.isAwaited(operation)) break;
       node.pending.delete(old);
     }
     const cell = kind === "read" ? null : { key, version: nextVersion(node, ctx), value: id, bytes };
@@ -233,7 +233,7 @@ export const quorumStore: Protocol<
   sometimes: {
     replicasDisagreed: (nodes) => nodes.some((node) => node.disagreements > 0),
   },
-  moments: { replicasAgree },
+  recoveryConditions: { replicasAgree },
   outcome: (nodes) => ({ divergentKeys: divergentKeys(nodes) }),
   describe: ({ cells, pending }) => `${cells.size} keys, ${pending.size} operations in progress`,
 };

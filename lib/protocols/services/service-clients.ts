@@ -2,7 +2,6 @@
 import type { ServiceGraph, Steps } from "../../core/services/graph.ts";
 import { endpointLatency } from "../../simulation/deployment.ts";
 import type { Operation } from "../../simulation/protocol.ts";
-import { lotsOf } from "../shared-random.ts";
 import type { Alarms } from "./alarms.ts";
 import { ServiceScaler } from "./service-scaler.ts";
 import type { ServicesContext } from "./services.ts";
@@ -42,7 +41,7 @@ export class ServiceClients {
 
   /** Creates a request's task. The choice depends only on the seed and the request, so designs share it. */
   taskOf(operation: Operation, context: ServicesContext): Task {
-    const [{ site, steps }, draw] = branchAt(this.choices, lotsOf(context, operation.id).uniform());
+    const [{ site, steps }, draw] = branchAt(this.choices, context.lots(operation.id).uniform());
     const call = { ticket: CLIENT_TICKET, operation, site, patience: -1, draw };
     return new Task(0, call, steps, context.localTime(), Number.POSITIVE_INFINITY);
   }
@@ -54,8 +53,7 @@ export class ServiceClients {
       return;
     }
     const metric = this.metrics.get(site);
-    if (metric !== undefined && context.isAwaited?.(operation) !== false)
-      context.observed?.(metric, spent.seconds);
+    if (metric !== undefined && context.isAwaited(operation)) context.observed(metric, spent.seconds);
     addSpent(spent, this.spent);
     context.reply(operation, operation.id);
   }

@@ -28,7 +28,7 @@ import type { Context, NodeId, Operation, Protocol, SystemFacts } from "../../si
 import type { UsualSettings } from "../../simulation/shared-settings.ts";
 import { scalingTime, type Usage } from "../balancing/scaling-counts.ts";
 import { headerBytesSetting } from "../consensus/settings.ts";
-import type { PartAnswer } from "../parts/part.ts";
+import type { PartReply } from "../parts/part.ts";
 import { type Own, type SharedDisk, withParts } from "../parts/with-parts.ts";
 import { timeSetting } from "../setting-shapes.ts";
 import { asBalancer, checksOf } from "./balancer-parts.ts";
@@ -100,7 +100,7 @@ export type ServicesMessage =
   | ({ readonly kind: "usage" } & Usage)
   /** The replicas of an autoscaled service that may receive calls. */
   | { readonly kind: "readyReplicas"; readonly service: number; readonly ready: readonly number[] }
-  | PartAnswer;
+  | PartReply;
 export type ServicesContext = Context<ServicesSettings, ServicesMessage>;
 
 const where = "services";
@@ -249,7 +249,7 @@ const own: Own<typeof parameters, ServiceNode, ServicesMessage, object, unknown>
     readyReplicas: (node, { service, ready }) => node.calls.pickers.get(service)?.scaled(ready),
     replied: (node, { operation }, _from, context) =>
       node.stored(node.gateway?.answered(operation.id), true, context),
-    turnedAway(node, { operation, leader }, _from, context) {
+    rejected(node, { operation, leader }, _from, context) {
       const task = node.gateway?.answered(operation.id);
       if (task !== undefined && leader !== null && leader !== context.self)
         node.forward(task, leader, context);

@@ -22,12 +22,10 @@ export function processorOf(service: Service): Processor {
   return new Workers(hasLanes(service) ? Number.POSITIVE_INFINITY : workers);
 }
 
-const runTime = (context: ServicesContext): number => context.runTime?.() ?? context.localTime();
-const slowness = (context: ServicesContext): number => context.slowness?.() ?? 1;
+const slowness = (context: ServicesContext): number => context.slowness();
 
 function setWorkTimer(seconds: number, context: ServicesContext): void {
-  if (context.setWorkTimer === undefined) context.setTimer("worked", Math.max(0, seconds));
-  else context.setWorkTimer("worked", Math.max(0, seconds));
+  context.setWorkTimer("worked", Math.max(0, seconds));
 }
 
 /** Runs every step at full speed. */
@@ -46,7 +44,7 @@ class Workers implements Processor {
     if (this.workers === 1) return this.only as Task;
     const task = this.several.shift();
     context.served(task, context.localTime() - task.began, this.workers);
-    if (this.several.length > 0) setWorkTimer(this.several.first - runTime(context), context);
+    if (this.several.length > 0) setWorkTimer(this.several.first - context.runTime(), context);
     return task;
   }
 
@@ -57,8 +55,8 @@ class Workers implements Processor {
       context.work("worked", seconds, task);
       return;
     }
-    this.several.push(runTime(context) + seconds * slowness(context), task);
-    setWorkTimer(this.several.first - runTime(context), context);
+    this.several.push(context.runTime() + seconds * slowness(context), task);
+    setWorkTimer(this.several.first - context.runTime(), context);
   }
 }
 
@@ -133,7 +131,7 @@ class SharedCores implements Processor {
 
   private advance(context: ServicesContext): void {
     const now = context.localTime();
-    const ran = runTime(context);
+    const ran = context.runTime();
     this.progress += (ran - this.since) * this.speed;
     const { busy } = this.state(now);
     // Report the work as it is done. Under overload, most of it belongs to steps that have not finished.

@@ -4,7 +4,7 @@ import { DomainError } from "../../core/errors.ts";
 import type { Step } from "../../semantics/transaction.ts";
 import { lengthenedTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { Context, MessageShape, NodeId, Operation, SystemFacts } from "../../simulation/protocol.ts";
-import { nodeCountSetting, rpcTimeoutSetting, timeSetting } from "../setting-shapes.ts";
+import { nodeCountSetting, timeoutSetting, timeSetting } from "../setting-shapes.ts";
 
 export const serversSetting = nodeCountSetting(
   "number of nodes that store keys, starting at node 0; 0 means all nodes",
@@ -14,7 +14,7 @@ export const restartDelaySetting = timeSetting(
   "mean backoff before an aborted transaction restarts; 0 derives it from the longest round trip and the disk write time",
   "automatic",
 );
-export const patienceSetting = rpcTimeoutSetting(
+export const rpcTimeoutSetting = timeoutSetting(
   "timeout before a request is resent; 0 derives it from the longest round trip and the disk write time",
   "automatic",
 );
@@ -25,16 +25,16 @@ export const TRANSACTION_LOAD = { transactionSize: 4, keys: 1000, readShare: 0.5
 interface Timeouts {
   readonly restartDelay: number;
   readonly transactionTimeout: number;
-  readonly patience: number;
+  readonly rpcTimeout: number;
 }
 
 /** Resolves timeouts that are set to 0, based on the longest round trip and the disk write time. */
 export function deriveTimeouts(given: Timeouts, { longestRtt, write }: SystemFacts): Timeouts {
-  const patience = given.patience || Math.max(0.1, 5 * longestRtt + 10 * write);
+  const rpcTimeout = given.rpcTimeout || Math.max(0.1, 5 * longestRtt + 10 * write);
   return {
     restartDelay: given.restartDelay || Math.max(1e-4, 2 * (longestRtt + write)),
-    transactionTimeout: given.transactionTimeout || 10 * patience,
-    patience,
+    transactionTimeout: given.transactionTimeout || 10 * rpcTimeout,
+    rpcTimeout,
   };
 }
 
@@ -75,20 +75,20 @@ export function replyToClient(
  * `factor`. A transaction spans many requests, so its timeout must grow whenever the request timeout does.
  */
 export function adaptiveTimeouts(context: {
-  readonly settings: { readonly patience: number; readonly transactionTimeout: number };
-  transferDelay?(window: number): number;
-}): { readonly factor: number; readonly patience: number; readonly transactionTimeout: number } {
-  const { patience, transactionTimeout } = context.settings;
-  const factor = lengthenedTimeout(patience, context.transferDelay?.(transactionTimeout) ?? 0) / patience;
-  return { factor, patience: factor * patience, transactionTimeout: factor * transactionTimeout };
+  readonly settings: { readonly rpcTimeout: number; readonly transactionTimeout: number };
+  transferDelay(window: number): number;
+}): { readonly factor: number; readonly rpcTimeout: number; readonly transactionTimeout: number } {
+  const { rpcTimeout, transactionTimeout } = context.settings;
+  const factor = lengthenedTimeout(rpcTimeout, context.transferDelay(transactionTimeout)) / rpcTimeout;
+  return { factor, rpcTimeout: factor * rpcTimeout, transactionTimeout: factor * transactionTimeout };
 }
 
 /** Starts the timeout timer unless it is already running. */
 export function armTimeoutCheck(
   node: { isTimerArmed: boolean },
-  ctx: Pick<Context<{ readonly patience: number }, MessageShape>, "settings" | "setTimer">,
+  ctx: Pick<Context<{ readonly rpcTimeout: number }, MessageShape>, "settings" | "setTimer">,
 ): void {
   if (node.isTimerArmed) return;
   node.isTimerArmed = true;
-  ctx.setTimer("look", ctx.settings.patience, "adaptive");
+  ctx.setTimer("look", ctx.settings.rpcTimeout, "adaptive");
 }

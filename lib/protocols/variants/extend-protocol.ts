@@ -1,13 +1,7 @@
 /** `extendProtocol`, which defines a variant of a built-in protocol. */
 import { checkNames, checkNestedKeys, DomainError, UsageError } from "../../core/errors.ts";
 import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
-import type {
-  AnyProtocol,
-  HandlerContext,
-  MessageShape,
-  NodeId,
-  Operation,
-} from "../../simulation/protocol.ts";
+import type { AnyProtocol, Context, MessageShape, NodeId, Operation } from "../../simulation/protocol.ts";
 import type { epaxos } from "../consensus/epaxos/epaxos.ts";
 import type { multiPaxos } from "../consensus/multi-paxos/multi-paxos.ts";
 import type { raft } from "../consensus/raft/raft.ts";
@@ -52,7 +46,7 @@ type MessageHandlers<Settings, Node, Message extends MessageShape> = {
     node: Node,
     message: Extract<Message, { kind: Kind }>,
     from: NodeId,
-    context: HandlerContext<Settings, Message>,
+    context: Context<Settings, Message>,
     base: (message?: Extract<Message, { kind: Kind }>) => void,
   ) => void;
 };
@@ -69,7 +63,7 @@ export interface ProtocolExtension<Settings, Node extends object, Message extend
   request?(
     node: Node,
     operation: Operation,
-    context: HandlerContext<Settings, Message>,
+    context: Context<Settings, Message>,
     base: (operation?: Operation) => void,
   ): void;
   // The kernel's compiler types handlers from the first form. Newer ones need the second to infer added kinds.
@@ -77,17 +71,13 @@ export interface ProtocolExtension<Settings, Node extends object, Message extend
     | MessageHandlers<Settings, Node, Message>
     | (Readonly<Record<string, unknown>> & MessageHandlers<Settings, Node, Message>);
   readonly timers?: Readonly<
-    Record<
-      string,
-      (node: Node, context: HandlerContext<Settings, Message>, value: number, base: () => void) => void
-    >
+    Record<string, (node: Node, context: Context<Settings, Message>, value: number, base: () => void) => void>
   >;
   /** Operator commands. Null removes a command that the variant does not support. */
   readonly commands?: Readonly<
     Record<
       string,
-      | null
-      | ((node: Node, argument: number, context: HandlerContext<Settings, Message>, base: () => void) => void)
+      null | ((node: Node, argument: number, context: Context<Settings, Message>, base: () => void) => void)
     >
   >;
   /** Returns a message's size. To add message kinds, annotate `message` as `MessageOf<"raft"> | MyMessage`. */
@@ -206,7 +196,7 @@ export function extendProtocol<
   extension: {
     readonly parameters?: Table;
     /** Returns fields to add to a node's state. It runs at every boot, so they do not survive a crash. */
-    state?(context: HandlerContext<SettingsOf<Name, Table>, Message>): State;
+    state?(context: Context<SettingsOf<Name, Table>, Message>): State;
     readonly rules?: ExtensionPoints<SettingsOf<Name, Table>>[Name & keyof Typed];
   } & ProtocolExtension<SettingsOf<Name, Table>, ReturnType<Base<Name>["boot"]> & State, Message>,
 ): OwnSystemBuilder<Base<Name>["parameters"] & Table> {

@@ -1,8 +1,8 @@
 /** Charges for the messages and records that a variant's own handlers create, whose fields its base does not know. */
-import type { AnyProtocol, HandlerContext, MessageShape } from "../../simulation/protocol.ts";
+import type { AnyProtocol, Context, MessageShape } from "../../simulation/protocol.ts";
 import { estimateBytes } from "../complete-protocol.ts";
 
-type Driver = HandlerContext<unknown, MessageShape>;
+type Driver = Context<unknown, MessageShape>;
 
 const ownMessages = new WeakSet<object>();
 const contexts = new WeakMap<Driver, Driver>();

@@ -1,7 +1,6 @@
 /** Checks that the rows of a table describe the system that a study simulates. */
 import { DataError, show } from "../../core/errors.ts";
 import { domainText, type NumberParameter } from "../../core/settings/numbers.ts";
-import { preferredNames, storedKey } from "../../core/settings/preferred-names.ts";
 import { LOAD_SETTINGS, MACHINE_SETTINGS } from "../../core/settings/shared-settings.ts";
 import { formatInline } from "../../core/units.ts";
 import { type Case, numericSetting, settingAt } from "../../measure/comparison/bound-inputs.ts";
@@ -39,7 +38,7 @@ function rivalOf(
     const stated = scope.setup?.find(
       (one) => one.name === name && !one.isComputed && (one.system ?? at.point.system) === at.point.system,
     );
-    const own = settings[storedKey(findProtocol(protocol)?.parameters ?? {}, name)] ?? stated?.text;
+    const own = settings[name] ?? stated?.text;
     const isOther =
       typeof own === "boolean"
         ? booleanIn(cell) === !own
@@ -64,7 +63,7 @@ export function setupCheck(
   { parameters, metrics, unread }: MeasurementColumns,
 ): (row: Row, pointKey: string) => void {
   const headers = table.header.cells.map(String);
-  const own = scope.protocols.flatMap((name) => preferredNames(findProtocol(name)?.parameters ?? {}));
+  const own = scope.protocols.flatMap((name) => Object.keys(findProtocol(name)?.parameters ?? {}));
   // In a table, `clients` counts users.
   const { clients: _, ...shared } = { ...MACHINE_SETTINGS, ...LOAD_SETTINGS };
   const names = [...own, ...Object.keys(shared), "system"];

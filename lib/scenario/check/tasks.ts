@@ -5,7 +5,6 @@
 
 import { checkNames, UsageError } from "../../core/errors.ts";
 import { readParameter } from "../../core/settings/parameters.ts";
-import { preferredName, preferredNames, withStoredKeys } from "../../core/settings/preferred-names.ts";
 import { readSettings } from "../../core/settings/setting-texts.ts";
 import { campaignSystem } from "../../fuzzing/campaign.ts";
 import type { CampaignTask } from "../../fuzzing/run-campaigns.ts";
@@ -37,11 +36,11 @@ export const readInteger = (name: string, text: string, min: number): number => 
 function nodesOf(name: string, flags: CheckSettings): number {
   const nodes = readInteger("nodes", flags.nodes, 1);
   const protocol = protocolNamed(name);
-  const { liars } = protocol;
-  if (!flags.hasDefaultNodes || liars === undefined) return nodes;
+  const { maxByzantine } = protocol;
+  if (!flags.hasDefaultNodes || maxByzantine === undefined) return nodes;
   const given = settingsOf(name, flags);
   const toleratesOne = (size: number): boolean =>
-    liars(size, campaignSystem(protocol, size, given).settings) > 0;
+    maxByzantine(size, campaignSystem(protocol, size, given).settings) > 0;
   return [0, 1, 2, 3].map((more) => nodes + more).find(toleratesOne) ?? nodes;
 }
 
@@ -93,12 +92,11 @@ function validateSystem(
 function settingsOf(protocol: string, flags: CheckSettings): CampaignTask["settings"] {
   const { parameters } = protocolNamed(protocol);
   const { semantics: _, ...texts } = readSettings("check", "--set", flags.set);
-  const names = Object.keys(texts).map((key) => preferredName(parameters, key));
-  checkNames(`check ${protocol}`, "setting", names, [...preferredNames(parameters), "semantics"]);
+  checkNames(`check ${protocol}`, "setting", Object.keys(texts), [...Object.keys(parameters), "semantics"]);
   return Object.fromEntries(
-    Object.entries(withStoredKeys("check", parameters, texts)).map(([key, text]) => [
+    Object.entries(texts).map(([key, text]) => [
       key,
-      readParameter(protocol, preferredName(parameters, key), text, parameters[key], true),
+      readParameter(protocol, key, text, parameters[key], true),
     ]),
   );
 }

@@ -12,7 +12,6 @@
  */
 
 import { checkNames, UsageError, unknownName } from "../../core/errors.ts";
-import { preferredName, preferredNames, withStoredKeys } from "../../core/settings/preferred-names.ts";
 import { only, type Settings, without } from "../../core/settings/setting-texts.ts";
 import { MACHINE_SETTINGS, SHARED_KEYS, sharedRow } from "../../core/settings/shared-settings.ts";
 import { hasExtension } from "../../core/words.ts";
@@ -67,11 +66,7 @@ export function mergeSettings(
   const { settings: shared, paths } = splitPaths(where, protocol, translated);
   const ownStated = { ...without(shared, SHARED_KEYS), ...only(given, shadowed) };
   checkSettingNames(where, protocol, ownStated);
-  const { own: read, tables } = withFiles(
-    protocol,
-    withStoredKeys(where, parameters, ownStated),
-    shared.replay,
-  );
+  const { own: read, tables } = withFiles(protocol, ownStated, shared.replay);
   const own = withDescription(where, protocol, read, paths, shared.cores);
   const implied = {
     ...testbedDefaults(protocol, testbed, shared),
@@ -176,11 +171,13 @@ function defaultsOf(protocol: AnyProtocol, implied: Settings, stated: Settings):
 
 /** Makes the detection time the main metric if a node crashes, unless the user has fixed the length of the runs. */
 const detectionDefaults = (
-  { moments }: AnyProtocol,
+  { recoveryConditions }: AnyProtocol,
   faults: readonly string[],
   stated: Settings,
 ): Settings =>
-  moments?.failureDetected && !("horizon" in stated) && faults.some((fault) => /^\s*crash\b/.test(fault))
+  recoveryConditions?.failureDetected &&
+  !("horizon" in stated) &&
+  faults.some((fault) => /^\s*crash\b/.test(fault))
     ? { measure: "failureDetectedAfterCrash" }
     : {};
 
@@ -191,6 +188,8 @@ function checkSettingNames(where: string, protocol: AnyProtocol, settings: Setti
     throw new UsageError(
       `${where}: the reads setting selects the protocol's read mode, got reads=${settings.reads}; use readShare for the fraction of reads`,
     );
-  const names = Object.keys(settings).map((key) => preferredName(parameters, key));
-  checkNames(`${where} ${name}`, "setting", names, [...preferredNames(parameters), ...sharedKeys]);
+  checkNames(`${where} ${name}`, "setting", Object.keys(settings), [
+    ...Object.keys(parameters),
+    ...sharedKeys,
+  ]);
 }

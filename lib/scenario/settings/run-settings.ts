@@ -1,6 +1,6 @@
 /** Reads the seed, the length, and the number of runs from settings. */
 
-import { DomainError, UsageError } from "../../core/errors.ts";
+import { DomainError } from "../../core/errors.ts";
 import type { Settings } from "../../core/settings/setting-texts.ts";
 import type { SharedKey } from "../../core/settings/shared-settings.ts";
 import type { Grouping } from "../../core/spec/system.ts";
@@ -42,8 +42,8 @@ export function runOptionsOf(run: Run): ReadRunOptions {
   const { seed, seedChosen, replications, precision, operations, warmUp, measure, by, horizon } = run;
   const options = {
     seed: seedChosen ? null : seed,
-    minReplications: replications,
-    maxReplications: replications,
+    minRuns: replications,
+    maxRuns: replications,
     precision,
     operations,
     duration: run.duration,
@@ -71,14 +71,11 @@ export function readRunSettings(where: string, settings: Settings): ReadRunOptio
 export function readRun(reader: SettingReader, decision: number | null, withClients: boolean): Run {
   const { where } = reader;
   const seed = readSeed(where, reader.text("seed"));
-  const name = reader.has("runs") ? "runs" : "replications";
-  if (name === "runs" && reader.has("replications"))
-    throw new UsageError(`${where}: the settings runs and replications are aliases, so give only one`);
-  const replications = reader.number(name) ?? null;
-  if (replications !== null) reader.rejectIfSet(["precision"], `with ${name}`);
+  const replications = reader.number("runs") ?? null;
+  if (replications !== null) reader.rejectIfSet(["precision"], "with runs");
   if (decision !== null && (replications ?? MIN_RUNS) < MIN_RUNS)
     throw new DomainError(
-      `${where}: ${name} must be >= ${MIN_RUNS} for a protocol that decides only once, got ${replications}`,
+      `${where}: runs must be >= ${MIN_RUNS} for a protocol that decides only once, got ${replications}`,
     );
   const precision = replications === null ? (reader.number("precision") ?? null) : null;
   if (decision !== null)

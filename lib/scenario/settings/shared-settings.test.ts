@@ -56,7 +56,7 @@ slow("every quantity is a number or a text with a unit in code, and needs a unit
 test("a run setting means the same in the shell and as an option of run", () => {
   for (const stated of [
     { runs: 7, warmUp: 300, operations: 2000 },
-    { replications: 6, warmUp: "mser-5", operations: "2k" },
+    { runs: 6, warmUp: "mser-5", operations: "2k" },
     { precision: "2%", measure: "throughput,commitLatency.p99", by: "site,kind" },
     { horizon: "5 s", precision: 0.1 },
   ]) {
@@ -89,22 +89,22 @@ test("the table names only its own settings as alternatives, and reserves no fur
   for (const key of SHARED_KEYS)
     for (const other of SHARED_SETTINGS[key].replaces ?? [])
       assert.ok(other in SHARED_SETTINGS, `${key}: ${other}`);
-  assert.equal(sharedKeysWhere((row) => !row.shadowable).length, 58, "a new setting must be shadowable");
+  assert.equal(sharedKeysWhere((row) => !row.shadowable).length, 57, "a new setting must be shadowable");
 });
 
-test("a swept jitterPeriod may be a number, and its texts stay texts", () => {
+test("a swept jitterPeriod is in seconds, like any other time", () => {
   const points = (values: readonly (number | string)[]): unknown =>
     study(scenario("raft", { jitter: 0.3 }))
       .sweep({ jitterPeriod: values, rtt: ["10 ms"] })
       .points();
-  assert.deepEqual(points(["10 ms"]), [{ jitterPeriod: "10 ms", rtt: 0.01 }]);
+  assert.deepEqual(points(["10 ms"]), [{ jitterPeriod: 0.01, rtt: 0.01 }]);
   assert.deepEqual(points([0.01]), [{ jitterPeriod: 0.01, rtt: 0.01 }]);
   const axis = (jitterPeriod: string): unknown =>
     readAxes("x", { systems: ["raft"], settings: {}, faults: [] }, { jitterPeriod }).jitterPeriod;
   assert.deepEqual(
     [axis("1ms,2ms"), axis("1ms:2ms:1ms")],
     [
-      ["1ms", "2ms"],
+      [0.001, 0.002],
       [0.001, 0.002],
     ],
   );

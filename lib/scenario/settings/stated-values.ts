@@ -1,5 +1,4 @@
 /** Records the stated settings in a system's origin, in a form that does not depend on their spelling. */
-import { storedKey } from "../../core/settings/preferred-names.ts";
 import type { Settings } from "../../core/settings/setting-texts.ts";
 import { MACHINE_SETTINGS, RUN_SETTINGS, sharedRow } from "../../core/settings/shared-settings.ts";
 import { withOrigin } from "../../core/spec/origin.ts";
@@ -37,7 +36,7 @@ export const describing = (settings: Settings): Settings =>
 export function withNumericSettings({ protocol, system, used, stated }: SimulateInput): SystemSpec {
   const all = describing({ ...Object.fromEntries(used.map(({ key, text }) => [key, text])), ...stated });
   const isNumeric = ([key, text]: readonly [string, string]): boolean => {
-    if (Object.hasOwn(protocol.parameters, storedKey(protocol.parameters, key))) return false;
+    if (Object.hasOwn(protocol.parameters, key)) return false;
     const row = sharedRow(key);
     if (row === undefined) return /^[\d.]+ ?\S*$/.test(text);
     // Looking for a file is slow, and a chart builds the system at hundreds of points.

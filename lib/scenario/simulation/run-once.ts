@@ -1,7 +1,6 @@
 /** Simulates one run of a scenario, for analyses that need its history or trace. */
 
 import { checkNames, UsageError } from "../../core/errors.ts";
-import { preferredName } from "../../core/settings/preferred-names.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { parseQuantity, type TimeInput } from "../../core/units.ts";
@@ -73,13 +72,5 @@ export function runOnce(
     hasClients(workload) ? workload : null,
     optionsOf("runOnce", described, system, options),
   );
-  // A few metrics are stored under another name than the documented one.
-  const documented = Object.entries(run.own).map(([key, value]) => [
-    preferredName(protocol.measures ?? {}, key),
-    value,
-  ]);
-  return withSummary(
-    { ...run, own: { ...run.own, ...Object.fromEntries(documented) } },
-    profileOf(protocol).hasNodes,
-  );
+  return withSummary(run, profileOf(protocol).hasNodes);
 }

@@ -71,7 +71,7 @@ export abstract class EngineBase {
    * True while a Byzantine node's handler runs. The `Deviants` class, which tracks Byzantine nodes, sets this
    * flag.
    */
-  readonly lies: boolean = false;
+  readonly isByzantine: boolean = false;
   readonly random: RandomStream;
   /** The random stream that the `lots` method reseeds and returns on each call. */
   private readonly sharedStream = new RandomStream(1, 2, 3, 4);
@@ -299,10 +299,6 @@ export abstract class EngineBase {
       this.network.slow === null &&
       cpu.delay === undefined
     );
-  }
-
-  get isByzantine(): boolean {
-    return this.lies;
   }
 
   lots(thing: number): RandomStream {

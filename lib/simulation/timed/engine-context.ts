@@ -11,7 +11,7 @@ import { DomainError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/spec/system.ts";
 import type { Plain } from "../../semantics/semantics.ts";
 import { createOracle, type NodeStatus } from "../oracle.ts";
-import type { HandlerContext, MessageShape, Operation } from "../protocol.ts";
+import type { Context, MessageShape, Operation } from "../protocol.ts";
 import { tagIndex } from "../request-groups.ts";
 import { messagesInFlight } from "../sent-messages.ts";
 import { phaseOf } from "../settling.ts";
@@ -32,7 +32,7 @@ import type { Tracer } from "./tracer.ts";
 const { ANSWER, INTS, MESSAGE, REFUSAL, THINKING, TRACE, WRITTEN } = slotColumns;
 
 /** Implements `Context` for the timed engine. */
-export abstract class EngineContext extends EngineTimers implements HandlerContext<Settings, MessageShape> {
+export abstract class EngineContext extends EngineTimers implements Context<Settings, MessageShape> {
   protected readonly departures = new Departures(
     this.network,
     this.slots,

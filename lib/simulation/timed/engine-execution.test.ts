@@ -8,13 +8,12 @@ import { workload } from "../../core/spec/workloads.ts";
 import { makeProtocol } from "../../protocols/define-protocol.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { buildSystem } from "../../protocols/system.ts";
-import type { HandlerContext, Operation } from "../protocol.ts";
+import type { Context, Operation } from "../protocol.ts";
 import { OK } from "./history.ts";
 import { simulateRun } from "./run.ts";
 
 type Note = { readonly kind: "note" | "result"; readonly text: string };
-type Context = HandlerContext<object, Note>;
-type Step = (context: Context, operation: Operation) => void;
+type Step = (context: Context<object, Note>, operation: Operation) => void;
 
 interface Script {
   /** What node 0 does for its requests, which arrive 0.5 ms apart. */
@@ -30,7 +29,7 @@ function play({ steps, cpu: options, system, sentAfterExecution }: Script): stri
   let start = 0;
   let requests = 0;
   const ms = (seconds: number): number => Math.round(seconds * 1e5) / 100;
-  const receive = (_node: object, { text }: Note, from: number, context: Context): void => {
+  const receive = (_node: object, { text }: Note, from: number, context: Context<object, Note>): void => {
     if (from === context.self) context.send(1, { kind: "note", text });
     else seen.push(`${text} ${ms(context.localTime() - start)}`);
   };
@@ -40,7 +39,7 @@ function play({ steps, cpu: options, system, sentAfterExecution }: Script): stri
     executes: true,
     ...(sentAfterExecution && { sentAfterExecution }),
     boot: () => ({}),
-    request(_node: object, operation: Operation, context: Context) {
+    request(_node: object, operation: Operation, context: Context<object, Note>) {
       if (requests === 0) start = context.localTime();
       steps[requests++]?.(context, operation);
     },

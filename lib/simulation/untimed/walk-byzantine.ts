@@ -11,7 +11,7 @@ export function drawByzantineNodes(
   { protocol, nodes, settings }: Pick<WalkWorld, "protocol" | "nodes" | "settings">,
   seed: number,
 ): ReadonlySet<NodeId> | null {
-  const most = protocol.liars?.(nodes, settings) ?? 0;
+  const most = protocol.maxByzantine?.(nodes, settings) ?? 0;
   if (most === 0) return null;
   const random = new RandomStream(1, 2, 3, 4);
   random.restart(seed);

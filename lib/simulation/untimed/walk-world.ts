@@ -18,7 +18,7 @@ import { DurableStates } from "../durable-states.ts";
 import { guardFor, MESSAGES_UNCHANGED, type MessageGuard } from "../inspection/message-guard.ts";
 import {
   type AnyProtocol,
-  type HandlerContext,
+  type Context,
   type MessageShape,
   type Operation,
   readTimerName,
@@ -66,7 +66,7 @@ export interface Violation {
 type Settings = ValuesOf<ParameterTable>;
 
 /** The nodes, messages, timers, and disks of a walk. One instance is reused across walks. */
-export class WalkWorld implements HandlerContext<Settings, MessageShape> {
+export class WalkWorld implements Context<Settings, MessageShape> {
   self: NodeId = 0;
   readonly nodes: number;
   readonly settings: Settings;
@@ -405,10 +405,6 @@ export class WalkWorld implements HandlerContext<Settings, MessageShape> {
   }
 
   get isByzantine(): boolean {
-    return this.lies;
-  }
-
-  get lies(): boolean {
     return this.byzantine?.has(this.self) ?? false;
   }
 

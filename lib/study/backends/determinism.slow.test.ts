@@ -22,7 +22,7 @@ const system = ({ nodes }: { nodes: number }) =>
 export const same = study({ system, workload: (p) => workload.poisson(p.rate, { payload: 1000 }) })
   .sweep({ nodes: [3, 5], rate: [20, 100, 2000] });
 export const run = {
-  seed: 2026, precision: 0.01, operations: 200, quantiles: [0.5, 0.9], maxReplications: 8,
+  seed: 2026, precision: 0.01, operations: 200, quantiles: [0.5, 0.9], maxRuns: 8,
   warmUp: { rule: "fixed", operations: 100 }, attribution: true,
 };
 `;

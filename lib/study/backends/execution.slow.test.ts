@@ -129,7 +129,7 @@ test("a long study with one worker does not block the main thread", async () => 
   const { rows } = await mm1Study([500]).run({
     ...SMALL,
     operations: 60_000,
-    maxReplications: 5,
+    maxRuns: 5,
     workers: 1,
   });
   clearInterval(clock);

@@ -34,7 +34,7 @@ async function ran(journal: string | undefined, seed = 1, meanwhile = (): void =
       return inThisThread.run(work, task, signal);
     },
   };
-  const options = { seed, minReplications: 5, maxReplications: 8, operations: 200, precision: 0.001 };
+  const options = { seed, minRuns: 5, maxRuns: 8, operations: 200, precision: 0.001 };
   const result = await load.runWith(
     {
       ...options,

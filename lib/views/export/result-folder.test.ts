@@ -20,7 +20,7 @@ after(() => rmSync(folder, { recursive: true }));
 const small = {
   seed: 1,
   operations: 500,
-  maxReplications: 5,
+  maxRuns: 5,
   workers: 1,
   progress: false,
   warmUp: { rule: "fixed", operations: 100 },

@@ -107,7 +107,7 @@ test("strings that look like spreadsheet formulas are escaped, but signed number
   const text = csvText([column("=t", "text", [...formulas, ...harmless])]);
   assert.equal(
     text,
-    `'=t\r\n'=1+2\r\n'@SUM(A1)\r\n'+cmd|' /C x'!A0\r\n'-2+3\r\n"'=HYPERLINK(""a"",""b"")"\r\n'\t=1\r\n-5\r\n+1e3\r\n-\r\na=b\r\n'=1\r\n`,
+    `'=t\r\n'=1+2\r\n'@SUM(A1)\r\n'+cmd|' /C x'!A0\r\n'-2+3\r\n"'=HYPERLINK(""a"",""b"")"\r\n'\t=1\r\n-5\r\n+1e3\r\n-\r\na=b\r\n''=1\r\n`,
   );
 });
 

@@ -180,7 +180,7 @@ export function overlapNotes(
   const height = (y: number): number => (scale === "log" ? Math.log(y) : y);
   const [low, high] = extent(lines.flatMap(({ simulated = [] }) => simulated.map(({ y }) => height(y))));
   const tolerance = HIDDEN * (scale === "log" ? high - low : Math.max(high, high - low));
-  const named = lines.filter(({ series, simulated = [] }) => series && simulated.length > 1);
+  const named = lines.filter(({ name, simulated = [] }) => name && simulated.length > 1);
   const atX = new Map(named.map((line) => [line, groupBy(line.simulated ?? [], ({ x }) => x)]));
   const covers = (a: SeriesInput, { measure, simulated = [] }: SeriesInput): boolean =>
     a.measure === measure &&
@@ -191,7 +191,7 @@ export function overlapNotes(
         ?.some((q) => Math.abs(height(q.y) - height(p.y)) <= tolerance),
     );
   const groups = named.map((a) =>
-    named.flatMap((b) => (a === b || (covers(a, b) && covers(b, a)) ? (b.series ?? []) : [])),
+    named.flatMap((b) => (a === b || (covers(a, b) && covers(b, a)) ? (b.name ?? []) : [])),
   );
   const texts = groups
     .filter(({ length }) => length > 1)

@@ -82,7 +82,7 @@ function curveLines(
   const where = `plot: the curve ${name}`;
   const [{ key, dimension }] = context.metrics;
   if (!isFormula(curve) && curve.refusal)
-    return [{ input: { series: name, measure }, swept: [], curve: { name, failure: curve.refusal } }];
+    return [{ input: { name, measure }, swept: [], curve: { name, failure: curve.refusal } }];
   const { baseline, transform } = context.options;
   const plainAt = ({ point, study }: PlotRow, changes: PointShape): unknown => {
     const at = { ...point, ...changes };
@@ -119,8 +119,8 @@ function curveLines(
     const perValue = groupRows(group, [context.x]).map(([row]) => row);
     const { swept, ...model } = modelOf(context, perValue, evaluate, true);
     const names = isOfSeries
-      ? { series: seriesName(context, group[0].point), measure: `${measure} ${name}`.trim() }
-      : { series: name, measure };
+      ? { name: seriesName(context, group[0].point), measure: `${measure} ${name}`.trim() }
+      : { name, measure };
     return { input: { ...names, ...model }, swept, curve: { name, failure } };
   });
 }
@@ -172,7 +172,7 @@ function metricLines(context: SweepContext, group: readonly PlotRow[], metric: P
     );
     const doubt = verdicts.some((verdict) => verdict && verdict !== "agrees") && { agrees: false };
     return {
-      input: { series, ...input, ...curve, ...(input.simulated && doubt) },
+      input: { name: series, ...input, ...curve, ...(input.simulated && doubt) },
       label,
       titles: model ? [] : titles,
       swept,
@@ -194,7 +194,7 @@ function metricLines(context: SweepContext, group: readonly PlotRow[], metric: P
     ),
     ...others.map((rival) => withModel({ measure: `${measure} ${rival.title}`.trim() }, rival)),
     ...further.map((one) => ({
-      input: { series, measure: `${measure} ${one.measuredName}`.trim(), ...one },
+      input: { name: series, measure: `${measure} ${one.measuredName}`.trim(), ...one },
       swept: [],
     })),
   ];
@@ -277,7 +277,7 @@ const MAX_LABEL = 24;
 
 /** Replaces a model that predicts the same for all series with one line, which belongs to none of them. */
 function withSharedModels(lines: readonly Line[], { study }: PlotRow): Line[] {
-  const series = new Set(lines.map(({ input }) => input.series)).size;
+  const series = new Set(lines.map(({ input }) => input.name)).size;
   const keyOf = ({ input: { measure }, titles, swept }: Line): string =>
     JSON.stringify([measure, titles?.[0]?.title, swept]);
   const modeled = lines.filter(({ input }) => hasPrediction(input));
@@ -294,7 +294,7 @@ function withSharedModels(lines: readonly Line[], { study }: PlotRow): Line[] {
       );
       const name = isDefault || (title.length > MAX_LABEL && shared.length === series) ? "model" : title;
       const input = {
-        series: name,
+        name,
         measure: simulated ? measure : (lines[0].input.measure ?? ""),
         model,
         modelGaps,

@@ -95,7 +95,7 @@ function required(where: string, flag: string, texts: readonly string[], example
   return texts;
 }
 
-export interface SizeFlags extends ScenarioFlags, Texts<"during" | "machine" | "confidence" | "effort"> {
+export interface SizeFlags extends ScenarioFlags, Texts<"during" | "confidence" | "effort"> {
   readonly find: readonly string[];
   readonly meet: readonly string[];
   readonly survive: readonly string[];
@@ -105,7 +105,7 @@ export interface SizeFlags extends ScenarioFlags, Texts<"during" | "machine" | "
 /** Runs `protolab size`. Returns exit code 1 if no candidate meets the targets. */
 export async function size(terminal: Terminal, given: string, flags: SizeFlags): Promise<number> {
   const name = await killable(terminal, () => protocolArgument(given));
-  const { survive, during, highest, machine } = flags;
+  const { survive, during, highest } = flags;
   const meet = required("size", "--meet", flags.meet, 'the target, such as "clientLatency.p99 <= 100 ms"');
   const find = required("size", "--find", flags.find, "the setting to search, such as servers=1:200");
   const confidence = numberOf("size: --confidence", flags.confidence);
@@ -115,7 +115,6 @@ export async function size(terminal: Terminal, given: string, flags: SizeFlags):
     Object.hasOwn(subject, key),
   );
   if (twice !== undefined) throw new UsageError(`size: ${twice} must be set once, got it twice`);
-  const set = machine === undefined ? flags.set : [...flags.set, `price=${machine}`];
   const options = {
     meet,
     survive: survive.length > 0 ? survive : undefined,
@@ -124,7 +123,7 @@ export async function size(terminal: Terminal, given: string, flags: SizeFlags):
     confidence,
     effort,
   };
-  const result = await runMethod(terminal, name, { ...flags, set }, { method: "size", subject, options });
+  const result = await runMethod(terminal, name, flags, { method: "size", subject, options });
   if (result === null) return 0;
   const table =
     result.scenarios.length > 1

@@ -1,5 +1,5 @@
 /** Declares the commands that take one scenario: `simulate`, `day`, `size`, `sensitivity`, and `difference`. */
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { settingsHelp } from "../../../lib/scenario/settings/help.ts";
 import type { ImportFlags } from "./import.ts";
 import {
@@ -150,7 +150,6 @@ export function addSizing(add: Add, choose: Choose): void {
       "--during <period>",
       'with a time-varying load: "peak" meets the targets at the highest rate, and "day" meets them over the whole day',
     )
-    .addOption(new Option("--machine <name>", "alias of the price setting").hideHelp())
     .option("--confidence <probability>", "confidence level of the result (default: 0.95)")
     .option(
       "--effort <factor>",

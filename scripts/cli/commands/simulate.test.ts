@@ -33,25 +33,20 @@ slow("a missed precision target is reported in text and JSON, and a met one only
   assert.doesNotMatch(reached.text, /precision not reached/);
   assert.equal(reached.reached, true);
   // With a fixed number of runs, there is no precision target.
-  const stated = await simulated("rate=0.5 1/s", "replications=5", "operations=100");
+  const stated = await simulated("rate=0.5 1/s", "runs=5", "operations=100");
   assert.doesNotMatch(stated.text, /precision not reached/);
   assert.equal(stated.reached, null);
 });
 
-slow("runs and replications are aliases and cannot be combined", async () => {
+slow("runs fixes the number of runs", async () => {
   const simulated = async (...words: readonly string[]): Promise<Record<string, unknown>> => {
     const data = recordingTerminal();
     await runCli(["simulate", "raft", ...words, "operations=100", "seed=1", "--json", "--quiet"], data);
     return data.written.err === "" ? JSON.parse(data.written.out) : { error: data.written.err };
   };
   const { settings, ...usual } = await simulated("runs=6");
-  const { settings: _, ...other } = await simulated("replications=6");
   assert.equal(usual.replications, 6);
-  assert.deepEqual(usual, other);
   assert.deepEqual((settings as Record<string, unknown>).runs, { text: "6", default: false });
-  assert.deepEqual(await simulated("runs=6", "replications=6"), {
-    error: "protolab: simulate: the settings runs and replications are aliases, so give only one\n",
-  });
 });
 
 slow(
@@ -59,7 +54,7 @@ slow(
   async () => {
     const shown = async (...words: readonly string[]): Promise<string> => {
       const said = recordingTerminal();
-      const load = ["rate=100 1/s", "replications=5", "operations=300", "seed=1", "--quiet", "--verbose"];
+      const load = ["rate=100 1/s", "runs=5", "operations=300", "seed=1", "--quiet", "--verbose"];
       assert.equal(await runCli(["simulate", ...words, ...load], said), 0, said.written.err);
       return said.written.out;
     };

@@ -143,7 +143,7 @@ thorough(
   async () => {
     const found = await size(
       "llm-serving | --find servers=3:6 | rate=10/s | --meet firstToken.p99 <= 1 s | --survive 1 server | " +
-        "--machine aws/p5.48xlarge@us-east-1",
+        "price=aws/p5.48xlarge@us-east-1",
     );
     assert.deepEqual(found.answer, { servers: 3 });
     assert.match(said(found), /Warning: each server is simulated as one RTX PRO 6000/);
@@ -185,7 +185,7 @@ thorough("many requests in flight are not an overload", async () => {
 
 thorough("a size that overloads a consumer is rejected", async () => {
   const found = await size(
-    "log | --find consumers=1:6 | --meet untilConsumed.p99 <= 2 s | partitions=12 | keys=10000 | nodes=9 | work=0.4ms | rate=3000/s",
+    "log | --find consumers=1:6 | --meet endToEndLatency.p99 <= 2 s | partitions=12 | keys=10000 | nodes=9 | work=0.4ms | rate=3000/s",
   );
   assert.deepEqual(found.answer, { consumers: 2 });
   assert.match(said(found), /demand on the busiest consumer is at least 120% of its capacity/);

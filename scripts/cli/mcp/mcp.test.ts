@@ -85,10 +85,7 @@ thorough("an assistant sizes a protocol, sizes a product with a fault, and check
   assert.match((await ask("size", { system: "balancer", ...need })).text, /^\d servers\./);
   const faults = ["slow-node node=1 factor=2 at=1s"];
   const { text } = await ask("size", { system: "haproxy", ...need, faults, machine: 0.1 });
-  assert.match(
-    text,
-    /^No: even 3 servers.*node 1 \(server\) is saturated.*--machine 0.1 --fault 'slow-node/s,
-  );
+  assert.match(text, /^No: even 3 servers.*node 1 \(server\) is saturated.*price=0.1 --fault 'slow-node/s);
   assert.match((await ask("check", { system: "etcd" })).text, /^raft\n.* 0 violations.*check etcd /s);
 });
 

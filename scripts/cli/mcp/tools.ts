@@ -179,7 +179,7 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       ...listed(given["find"], "--find"),
       ...listed(given["meet"], "--meet"),
       ...listed(given["survive"], "--survive"),
-      ...(given["machine"] === undefined ? [] : ["--machine", String(given["machine"])]),
+      ...(given["machine"] === undefined ? [] : ["--set", `price=${given["machine"]}`]),
       ...scenario(given),
     ],
   },

@@ -6,7 +6,7 @@ import { slow } from "../../../lib/slow.fixture.ts";
 import { runCli } from "../../cli/cli.ts";
 import { recordingTerminal } from "../../cli/commands/recording-terminal.ts";
 
-const quick = ["--quiet", "--set", "seed=1", "--set", "operations=20", "--set", "replications=5"];
+const quick = ["--quiet", "--set", "seed=1", "--set", "operations=20", "--set", "runs=5"];
 const faulty = (...texts: string[]): string[] => [
   "simulate",
   "raft",
@@ -33,7 +33,7 @@ test("unknown faults, options, and nodes are rejected", async () => {
     [
       faulty("crush node=1 at=1s"),
       2,
-      '--fault: unknown fault "crush" (known: crash, pause, slow-node, slow-disk, failing-disk, clock, loss, duplication, reordering, delay, bandwidth, partition, cut, isolation, byzantine, lying, command; did you mean crash?)',
+      '--fault: unknown fault "crush" (known: crash, pause, slow-node, slow-disk, failing-disk, clock, loss, duplication, reordering, delay, bandwidth, partition, cut, isolation, byzantine, command; did you mean crash?)',
     ],
     [
       faulty("crash node=1 att=1s"),

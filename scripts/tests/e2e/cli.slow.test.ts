@@ -203,15 +203,7 @@ test("simulate paxos ends with the value that every node agrees on", async () =>
 });
 
 test("simulate reports each metric's unit, mean, interval, and quantiles, and prints a random seed", async () => {
-  const words = [
-    "simulate",
-    "raft",
-    "nodes=5",
-    "rtt=10 ms",
-    "fsync=1 ms",
-    "replications=5",
-    "operations=500",
-  ];
+  const words = ["simulate", "raft", "nodes=5", "rtt=10 ms", "fsync=1 ms", "runs=5", "operations=500"];
   type Estimate = Record<string, unknown> & {
     readonly mean: number;
     readonly quantiles: Record<string, object>;
@@ -238,7 +230,7 @@ test("simulate reports each metric's unit, mean, interval, and quantiles, and pr
 });
 
 test("simulate accepts RTT matrices, star networks, bursts, closed loops, and multiple cores", async () => {
-  const short = ["seed=1", "replications=5", "operations=100", "--quiet"];
+  const short = ["seed=1", "runs=5", "operations=100", "--quiet"];
   const matrix = [
     "rttMatrix=data/rtt/ibm-cloud-regions-2026.csv",
     "place=Frankfurt=2,Tokyo=1",

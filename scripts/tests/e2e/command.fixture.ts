@@ -55,7 +55,7 @@ export function writeStudy(file: string, rates: string, options: string): string
     `import { network, raft, study, workload } from ${JSON.stringify(lib)};
 const system = raft({ network: network.lan({ nodes: 3, rtt: "10 ms" }) });
 export const load = study({ name: "three", system, workload: (p) => workload.poisson(p.rate) }).sweep({ rate: ${rates} });
-export const run = { minReplications: 5, maxReplications: 5, warmUp: { rule: "fixed", operations: 100 }, ${options} };
+export const run = { minRuns: 5, maxRuns: 5, warmUp: { rule: "fixed", operations: 100 }, ${options} };
 `,
   );
   return file;

@@ -14,7 +14,7 @@ after(() => rmSync(folder, { recursive: true }));
 process.env["PROTOLAB_BROWSER"] = "none";
 
 test("a long simulation exits with 130 on Ctrl-C and 143 on SIGTERM", async () => {
-  const length = ["--set", "operations=1000000", "--set", "replications=50", "--workers", "2"];
+  const length = ["--set", "operations=1000000", "--set", "runs=50", "--workers", "2"];
   const codes = (["SIGINT", "SIGTERM"] as const).map(async (signal) => {
     const child = startCommand(["simulate", "raft", ...length]);
     child.stderr?.once("data", () => child.kill(signal));

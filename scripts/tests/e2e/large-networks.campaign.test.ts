@@ -74,7 +74,7 @@ test("downhill gossip on 10,000 nodes gives the numbers of its original simulato
     },
     timers: {
       forward({ from }, context) {
-        const rtt = (peer: number): number => context.roundTripTo?.(peer) ?? 0;
+        const rtt = (peer: number): number => context.roundTripTo(peer);
         const others = peers[context.self].filter((peer) => peer !== from);
         const chosen = new Set<number>();
         while (chosen.size < context.settings.robust)

@@ -175,11 +175,11 @@ slow("fsync describes the disk, and the product decides whether a request waits 
 test("NATS elects a leader with its own timeouts, and RabbitMQ says that it does not", async () => {
   const crashed = (name: string) =>
     study(
-      scenario(name, { clients: "none", measure: "leaderStandsAfterCrash", seed: 1, runs: 5 }, [
+      scenario(name, { clients: "none", measure: "leaderElectedAfterCrash", seed: 1, runs: 5 }, [
         "crash node=0 at=3s",
       ]),
     ).run({ seed: 1, workers: 1 });
-  assertWithin((await crashed("nats")).rows[0].measures.leaderStandsAfterCrash?.mean ?? 0, 4, 9);
+  assertWithin((await crashed("nats")).rows[0].measures.leaderElectedAfterCrash?.mean ?? 0, 4, 9);
   assert.match(String((await crashed("rabbitmq")).table()), /the time of a failover is not\s+RabbitMQ's/);
 });
 
@@ -214,7 +214,7 @@ test("HAProxy retries a connection that times out, on another server if it may r
   assert.equal(run("haproxy", { ...slow, "timeout-server": "2s" }, [], 4).failed, 4);
 });
 
-test("HAProxy's retries count connections, and keep their released meaning with tryTimeout", () => {
+test("HAProxy's retries count connections, unless retry-on names timeouts", () => {
   const pair = (settings: Settings): unknown[] => {
     const { reconnects, retries } = settingsOf("haproxy", settings);
     return [reconnects, retries];
@@ -225,12 +225,14 @@ test("HAProxy's retries count connections, and keep their released meaning with 
       { retries: 0, redispatch: "on" },
       { tryTimeout: "1 s" },
       { tryTimeout: "1 s", retries: 1 },
+      { tryTimeout: "1 s", retries: 1, "retry-on": "all-retryable-errors" },
     ].map(pair),
     [
       [3, 0],
       [0, 0],
       [3, 0],
-      [3, 1],
+      [1, 0],
+      [0, 1],
     ],
   );
 });

@@ -18,10 +18,11 @@ import {
   mkdtempSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { after, test } from "node:test";
 import type { Calibration } from "../../../lib/core/spec/calibration.ts";
 import { removeIfUnedited } from "../../../lib/files/output-folder.ts";
@@ -152,7 +153,11 @@ test("a study resumes from a released journal without altering its existing byte
   const journal = join(folder, "cut.journal");
   copyFileSync(join(STORED, "cut.journal"), journal);
   const terminal = recordingTerminal();
-  const words = ["sweep", join(STORED, "study.ts"), "--journal", journal, "--quiet", "--json"];
+  // The study is a program, so it gets the changelog's upgrade step.
+  const file = join(folder, "study.ts");
+  writeFileSync(file, readFileSync(join(STORED, "study.ts"), "utf8").replaceAll("Replications:", "Runs:"));
+  symlinkSync(resolve("node_modules"), join(folder, "node_modules"));
+  const words = ["sweep", file, "--journal", journal, "--quiet", "--json"];
   assert.equal(await runCli(words, terminal), 0, terminal.written.err);
   assert.equal((JSON.parse(terminal.written.out) as Json)["complete"], true);
   assert.match(
@@ -195,7 +200,7 @@ test("a result of version 0.1.0 keeps its rows and warnings, and its journal of 
 
 test("a stored deployment and a stored testbed give the latencies that the release simulated", async () => {
   const warmUp = { rule: "fixed", operations: 20 } as const;
-  const short = { operations: 200, warmUp, minReplications: 5, maxReplications: 5 };
+  const short = { operations: 200, warmUp, minRuns: 5, maxRuns: 5 };
   const stored = [
     [scenario(join(LATER, "shop.json"), { rate: "5/s" }), 0.1564152947219339],
     [scenario("raft", { testbed: join(LATER, "testbed.json") }), 0.004624070391547521],
@@ -265,6 +270,32 @@ test("a result of version 0.6.0 keeps its rows and closed forms, and its journal
   const { places, damaged, isCut } = readJournal(journal, null);
   const done = [...places.values()].filter((place) => storedRunAt(journal, place).is === "done");
   assert.deepEqual([done.length, damaged, isCut], [10, 0, false]);
+});
+
+test("results and calibrations with former keys get the present names, and their runs repeat", async () => {
+  const read = (name: string) => readStoredResult(join(STORED, "7044cb0a", `${name}-result.json`));
+  const log = read("log");
+  const text = readFileSync(join(STORED, "7044cb0a", "log-result.json"), "utf8");
+  holds(
+    JSON.parse(JSON.stringify(log)),
+    JSON.parse(text.replaceAll("untilConsumed", "endToEndLatency")),
+    "log",
+  );
+  assert.match(log.cdfPlot({ y: "endToEndLatency" }).caption, /492 to 494 simulated/);
+
+  const { maxBatchSize, kvCacheTokens, ...others } = read("llm").rows[0].system.settings;
+  assert.deepEqual([maxBatchSize, kvCacheTokens, "memory" in others], [8, 20000, false]);
+  const epaxos = read("epaxos");
+  assert.deepEqual(
+    epaxos.rows.map(({ system }) => system.settings.rpcTimeout),
+    [0.1, 1],
+  );
+  // This chart simulates the runs again, and refuses any that differs.
+  assert.ok(epaxos.breakdownPlot().data.length > 0);
+
+  const calibration = join(STORED, "7044cb0a", "log-calibration.json");
+  const { calibrations } = await study(scenario("log", { rate: "10/s", calibration })).run(SHORT);
+  assert.deepEqual([calibrations[0].metric, calibrations[0].points], ["endToEndLatency", [{}]]);
 });
 
 test("a notebook of version 0.6.0 keeps its outputs and its mark, and a save only joins the lines of its picture", () => {

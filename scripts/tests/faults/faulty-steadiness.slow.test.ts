@@ -28,8 +28,8 @@ async function stateUnder(
   const { rows } = await study({ system, workload: workload.poisson(rate, more) }).run({
     seed: 1,
     operations: 4000,
-    minReplications: 5,
-    maxReplications: 5,
+    minRuns: 5,
+    maxRuns: 5,
     workers: 1,
     warmUp: { rule: "fixed", operations: 200 },
   });

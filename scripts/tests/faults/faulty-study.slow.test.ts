@@ -30,8 +30,8 @@ test("a leader crash appears in the tail latency, the notes, and the diagram, an
     quantiles: [0.99],
     seed: 7,
     operations: 600,
-    minReplications: 5,
-    maxReplications: 5,
+    minRuns: 5,
+    maxRuns: 5,
     workers: 1,
   } as const;
   const result = await study({ system, workload: load }).run(options);
@@ -72,7 +72,7 @@ test("unsafe settings are flagged in the table, the chart, and the diagram", asy
       workload: (p) => workload.poisson(p.rate),
     })
       .sweep({ rate: [50, 60] })
-      .run({ seed: 1, operations: 1000, minReplications: 5, maxReplications: 5, workers: 1 });
+      .run({ seed: 1, operations: 1000, minRuns: 5, maxRuns: 5, workers: 1 });
   const shown = async (unsafe: boolean): Promise<string[]> => {
     const result = await run(unsafe);
     const diagram = result.point({ rate: 50 }).replay().diagram();
@@ -102,7 +102,6 @@ const ONE_OF_EACH: Readonly<Record<keyof typeof fault, FaultSpec>> = {
   cut: fault.cut({ links: [[0, 1]], ...WHEN }),
   isolation: fault.isolation({ node: 1, ...WHEN }),
   byzantine: fault.byzantine({ node: 1, ...WHEN }),
-  lying: fault.lying({ node: 1, ...WHEN }),
   command: fault.command({ node: 1, command: "transfer", argument: 2, at: 0.2 }),
 };
 
@@ -174,8 +173,8 @@ test("tables note unchecked histories, and the results are unchanged", async () 
     study({ system, workload: workload.poisson(50) }).run({
       seed: 1,
       operations: 500,
-      minReplications: 5,
-      maxReplications: 5,
+      minRuns: 5,
+      maxRuns: 5,
       workers: 1,
       histories,
     });

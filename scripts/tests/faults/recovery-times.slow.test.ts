@@ -41,17 +41,17 @@ thorough(
       .sweep({ timeout: few([0.2, 0.1, 0.4]) })
       .compareWith(models.electionTime, {
         tolerance: 0.05,
-        map: { leaderStandsAfterCrash: "electionTime", "leaderStandsAfterCrash.p90": "electionQuantile" },
+        map: { leaderElectedAfterCrash: "electionTime", "leaderElectedAfterCrash.p90": "electionQuantile" },
         inputs: (_, system) => ({ ...electionInputs(system), probability: 0.9 }),
       })
-      .run({ ...quiet, precision: 0.02, maxReplications: 1500, workers: 2 });
+      .run({ ...quiet, precision: 0.02, maxRuns: 1500, workers: 2 });
     for (const { point, comparisons, measures } of result.rows) {
       assert.deepEqual(
         comparisons.map(({ verdict }) => verdict),
         ["agrees", "agrees"],
         JSON.stringify([point, comparisons]),
       );
-      assert.equal(measures.leaderStandsNeverAfterCrash?.mean, 0);
+      assert.equal(measures.leaderElectedNeverAfterCrash?.mean, 0);
     }
   },
 );
@@ -114,10 +114,10 @@ test("elections() reports exactly the same times as the recovery metrics, with a
     const faults = [fault.crash({ node: "leader", at: 2 })];
     const times = found.rows.map((_, i) => {
       const seed = seedOfRun(3, "election", i);
-      const moments = ["leaderStandsAfterCrash", "leaderServesAfterCrash"];
+      const moments = ["leaderElectedAfterCrash", "leaderServesAfterCrash"];
       const options = { seed, moments, maxSeconds: 10, operations: 1e9 };
       const { own } = simulateRun(protocolNamed("raft"), { ...system, faults }, load ?? null, options);
-      return [own.leaderStandsAfterCrash, own.leaderServesAfterCrash];
+      return [own.leaderElectedAfterCrash, own.leaderServesAfterCrash];
     });
     assert.deepEqual(
       found.rows.map(({ electionTime, unavailability }) => [electionTime, unavailability]),
@@ -128,7 +128,7 @@ test("elections() reports exactly the same times as the recovery metrics, with a
 
 test("recovery times do not depend on the number of workers, and appear in tables, charts, and files", async () => {
   const swept = study({ system: ({ timeout }) => crashed(timeout) }).sweep({ timeout: [0.1, 0.2] });
-  const run = (workers: number) => swept.run({ ...quiet, measure: "leaderStandsAfterCrash", workers });
+  const run = (workers: number) => swept.run({ ...quiet, measure: "leaderElectedAfterCrash", workers });
   const one = await run(1);
   const two = await run(2);
   assert.deepEqual(one.rows, two.rows);
@@ -142,7 +142,7 @@ test("recovery times do not depend on the number of workers, and appear in table
     const [heads] = readFileSync(join(folder, "rows.csv"), "utf8").split("\n");
     assert.match(
       heads,
-      /,leaderStandsAfterCrash_mean,.*,leaderStandsAfterCrash_p50,.*,leaderStandsNeverAfterCrash_mean,/,
+      /,leaderElectedAfterCrash_mean,.*,leaderElectedAfterCrash_p50,.*,leaderElectedNeverAfterCrash_mean,/,
     );
   } finally {
     rmSync(folder, { recursive: true });
@@ -180,16 +180,16 @@ test("a recovery time is omitted where it does not apply, and rejected if it app
     system: (p: { readonly protocol: keyof typeof build }) => build[p.protocol]({ network, faults }),
     workload: workload.poisson(500, { retry: 0.05 }),
   }).sweep({ protocol: ["raft", "epaxos"] });
-  const options = { ...quiet, operations: 1000, maxReplications: 5, workers: 1 };
+  const options = { ...quiet, operations: 1000, maxRuns: 5, workers: 1 };
   const result = await both.run({
     ...options,
-    measure: ["leaderStandsAfterCrash", "someoneServedAfterCrash"],
+    measure: ["leaderElectedAfterCrash", "someoneServedAfterCrash"],
   });
   const [first, second] = result.rows.map((row) => row.measures);
-  assert.ok(first.leaderStandsAfterCrash && first.someoneServedAfterCrash && second.someoneServedAfterCrash);
-  assert.equal(second.leaderStandsAfterCrash, undefined);
-  await assert.rejects(both.run({ ...options, measure: "leaderStandsAfterPause" }), {
-    message: "study: leaderStandsAfterPause needs a pause fault, but the system has none",
+  assert.ok(first.leaderElectedAfterCrash && first.someoneServedAfterCrash && second.someoneServedAfterCrash);
+  assert.equal(second.leaderElectedAfterCrash, undefined);
+  await assert.rejects(both.run({ ...options, measure: "leaderElectedAfterPause" }), {
+    message: "study: leaderElectedAfterPause needs a pause fault, but the system has none",
   });
   await assert.rejects(both.run({ ...options, measure: "someoneServedAfterCrash", horizon: 5 }), {
     message: "study: the horizon option has no effect with a workload; remove it",

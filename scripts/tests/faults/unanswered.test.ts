@@ -31,8 +31,8 @@ async function resultOf(
     .run({
       seed: 1,
       operations: 1000,
-      minReplications: 5,
-      maxReplications: 5,
+      minRuns: 5,
+      maxRuns: 5,
       workers: 1,
       warmUp: { rule: "fixed", operations: 0 },
       quantiles: [0.5],
@@ -101,8 +101,8 @@ test("a chart states the fraction of requests that its latencies exclude", async
     .run({
       seed: 1,
       operations: 500,
-      minReplications: 5,
-      maxReplications: 5,
+      minRuns: 5,
+      maxRuns: 5,
       workers: 1,
       warmUp: { rule: "fixed", operations: 0 },
     });
@@ -113,6 +113,6 @@ test("a chart states the fraction of requests that its latencies exclude", async
   );
   assert.match(text, /(79|8\d)(\.\d+)?% got no reply/);
   // A lost request cannot meet a latency target.
-  const [knee] = result.knee({ mean: "1 s" });
+  const [knee] = result.capacity({ mean: "1 s" });
   assert.equal(knee.simulated.meets, null);
 });

@@ -58,8 +58,6 @@ const STANDALONE: Readonly<Record<string, View>> = {
   by: (result) => [result.by("even").table().cells, drawn(result.by("even").cdfPlot())],
   attribution: (result) => result.attribution(FIRST),
   capacity: (result, metric) => result.capacity(limit(metric)),
-  knee: (result, metric) => result.knee(limit(metric)),
-  kneeTable: (result, metric) => result.kneeTable(limit(metric)).cells,
   async export(result, _, folder) {
     await result.export(folder, { formats: ["csv", "json"], onFile() {}, warn() {} });
     return ["rows.csv", "columns.json"].map((name) => readFileSync(join(folder, name), "utf8"));

@@ -25,7 +25,7 @@ type Write = (text: string) => string;
 
 const result = await study(scenario("raft", { users: 16 }))
   .sweep({ nodes: [3] })
-  .run({ seed: 1, replications: 2, operations: 200 });
+  .run({ seed: 1, runs: 2, operations: 200 });
 
 /** Checks a law for each seed, and reports how many seeds break it. */
 function law(name: string, seeds: number, check: (pick: Choices, write: Write) => void): void {

@@ -32,7 +32,7 @@ import { modelGrid, printedGrid } from "./model-grid.ts";
 import { formulaTopics, modelList, modelSections, questionTable } from "./models.ts";
 import { dataTypes, limitTable } from "./options.ts";
 import { productSections } from "./products.ts";
-import { protocolList, protocolSettings, resultKeys, simulateSettings } from "./protocols.ts";
+import { protocolList, protocolSettings, simulateSettings } from "./protocols.ts";
 import { engineTable, missTable, speedTables, waitTable } from "./speed.ts";
 import { storyTable } from "./stories.ts";
 import { warningTables } from "./warnings.ts";
@@ -80,7 +80,6 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   "real systems": realSystems,
   "public names": publicNames,
   "own protocol": () => `\`\`\`ts\n${readPage("scripts/cli/new-project/my-store.ts")}\`\`\``,
-  "result keys": resultKeys,
   "network builders": () => membersOf("network", "disk"),
   "workload builders": () => membersOf("workload", "popularity"),
   "fault builders": () => membersOf("fault"),

@@ -1,7 +1,6 @@
 /** Generates the protocol reference in `docs/reference/protocols.md`. */
 
 import { type Parameter, valuesText } from "../../../lib/core/settings/parameters.ts";
-import { preferredName } from "../../../lib/core/settings/preferred-names.ts";
 import {
   domainOf,
   LOAD_SETTINGS,
@@ -59,15 +58,12 @@ function section(protocol: AnyProtocol): string {
     .filter(({ reads }) => reads?.includes(name))
     .map(({ id }) => id);
   const settings = Object.entries(parameters).map(([key, parameter]) => [
-    code(preferredName(parameters, key)),
+    code(key),
     code(defaultOf(parameter)),
     plain(valuesText(parameter)),
     plain(parameter.meaning + (parameter.source === undefined ? "" : ` (${parameter.source})`)),
   ]);
-  const own = Object.entries(measures).map(([key, { meaning }]) => [
-    code(preferredName(measures, key)),
-    plain(meaning),
-  ]);
+  const own = Object.entries(measures).map(([key, { meaning }]) => [code(key), plain(meaning)]);
   return [
     `### ${name}`,
     `${plain(title)}.`,
@@ -89,17 +85,4 @@ function section(protocol: AnyProtocol): string {
 function defaultOf(parameter: Parameter): string {
   if (parameter.default === undefined) return "required";
   return settingText(parameter.default, parameter);
-}
-
-/** Tabulates the settings and metrics whose name differs from their key in results. */
-export function resultKeys(): string {
-  const users = new Map<string, string[]>();
-  for (const { name, parameters, measures = {} } of protocolIndex.values())
-    for (const declared of [parameters, measures])
-      for (const key of Object.keys(declared).filter((key) => preferredName(declared, key) !== key)) {
-        const pair = `${preferredName(declared, key)} ${key}`;
-        users.set(pair, [...(users.get(pair) ?? []), name]);
-      }
-  const rows = [...users].map(([pair, names]) => [...pair.split(" ").map(code), names.map(code).join(", ")]);
-  return table(["name", "key in results", "protocols"], rows);
 }

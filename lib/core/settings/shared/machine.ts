@@ -79,7 +79,6 @@ export const MACHINE_SETTINGS = {
   },
   jitterPeriod: {
     ...PERIOD,
-    keepsText: true,
     shadowable: true,
     meaning:
       "time for which each link keeps a random delay, so that delays vary slowly; by default, every message draws a new one",

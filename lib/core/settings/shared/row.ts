@@ -31,8 +31,6 @@ export interface SharedRow extends Pick<NumberParameter, "integer" | "min" | "ab
   readonly shadowable?: true;
   /** Whether the setting decides most results, so that a result states it even at its default. */
   readonly decisive?: true;
-  /** Whether a swept text, such as "10 ms", stays a text in `row.point`, because programs rely on that. */
-  readonly keepsText?: true;
 }
 
 export type Rows = Readonly<Record<string, SharedRow>>;

@@ -40,7 +40,6 @@ export const RUN_SETTINGS = {
     meaning:
       "fixed number of independent runs; replaces the precision setting; with fewer than 5, confidence intervals come from consecutive batches",
   },
-  replications: { ...RUNS, meaning: "alias of the runs setting" },
   operations: {
     ...OPERATIONS,
     replaces: ["duration"],

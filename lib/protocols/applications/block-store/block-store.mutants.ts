@@ -11,7 +11,7 @@ export const FUZZ_SETTINGS = {
   racks: 2,
   heartbeat: 0.5,
   deadAfter: 2,
-  patience: 2,
+  rpcTimeout: 2,
   copyTimeout: 4,
 } as const;
 export const FUZZ_NODES = 6;

@@ -19,7 +19,7 @@ import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import { type Counts, observed, total } from "../../../simulation/custom-metrics.ts";
 import type { Context, NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
-import { countSetting, rpcTimeoutSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
+import { countSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
 import { DataNode, type Flow, packetSize, type Transfer } from "./data-node.ts";
 import { dataNodesOf, NameNode, type NameNodeDisk, type NameNodeRecord, otherRack } from "./name-node.ts";
 
@@ -86,7 +86,7 @@ const parameters = {
     "number of nodes that only serve clients and store no blocks; these are the highest-numbered nodes",
     0,
   ),
-  patience: rpcTimeoutSetting("time without progress after which a read or write is retried", 60, "HDFS"),
+  rpcTimeout: timeoutSetting("time without progress after which a read or write is retried", 60, "HDFS"),
   copyTimeout: timeoutSetting(
     "time without progress after which a re-replication is rescheduled",
     300,
@@ -284,7 +284,7 @@ export const blockStore: Protocol<
     removedNodesHoldNothing: (nodes) => (nameNodeOf(nodes)?.stranded ?? 0) === 0,
   },
   sometimes: { someBlockCopied: (nodes) => (nameNodeOf(nodes)?.restored ?? 0) > 0 },
-  moments: {
+  recoveryConditions: {
     decommissioned(atFault) {
       const gone = nameNodeOf(atFault)?.gone ?? 0;
       return (nodes) => (nameNodeOf(nodes)?.gone ?? 0) > gone;

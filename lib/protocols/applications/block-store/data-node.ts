@@ -89,8 +89,8 @@ export class DataNode {
 
   beat(context: BlockContext): void {
     const copies = this.sending.filter(({ flow }) => flow.purpose === "copy").length;
-    const { patience } = context.settings;
-    const isCongested = adaptiveTimeout(patience, context) > patience;
+    const { rpcTimeout } = context.settings;
+    const isCongested = adaptiveTimeout(rpcTimeout, context) > rpcTimeout;
     context.send(0, { kind: "beat", sending: copies, copied: this.copied, isCongested });
     this.copied = [];
     this.reportProgress(context);
@@ -102,14 +102,14 @@ export class DataNode {
    * transfers do not time out. In a real system, acknowledgments and keep-alives serve this purpose.
    */
   private reportProgress(context: BlockContext): void {
-    const { patience, copyTimeout } = context.settings;
+    const { rpcTimeout, copyTimeout } = context.settings;
     const now = context.localTime();
     for (const { flow } of [...this.sending, ...this.flushing])
       if (!this.active.has(flow)) this.active.set(flow, now);
     for (const [flow, leftAt] of this.active) {
       if (leftAt <= now) this.active.delete(flow);
       const since = this.reportedAt.get(flow) ?? now;
-      const isDue = now - since >= (flow.purpose === "copy" ? copyTimeout : patience) / REPORTS_PER_TIMEOUT;
+      const isDue = now - since >= (flow.purpose === "copy" ? copyTimeout : rpcTimeout) / REPORTS_PER_TIMEOUT;
       this.reportedAt.set(flow, isDue ? now : since);
       if (!isDue) continue;
       if (flow.purpose !== "copy") context.send(flow.client, { kind: "progress", flow });
@@ -287,9 +287,9 @@ export class DataNode {
    */
   private checkTimeouts(context: BlockContext): void {
     const now = context.localTime();
-    const timeout = adaptiveTimeout(context.settings.patience, context);
+    const timeout = adaptiveTimeout(context.settings.rpcTimeout, context);
     for (const [id, request] of this.requests) {
-      if (context.isAwaited?.(request.operation) === false) this.requests.delete(id);
+      if (!context.isAwaited(request.operation)) this.requests.delete(id);
       else if (now - request.since <= timeout) continue;
       else if (request.stored.length > 0 && request.stored.length < request.copies) {
         Object.assign(request, { copies: request.stored.length, since: now });

@@ -24,7 +24,7 @@ const IN_SERVICE = 0;
 const LEAVING = 1;
 const GONE = 2;
 /**
- * A write is abandoned if it makes no progress for this many times the client's timeout (the `patience`
+ * A write is abandoned if it makes no progress for this many times the client's timeout (the `rpcTimeout`
  * setting).
  */
 const ABANDON_AFTER_TIMEOUTS = 10;
@@ -104,7 +104,7 @@ export class NameNode {
     this.held = new Int32Array(dataNodes + 1);
     this.usedSlots = Math.floor((settings.blocks * dataNodes) / this.copies) * this.copies;
     this.holders = new Int32Array(this.usedSlots);
-    const random = context.lots?.(0) ?? context.random;
+    const random = context.lots(0);
     for (let slot = 0; slot < this.usedSlots; slot++) {
       // Put the second replica in a different rack than the first, and the third in the same rack as the
       // second (Shvachko et al. 2010, §III.E).
@@ -244,7 +244,7 @@ export class NameNode {
       }
     if (isChanged) this.rescanBlocks(died);
     for (const [id, { at }] of this.writing)
-      if (now - at > ABANDON_AFTER_TIMEOUTS * context.settings.patience) this.writing.delete(id);
+      if (now - at > ABANDON_AFTER_TIMEOUTS * context.settings.rpcTimeout) this.writing.delete(id);
     this.finishDecommissions(context);
   }
 
@@ -396,7 +396,7 @@ export class NameNode {
     // The original node has recovered, so the new replica is redundant.
     if (this.isInService(dead)) return;
     if (this.isUp[dead] === 0 && dead !== NO_NODE)
-      context.observed?.("repairTime", context.localTime() - this.lastHeartbeat[dead]);
+      context.observed("repairTime", context.localTime() - this.lastHeartbeat[dead]);
     this.holders[task.slot] = from;
     this.held[dead]--;
     this.held[from]++;

@@ -51,7 +51,7 @@ test("independent stages share the slots, and a stage waits for all of its depen
 slow("a stage of n parallel exponential tasks takes H(n) times the mean", () => {
   const stages = [{ tasks: 20, duration: exponential(1) }];
   const harmonic = Array.from({ length: 20 }, (_, i) => 1 / (i + 1)).reduce((a, b) => a + b);
-  const { jobTime } = run(20, 2000, { stages, secondAttempts: false });
+  const { jobTime } = run(20, 2000, { stages, speculation: false });
   assert.ok(Math.abs(jobTime / harmonic - 1) < 0.03, `${jobTime}, model ${harmonic}`);
 });
 
@@ -63,10 +63,10 @@ slow("stage time with stragglers matches the model within 2% for one wave and 5%
     // biome-ignore format: pairs
     const slow = { slowTasks: 0.02, slowFactor: 5 };
     const law = models.stageTime({ tasks, slots: 5, taskTime: 10, ...slow });
-    for (const secondAttempts of [true, false]) {
+    for (const speculation of [true, false]) {
       const stages = [{ tasks, duration: 10 }];
-      const { jobTime } = run(5, jobs, { stages, secondAttempts, ...slow });
-      const truth = secondAttempts ? law.stageTime : law.stageTimeAlone;
+      const { jobTime } = run(5, jobs, { stages, speculation, ...slow });
+      const truth = speculation ? law.stageTime : law.stageTimeAlone;
       assert.ok(Math.abs(jobTime / truth - 1) < tolerance, `${tasks} tasks: ${jobTime}, model ${truth}`);
     }
   }
@@ -75,7 +75,7 @@ slow("stage time with stragglers matches the model within 2% for one wave and 5%
 test("a speculative attempt overtakes a task on a slow worker, and the original is canceled", () => {
   const stages = [{ tasks: 8, duration: 10 }];
   const faults = [fault.slowNode({ node: 3, factor: 10, at: 0 })];
-  assert.ok(Math.abs(run(8, 1, { stages, faults, secondAttempts: false }).jobTime - 100) < 0.1);
+  assert.ok(Math.abs(run(8, 1, { stages, faults, speculation: false }).jobTime - 100) < 0.1);
   const { jobTime, own, messages } = run(8, 1, { stages, faults });
   // The speculative attempt starts at the first check after 15 s.
   assert.ok(jobTime > 25 && jobTime < 25.2, `${jobTime}`);
@@ -90,7 +90,7 @@ test("a lost worker's tasks are rerun, and its outputs are recomputed if a later
     { tasks: 4, duration: 10 },
     { tasks: 4, duration: 20, after: [1] },
   ];
-  const given = { stages, secondAttempts: false };
+  const given = { stages, speculation: false };
   const lost = (at: number): RunResult & { readonly jobTime: number } =>
     run(4, 1, { ...given, faults: [fault.crash({ node: 2, at, lasts: 1 })] });
   assert.ok(Math.abs(run(4, 1, given).jobTime - 30) < 0.1);

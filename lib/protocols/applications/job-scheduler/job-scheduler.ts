@@ -21,7 +21,6 @@ import { distributionFrom, exponential } from "../../../core/distributions.ts";
 import { DomainError } from "../../../core/errors.ts";
 import { HOW_TO_LIFT, LIMITS } from "../../../core/limits.ts";
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
-import { knownAs } from "../../../core/settings/preferred-names.ts";
 import { countOf, observed, perOther } from "../../../simulation/custom-metrics.ts";
 import type { Context, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
@@ -73,12 +72,12 @@ const parameters = {
     default: 5,
     meaning: "slowdown factor for stragglers and slow workers",
   },
-  secondAttempts: knownAs("speculation", {
+  speculation: {
     kind: "boolean",
     default: true,
     meaning:
       "whether to use speculative execution: a free slot runs a second attempt of a slow task, and the attempt that finishes first is used",
-  }),
+  },
   doneShare: fractionSetting(
     "fraction of a stage's tasks that must finish before speculative execution starts",
     0.75,
@@ -90,10 +89,10 @@ const parameters = {
     source: SPARK,
     meaning: "multiple of the stage's median task time after which a task gets a speculative attempt",
   },
-  lookEvery: knownAs("speculationInterval", {
+  speculationInterval: {
     ...timeSetting("interval between checks for stragglers", 0.1, SPARK),
     above: 0,
-  }),
+  },
   heartbeat: timeSetting(
     "heartbeat interval of the workers; 0 means the mean task time of the slowest stage, limited to between 100 ms and 10 s",
     "automatic",
@@ -222,7 +221,7 @@ export const jobScheduler: Protocol<typeof parameters, JobNode, JobMessage, obje
   answers: "none",
   commits: false,
   latencyTitle: "job time",
-  asksOnce: true,
+  noWriteRetry: true,
   durable: { empty: () => ({}), store: () => {} },
   timerSets: ({ slots }) => slots,
   derive,

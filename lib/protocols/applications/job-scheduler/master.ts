@@ -100,8 +100,8 @@ export class JobMaster {
     const job = this.starting.shift();
     this.jobs.push(job);
     this.openStages(job, now);
-    const { secondAttempts, lookEvery } = context.settings;
-    if (this.jobs.length === 1 && secondAttempts) context.setTimer("look", lookEvery);
+    const { speculation, speculationInterval } = context.settings;
+    if (this.jobs.length === 1 && speculation) context.setTimer("look", speculationInterval);
     if (this.starting.length > 0) context.setTimer("start", Math.max(0, this.starting.first.startsAt - now));
     this.assign(context);
   }
@@ -124,7 +124,7 @@ export class JobMaster {
       const stage = this.nextStage();
       if (stage === null) return;
       // The client has given up on this job, so free its slots.
-      if (context.isAwaited?.(stage.job.operation) === false) {
+      if (!context.isAwaited(stage.job.operation)) {
         this.drop(stage.job, context);
         continue;
       }
@@ -132,7 +132,7 @@ export class JobMaster {
       // The task may have finished or restarted since it was requeued.
       if (task.isDone || task.attempts > 0) continue;
       const since = Math.max(task.waitsSince, stage.startedAt);
-      context.observed?.("slotWait", Math.max(0, context.localTime() - since));
+      context.observed("slotWait", Math.max(0, context.localTime() - since));
       this.launchAttempt(task, this.takeFree(-1), context);
     }
   }
@@ -179,7 +179,7 @@ export class JobMaster {
   /** Finds stragglers and launches a speculative attempt for each on another worker. */
   look(context: JobContext): void {
     if (this.jobs.length === 0) return;
-    const { doneShare, slowerThan, lookEvery } = context.settings;
+    const { doneShare, slowerThan, speculationInterval } = context.settings;
     const now = context.localTime();
     for (const { stages } of this.jobs)
       for (const stage of stages) {
@@ -196,7 +196,7 @@ export class JobMaster {
           this.launchAttempt(task, other, context);
         }
       }
-    context.setTimer("look", lookEvery);
+    context.setTimer("look", speculationInterval);
   }
 
   /** Handles a report that an attempt has finished or was canceled. */
@@ -231,8 +231,8 @@ export class JobMaster {
     const now = context.localTime();
     if (!stage.hasEnded) {
       stage.hasEnded = true;
-      if (stage.number === 0) context.observed?.("firstStageTime", now - stage.startedAt);
-      if (stage.number === job.stages.length - 1) context.observed?.("lastStageTime", now - stage.startedAt);
+      if (stage.number === 0) context.observed("firstStageTime", now - stage.startedAt);
+      if (stage.number === job.stages.length - 1) context.observed("lastStageTime", now - stage.startedAt);
     }
     if (job.stages.every(({ left, readers }) => left === 0 || readers.length > 0)) this.finish(job, context);
     else this.openStages(job, now);

@@ -4,7 +4,6 @@
  */
 import { drawFrom } from "../../../core/settings/data-settings.ts";
 import { Fifo } from "../../balancing/fifo.ts";
-import { lotsOf } from "../../shared-random.ts";
 import type { JobContext, JobMessage } from "./job-scheduler.ts";
 
 type Run = Extract<JobMessage, { kind: "run" }>;
@@ -16,7 +15,6 @@ interface Running {
 
 /** Returns the name of a slot's timer. */
 const timer = (slot: number): string => (slot === 0 ? "ended" : `ended/${slot}`);
-const clock = (context: JobContext): number => context.runTime?.() ?? context.localTime();
 
 export class JobWorker {
   readonly role = "worker";
@@ -32,7 +30,7 @@ export class JobWorker {
     const { slots, slowWorkers, slowFactor } = context.settings;
     this.since = context.localTime();
     this.slots = Array.from({ length: slots }, () => null);
-    const isSlow = slowWorkers > 0 && lotsOf(context, context.self).uniform() < slowWorkers;
+    const isSlow = slowWorkers > 0 && context.lots(context.self).uniform() < slowWorkers;
     this.slowness = isSlow ? slowFactor : 1;
     this.beat(context);
     context.setTimer("beat", context.settings.heartbeat * context.random.uniform());
@@ -72,10 +70,9 @@ export class JobWorker {
     const { launch, slowTasks, slowFactor } = settings;
     const isSlow = slowTasks > 0 && random.uniform() < slowTasks;
     const work = drawFrom(settings.stages[run.stage].duration, random) * (isSlow ? slowFactor : 1);
-    const seconds = (launch + work) * this.slowness * (context.slowness?.() ?? 1);
-    this.slots[slot] = { run, began: clock(context) };
-    if (context.setWorkTimer === undefined) context.setTimer(timer(slot), seconds);
-    else context.setWorkTimer(timer(slot), seconds);
+    const seconds = (launch + work) * this.slowness * context.slowness();
+    this.slots[slot] = { run, began: context.runTime() };
+    context.setWorkTimer(timer(slot), seconds);
   }
 
   /** Ends a finished or canceled attempt, and starts the next one in the queue. */
@@ -84,7 +81,7 @@ export class JobWorker {
     if (running === null) return;
     const { run, began } = running;
     this.slots[slot] = null;
-    context.served(run, clock(context) - began, this.slots.length);
+    context.served(run, context.runTime() - began, this.slots.length);
     this.report(run, isDone, context);
     if (this.waiting.length > 0) this.start(slot, this.waiting.shift(), context);
   }

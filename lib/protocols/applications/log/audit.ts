@@ -141,6 +141,6 @@ export class RecordAudit {
 
   /** Stops waiting for records that no consumer will ever see, so that they do not count as backlog. */
   private abandon(operations: readonly Operation[]): void {
-    for (const { id } of operations) this.oracle.abandon("untilConsumed", id);
+    for (const { id } of operations) this.oracle.abandon("endToEndLatency", id);
   }
 }

@@ -25,10 +25,10 @@ function applyAssignment(node: LogNode, { shares, rejoin }: Message<"shares">, c
     reader.offset = Math.max(reader.offset, offset);
     if (isOver) {
       commit(reader, true, ctx);
-      if (node.readers.delete(partition)) ctx.began?.("consumerPause", partition);
+      if (node.readers.delete(partition)) ctx.began("consumerPause", partition);
     } else if (reader !== known) {
       node.readers.set(partition, reader);
-      ctx.ended?.("consumerPause", partition);
+      ctx.ended("consumerPause", partition);
       poll(node, reader, false, ctx);
     }
   }
@@ -133,7 +133,7 @@ function workOnNext({ entries, left }: LogNode["queue"][number], ctx: Ctx): void
 export function worked(node: LogNode, ctx: Ctx): void {
   const [job] = node.queue;
   if (job === undefined) return;
-  for (const id of job.left.splice(ctx.settings.work > 0 ? -1 : 0)) ctx.ended?.("untilConsumed", id);
+  for (const id of job.left.splice(ctx.settings.work > 0 ? -1 : 0)) ctx.ended("endToEndLatency", id);
   if (job.left.length > 0) {
     workOnNext(job, ctx);
     return;

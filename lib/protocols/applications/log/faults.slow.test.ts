@@ -27,7 +27,7 @@ function write(settings: object, seconds: number): RunResult {
 
 function assertLost({ own, unfinished }: RunResult, expected: number): void {
   assert.ok(Math.abs(own.lostRecords - expected) < 0.005, `lost ${own.lostRecords}, expected ${expected}`);
-  assert.ok(unfinished.untilConsumed <= 2, `${unfinished.untilConsumed} records look like a backlog`);
+  assert.ok(unfinished.endToEndLatency <= 2, `${unfinished.endToEndLatency} records look like a backlog`);
 }
 
 test("with acks=none, records sent to a dead or unreachable leader are lost", () => {
@@ -62,7 +62,7 @@ test("unread records on the only replica are lost only if it never returns", () 
 function runAndWatchConsumers(settings: object, seed: number): { result: RunResult; consumed: Set<number> } {
   const consumed = new Set<number>();
   const worked: AnyProtocol["timers"][string] = (node, context) => {
-    const ended = (name: string, id: number): void => void (name === "untilConsumed" && consumed.add(id));
+    const ended = (name: string, id: number): void => void (name === "endToEndLatency" && consumed.add(id));
     log.timers.worked(
       node,
       new Proxy(context, { get: (real, key) => (key === "ended" ? ended : bound(real, key)) }),

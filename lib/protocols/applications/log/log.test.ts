@@ -139,7 +139,7 @@ test("a slow batch is sent only once to the leader, each follower, and the consu
 });
 
 slow("pollRecords does not limit how much a consumer fetches per round trip, but fetchBytes does", () => {
-  const untilConsumed = (settings: object): number => {
+  const endToEndLatency = (settings: object): number => {
     const network = networks.lan({ nodes: 5, rtt: ms(80), bandwidth: 1e9 });
     const given = {
       network,
@@ -151,10 +151,10 @@ slow("pollRecords does not limit how much a consumer fetches per round trip, but
       ...settings,
     };
     const load = workload.poisson(200, { clients: "node 3", payload: 5000 });
-    return simulateRun(log, system(given), load, { seed: 1, operations: 3000 }).own.untilConsumed;
+    return simulateRun(log, system(given), load, { seed: 1, operations: 3000 }).own.endToEndLatency;
   };
-  assert.ok(Math.abs(untilConsumed({}) - 0.29) < 0.03, `${untilConsumed({})} s`);
-  assert.ok(untilConsumed({ fetchBytes: 50_000 }) > 2);
+  assert.ok(Math.abs(endToEndLatency({}) - 0.29) < 0.03, `${endToEndLatency({})} s`);
+  assert.ok(endToEndLatency({ fetchBytes: 50_000 }) > 2);
 });
 
 test("produce throughput is limited by the leader's disk with acks=leader, and by the link with acks=none", () => {

@@ -20,7 +20,6 @@
  */
 
 import { DomainError } from "../../../core/errors.ts";
-import { knownAs } from "../../../core/settings/preferred-names.ts";
 import { type Counts, counted, type OwnMeasure, observed } from "../../../simulation/custom-metrics.ts";
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import type { UsualSettings } from "../../../simulation/shared-settings.ts";
@@ -260,15 +259,12 @@ const acknowledgedRate = (counts: readonly Counts[], seconds: number): number =>
   counts.reduce((sum, { acknowledged }) => sum + acknowledged, 0) / seconds;
 
 const measures: Readonly<Record<string, OwnMeasure>> = {
-  untilConsumed: knownAs(
-    "endToEndLatency",
-    observed({
-      title: "end-to-end latency",
-      better: "lower",
-      meaning:
-        "consumer lag, measured as the time from a client's request until a consumer has processed its records",
-    }),
-  ),
+  endToEndLatency: observed({
+    title: "end-to-end latency",
+    better: "lower",
+    meaning:
+      "consumer lag, measured as the time from a client's request until a consumer has processed its records",
+  }),
   consumerPause: observed({
     title: "rebalance pause",
     better: "lower",
@@ -342,7 +338,7 @@ export const log: Handlers = {
   answers: "none",
   latencyTitle: "produce latency",
   readsPayload: true,
-  asksOnce: true,
+  noWriteRetry: true,
   derive,
   arrange: alternateZones,
   check,
@@ -368,7 +364,7 @@ export const log: Handlers = {
   always: {
     workedBeforeSkipped: (nodes) => nodes.every(({ controller }) => controller.group.skipped === 0),
   },
-  moments: { writesGoOn },
+  recoveryConditions: { writesGoOn },
   sometimes: {
     failedOver: (nodes) => nodes.some(({ leaderships }) => leaderships.some(({ epoch }) => epoch > 0)),
     truncated: (nodes) =>

@@ -28,7 +28,7 @@ export function request(node: LogNode, operation: Operation, ctx: Ctx): void {
     return;
   }
   const outbox = node.outboxes[partition];
-  if (consumers > 0) ctx.began?.("untilConsumed", operation.id);
+  if (consumers > 0) ctx.began("endToEndLatency", operation.id);
   outbox.operations.push(operation);
   outbox.bytes += operation.bytes;
   node.waiting.add(partition);
@@ -122,7 +122,7 @@ function acknowledgeClients(node: LogNode, batch: Batch, ctx: Ctx): void {
   let confirmed = 0;
   for (const operation of batch.operations) {
     // A client that has already timed out never sees this acknowledgment.
-    if (ctx.isAwaited?.(operation) !== false) confirmed += recordsPerRequest;
+    if (ctx.isAwaited(operation)) confirmed += recordsPerRequest;
     ctx.reply(operation, operation.id);
   }
   node.counts.acknowledged += batch.operations.length * recordsPerRequest;

@@ -5,7 +5,7 @@ import { includes, type NodeSet } from "../vote-sets.ts";
 import type { Commit, Ctx, EPaxosNode, Instance } from "./state.ts";
 
 /**
- * Piggybacked commits wait at most this fraction of `patience` for another message, so that no replica starts to
+ * Piggybacked commits wait at most this fraction of `rpcTimeout` for another message, so that no replica starts to
  * recover them.
  */
 const MAX_COMMIT_DELAY = 0.25;
@@ -18,7 +18,7 @@ export function announce(node: EPaxosNode, message: Commit, informed: NodeSet, c
     return;
   }
   if (isDeferred && node.unannounced.size === 0)
-    ctx.setTimer("announce", MAX_COMMIT_DELAY * ctx.settings.patience);
+    ctx.setTimer("announce", MAX_COMMIT_DELAY * ctx.settings.rpcTimeout);
   for (let peer = 0; peer < node.group; peer++) {
     if (peer === node.id) continue;
     const own = node.thrift === null || includes(informed, peer) ? message : { ...message, brief: false };

@@ -31,9 +31,9 @@ function run(
   } = {},
 ) {
   const { keys = 1, clients = ["node 0"], operations = 200, reads = 0, fastVotes = "first" } = options;
-  // Without jitter, every round trip takes 10 ms. The long `patience` keeps timeouts from firing.
+  // Without jitter, every round trip takes 10 ms. The long `rpcTimeout` keeps timeouts from firing.
   const network = networks.lan({ nodes, rtt: ms(10) });
-  const system = buildSystem(epaxos, { network, patience: 10, fastVotes });
+  const system = buildSystem(epaxos, { network, rpcTimeout: 10, fastVotes });
   const commits: number[] = [];
   const result = simulateRun(epaxos, system, workload.deterministic(rate, { keys, clients, reads }), {
     seed: 1,
@@ -146,7 +146,7 @@ test("a named fast quorum uses the nearest peers, and replaces an unresponsive o
     buildSystem(epaxos, {
       network,
       fastVotes: "named",
-      patience: 0.3,
+      rpcTimeout: 0.3,
       faults: [fault.crash({ node: 1, at: 1, lasts: 100 })],
     }),
     workload.deterministic(10, { keys: 1000, clients: "a", timeout: 5 }),
@@ -180,7 +180,7 @@ test("a partitioned replica retransmits with exponential backoff", () => {
     epaxos,
     buildSystem(epaxos, {
       network: networks.lan({ nodes: 3, rtt: ms(10) }),
-      patience: 0.1,
+      rpcTimeout: 0.1,
       faults: [fault.isolation({ node: 0, at: 0, lasts: 100 })],
     }),
     workload.deterministic(0.1, { clients: ["node 0"], timeout: 3 }),
@@ -245,17 +245,17 @@ test("a fast quorum that is too small for recovery is rejected", () => {
   );
 });
 
-thorough("on a hot key, latency is bounded by patience plus a few round trips, at any load", () => {
+thorough("on a hot key, latency is bounded by rpcTimeout plus a few round trips, at any load", () => {
   // All replicas write one key, 20 ms apart. Without holding requests back, nothing executes at 2000/s or
   // more.
   const network = networks.lan({ nodes: 3, rtt: ms(20) });
   const clients = ["node 0", "node 1", "node 2"];
-  for (const patience of few([0.03, 0.06, 0.12]))
+  for (const rpcTimeout of few([0.03, 0.06, 0.12]))
     for (const rate of [2000, 20_000]) {
       const longest = { latency: 0, held: 0 };
       const result = simulateRun(
         epaxos,
-        buildSystem(epaxos, { network, patience }),
+        buildSystem(epaxos, { network, rpcTimeout }),
         workload.poisson(rate, { keys: 1, clients }),
         {
           seed: 1,
@@ -267,18 +267,18 @@ thorough("on a hot key, latency is bounded by patience plus a few round trips, a
           },
         },
       );
-      // A request is held once the oldest command has waited for `patience`. That command and then the new
+      // A request is held once the oldest command has waited for `rpcTimeout`. That command and then the new
       // one each need two round trips, plus the wait for commands proposed in the meantime.
-      assert.ok(longest.latency < patience + 0.15, `${rate}/s, ${patience} s: ${longest.latency} s`);
+      assert.ok(longest.latency < rpcTimeout + 0.15, `${rate}/s, ${rpcTimeout} s: ${longest.latency} s`);
       assert.ok(Number(result.outcome.heldBack) > rate / 20);
     }
 });
 
-test("if patience is longer than the run, the limit on pending commands still bounds latency", () => {
+test("if rpcTimeout is longer than the run, the limit on pending commands still bounds latency", () => {
   const commits: number[] = [];
   simulateRun(
     epaxos,
-    buildSystem(epaxos, { network: networks.lan({ nodes: 3, rtt: ms(20) }), patience: 100 }),
+    buildSystem(epaxos, { network: networks.lan({ nodes: 3, rtt: ms(20) }), rpcTimeout: 100 }),
     workload.poisson(5000, { keys: 1, clients: ["node 0", "node 1", "node 2"] }),
     { seed: 1, operations: 8000, maxEvents: 4e5, completion: (commit) => commits.push(commit) },
   );

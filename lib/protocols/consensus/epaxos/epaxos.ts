@@ -30,7 +30,7 @@
  * Under heavy contention, each command can depend on newer, uncommitted ones, so that commands keep
  * committing but none executes. The paper avoids this execution livelock by finishing old commands before
  * proposing new ones (§4.3.2). Here, a replica holds back a request while a committed command on its key has
- * waited longer than `patience`. Latency on a hot key is therefore a few times `patience`, regardless of the
+ * waited longer than `rpcTimeout`. Latency on a hot key is therefore a few times `rpcTimeout`, regardless of the
  * load.
  *
  * Start with `state.ts` for the data types and `rounds.ts` for the commit protocol and its safety rules.
@@ -278,7 +278,7 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
     return {
       ...settings,
       fastQuorum: settings.fastQuorum || minFastQuorum(nodes),
-      patience: settings.patience || 2 * longestRtt + 0.02,
+      rpcTimeout: settings.rpcTimeout || 2 * longestRtt + 0.02,
     };
   },
   check({ fastQuorum, fastVotes, syncCommit }, nodes) {
@@ -295,10 +295,10 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
   durable,
   boot(ctx, disk) {
     const node = newNode(ctx.self, ctx.nodes);
-    if (ctx.settings.thrifty) node.thrift = newThrift(ctx.settings.patience, ctx);
+    if (ctx.settings.thrifty) node.thrift = newThrift(ctx.settings.rpcTimeout, ctx);
     if (ctx.settings.execution === "single-thread") node.thread = newThread();
     if (disk !== null) restore(node, disk, ctx);
-    ctx.setTimer("nudge", ctx.settings.patience * (0.5 + ctx.random.uniform()));
+    ctx.setTimer("nudge", ctx.settings.rpcTimeout * (0.5 + ctx.random.uniform()));
     for (const log of node.logs)
       for (let index = log.first; index < log.end; index++) {
         const instance = log.get(index);

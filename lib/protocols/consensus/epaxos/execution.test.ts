@@ -19,6 +19,7 @@ const ctx = {
   settings: { fastVotes: "first" },
   localTime: () => 0,
   barrier() {},
+  execute() {},
 } as unknown as Ctx;
 
 /** Draws random, sparse dependencies. Within its own replica, an instance depends only on earlier ones. */

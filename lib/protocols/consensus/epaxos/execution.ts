@@ -80,7 +80,7 @@ export function execute(node: EPaxosNode, root: Instance, ctx: Ctx): boolean {
 }
 
 export function chargeVisit(ctx: Ctx): void {
-  if (ctx.settings.visitTime > 0) ctx.compute?.(ctx.settings.visitTime);
+  if (ctx.settings.visitTime > 0) ctx.compute(ctx.settings.visitTime);
 }
 
 /** Returns an uncommitted instance that blocks `instance`, or null if none can be found without a search. */
@@ -265,7 +265,7 @@ export function apply(node: EPaxosNode, instance: Instance, ctx: Ctx): void {
   for (const member of operationsOf(operation)) {
     const shouldReply =
       replica === node.id && (ctx.settings.answerWhen === "applied" || !isPlainWrite(member));
-    if (member.kind === "write" || shouldReply) ctx.execute?.(1);
+    if (member.kind === "write" || shouldReply) ctx.execute(1);
     applyOperation(node, member, shouldReply, ctx);
   }
 }

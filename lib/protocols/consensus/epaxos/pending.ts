@@ -28,20 +28,20 @@ export interface PendingOfKey {
 
 /**
  * Maximum number of pending instances on a key before new requests for that key are held back. This limit
- * applies in addition to the `patience` timeout, which may be longer than the whole run.
+ * applies in addition to the `rpcTimeout` timeout, which may be longer than the whole run.
  */
 const MAX_PENDING_PER_KEY = 1000;
 
 /**
  * Returns whether new commands on `key` must be held back. They must be if a committed command on the key has
- * waited longer than `patience` to execute, or if too many commands are waiting. Without this check, new
+ * waited longer than `rpcTimeout` to execute, or if too many commands are waiting. Without this check, new
  * commands could keep extending the dependency chain (execution livelock).
  */
 export function isBacklogged(node: EPaxosNode, key: number, ctx: Ctx): boolean {
   const pending = node.pending.get(key);
   if (pending === undefined || pending.count === 0) return false;
   if (pending.count > MAX_PENDING_PER_KEY) return true;
-  const since = ctx.localTime() - ctx.settings.patience;
+  const since = ctx.localTime() - ctx.settings.rpcTimeout;
   const { writes, reads } = pending;
   for (let replica = 0; replica < node.group; replica++)
     for (const list of [writes[replica], reads[replica]])

@@ -4,7 +4,6 @@
  */
 
 import { type ParameterTable, type ValuesOf, withPresets } from "../../../core/settings/parameters.ts";
-import { knownAs } from "../../../core/settings/preferred-names.ts";
 import { flagged } from "../../setting-shapes.ts";
 import { separateCommits } from "../commit-messages.ts";
 import { answerWhenSetting, batchSettings, headerBytesSetting, thriftySetting } from "../settings.ts";
@@ -72,17 +71,14 @@ export const parameters = {
     meaning: "when a write is acknowledged: after it is applied, or as soon as it is committed (chosen)",
     source: "Moraru et al., SOSP 2013, §7.2",
   },
-  patience: knownAs(
-    "rpcTimeout",
-    flagged(["zeroIsAutomatic", "isTimeout"], {
-      dimension: "time",
-      min: 0,
-      default: 0,
-      meaning:
-        "timeout for a stalled command. After the timeout, the command takes the slow path, is retransmitted, or is recovered. A command that waits this long for its dependencies also holds back new commands on its key. If the timeout is shorter than one round trip, recoveries can livelock. 0 means twice the longest round trip plus 20 ms",
-      source: "Protolab's choice",
-    }),
-  ),
+  rpcTimeout: flagged(["zeroIsAutomatic", "isTimeout"], {
+    dimension: "time",
+    min: 0,
+    default: 0,
+    meaning:
+      "timeout for a stalled command. After the timeout, the command takes the slow path, is retransmitted, or is recovered. A command that waits this long for its dependencies also holds back new commands on its key. If the timeout is shorter than one round trip, recoveries can livelock. 0 means twice the longest round trip plus 20 ms",
+    source: "Protolab's choice",
+  }),
 } as const satisfies ParameterTable;
 
 export type Settings = ValuesOf<typeof parameters>;

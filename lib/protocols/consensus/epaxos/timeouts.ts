@@ -33,7 +33,7 @@ const COMMIT_TIME_FACTOR = 2;
  */
 export function recordCommitTime(node: EPaxosNode, replica: NodeId, took: number, ctx: Ctx): void {
   const usual = node.meanCommitTime[replica];
-  node.meanCommitTime[replica] += (Math.min(took, 4 * Math.max(usual, ctx.settings.patience)) - usual) / 8;
+  node.meanCommitTime[replica] += (Math.min(took, 4 * Math.max(usual, ctx.settings.rpcTimeout)) - usual) / 8;
 }
 
 /**
@@ -44,14 +44,17 @@ export function recordCommitTime(node: EPaxosNode, replica: NodeId, took: number
  * competing recoveries preempt each other.
  */
 export function checkStalledInstances(node: EPaxosNode, ctx: Ctx): void {
-  const { patience } = ctx.settings;
+  const { rpcTimeout } = ctx.settings;
   ctx.barrier(); // A retransmission must not go out before the state behind the original message is durable.
   const now = ctx.localTime();
   // Suspend timeouts while the send queue is backed up. Queued messages are not lost, and retransmissions
   // would only wait behind them.
-  const isSending = isBusy(ctx.backlog(), patience);
+  const isSending = isBusy(ctx.backlog(), rpcTimeout);
   for (let replica = 0; replica < node.group; replica++) {
-    const wait = Math.max(adaptiveTimeout(patience, ctx), COMMIT_TIME_FACTOR * node.meanCommitTime[replica]);
+    const wait = Math.max(
+      adaptiveTimeout(rpcTimeout, ctx),
+      COMMIT_TIME_FACTOR * node.meanCommitTime[replica],
+    );
     const log = node.logs[replica];
     for (let index = node.executed[replica]; index < log.end; index++) {
       const isKnown = log.get(index) !== undefined;
@@ -74,6 +77,6 @@ export function checkStalledInstances(node: EPaxosNode, ctx: Ctx): void {
       } else startRecovery(node, instance, ctx);
     }
   }
-  ctx.setTimer("nudge", patience * (0.5 + ctx.random.uniform()));
+  ctx.setTimer("nudge", rpcTimeout * (0.5 + ctx.random.uniform()));
   checkpoint(node, ctx);
 }

@@ -245,6 +245,7 @@ test("one check retransmits at most 256 proposals, oldest first", () => {
     settings: { heartbeatInterval: 0.05 },
     rules: { mayVoteFast: () => false },
     backlog: () => 0,
+    transferDelay: () => 0,
     broadcast: ({ slot }: { slot: number }) => sent.push(slot),
   };
   retransmitProposals(node as never, context as never);

@@ -183,7 +183,7 @@ function apply(node: FastPaxosNode, { slot, operation }: Vote, ctx: Ctx): void {
 function applyOperation(node: FastPaxosNode, operation: Operation, isOwnProposal: boolean, ctx: Ctx): void {
   node.proposedIds.delete(operation.id);
   const { machine } = node;
-  if (operation.kind === "write" || isOwnProposal) ctx.execute?.(1);
+  if (operation.kind === "write" || isOwnProposal) ctx.execute(1);
   if (operation.kind === "read") {
     if (isOwnProposal) machine.answer(operation, ctx);
     return;

@@ -103,7 +103,7 @@ function executeCommand(node: MenciusNode, slot: number, command: Operation, ctx
   const isOwn = ownerOf(node, slot) === node.id;
   for (const operation of operationsOf(command)) {
     node.operations++;
-    if (operation.kind === "write" || isOwn) ctx.execute?.(1);
+    if (operation.kind === "write" || isOwn) ctx.execute(1);
     if (operation.kind === "write") ctx.rules.apply(node, operation);
     if (!isOwn) continue;
     node.suggestedIds.delete(operation.id);

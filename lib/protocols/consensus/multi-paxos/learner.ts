@@ -17,7 +17,7 @@ const MAX_CATCH_UP_SLOTS = 256;
 
 function apply(node: MultiPaxosNode, operation: Operation, shouldReply: boolean, ctx: Ctx): void {
   const { machine } = node;
-  if (operation.kind === "write" || shouldReply) ctx.execute?.(1);
+  if (operation.kind === "write" || shouldReply) ctx.execute(1);
   if (operation.kind === "read") {
     if (shouldReply) machine.answer(operation, replierOf(node, operation, ctx));
     return;

@@ -178,6 +178,9 @@ class RelayingContext implements Ctx {
   get random(): RandomStream {
     return this.real.random;
   }
+  get isByzantine(): boolean {
+    return this.real.isByzantine;
+  }
 
   send(to: NodeId, message: MultiPaxosMessage): void {
     const { relayedAccept } = this;
@@ -234,7 +237,7 @@ class RelayingContext implements Ctx {
     this.real.served(job, seconds, workers);
   }
   execute(commands: number): void {
-    this.real.execute?.(commands);
+    this.real.execute(commands);
   }
   persist(record: object): void {
     this.real.persist(record);
@@ -260,19 +263,43 @@ class RelayingContext implements Ctx {
     return this.real.backlog();
   }
   transferDelay(window: number): number {
-    return this.real.transferDelay?.(window) ?? 0;
+    return this.real.transferDelay(window);
   }
   regionOf(node: NodeId): number {
     return this.real.regionOf(node);
   }
   began(name: string, id: number): void {
-    this.real.began?.(name, id);
+    this.real.began(name, id);
   }
   ended(name: string, id: number): void {
-    this.real.ended?.(name, id);
+    this.real.ended(name, id);
   }
   observed(name: string, value: number): void {
-    this.real.observed?.(name, value);
+    this.real.observed(name, value);
+  }
+  lots(thing: number): RandomStream {
+    return this.real.lots(thing);
+  }
+  setWorkTimer(name: string, seconds: number): void {
+    this.real.setWorkTimer(name, seconds);
+  }
+  slowness(): number {
+    return this.real.slowness();
+  }
+  compute(seconds: number): void {
+    this.real.compute(seconds);
+  }
+  isAwaited(operation: Operation): boolean {
+    return this.real.isAwaited(operation);
+  }
+  runTime(): number {
+    return this.real.runTime();
+  }
+  roundTripTo(node: NodeId): number {
+    return this.real.roundTripTo(node);
+  }
+  tag(operation: Operation, tag: string): void {
+    this.real.tag(operation, tag);
   }
   claim(what: string, slot: number, value: number): void {
     this.real.claim(what, slot, value);

@@ -85,7 +85,7 @@ function sendCommitNotices(node: RaftNode, lead: LeaderState, m: Commit, ctx: Ct
 function applyAnnounced(node: RaftNode, { index, term }: Commit | ReadIndex, ctx: Ctx): void {
   if (node.lead !== null || termAt(node, index) !== term) return;
   const writes = applyUpTo(node, index, ctx);
-  ctx.execute?.(writes);
+  ctx.execute(writes);
 }
 
 /** Serves a forwarded read as soon as this node has applied the leader's commit index. */
@@ -115,7 +115,7 @@ function applyUpTo(node: RaftNode, upTo: number, ctx: Ctx): number {
     if (operation === null) continue;
     if (operation.kind === "write") {
       if (node.lead === null) writes++;
-      else ctx.execute?.(1);
+      else ctx.execute(1);
     }
     const outcomeKnown = operation.kind !== "write" || applyWrite(node, operation, ctx);
     // Only the leader that appended the entry replies to the client.
@@ -207,7 +207,7 @@ export function handleAppend(node: RaftNode, m: AppendEntries, from: NodeId, ctx
   );
   if (ctx.settings.durableReplies && match > node.stored)
     ctx.send(node.id, { kind: "stored", term: node.term, match });
-  ctx.execute?.(writes);
+  ctx.execute(writes);
   releaseReads(node, ctx);
 }
 

@@ -12,7 +12,7 @@ export function noteForwarded({ lead }: RaftNode, { id }: Operation, via: NodeId
 /** Replies to a client, through the follower that forwarded the request if there is one. */
 export function replyToClient(node: RaftNode, operation: Operation, ctx: Ctx): void {
   const { lead, machine } = node;
-  if (operation.kind === "read") ctx.execute?.(1);
+  if (operation.kind === "read") ctx.execute(1);
   const via = lead?.forwardedBy?.get(operation.id);
   if (via === undefined) {
     machine.answer(operation, replierOf(node, operation, ctx));
@@ -56,7 +56,7 @@ export function releaseReads(node: RaftNode, ctx: Ctx): void {
   while (heldReads.length > 0 && heldReads[0].index <= node.commit) {
     const { operation, index } = heldReads.shift() as ReadIndex;
     const after = ctx.settings.durableReplies ? index : 0;
-    ctx.execute?.(1);
+    ctx.execute(1);
     node.machine.answer(operation, {
       reply: (_, value, _seen, answer) =>
         passReply(node, { kind: "forwardReply", operation, value, answer, after }, ctx),

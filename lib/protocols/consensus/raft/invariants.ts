@@ -185,7 +185,7 @@ export const sometimes: Readonly<Record<string, (nodes: readonly RaftNode[]) => 
  * Conditions that mark recovery from a fault. A simulation can measure how long each one takes to become
  * true.
  */
-export const moments = {
+export const recoveryConditions = {
   /**
    * Every node that is up has reached the highest commit index that any node had at the time of the fault.
    */

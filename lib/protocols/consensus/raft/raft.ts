@@ -54,7 +54,7 @@ import {
   handleVoteRequest,
 } from "./election.ts";
 import { noteForwarded, passReply, releaseReplies } from "./forwarding.ts";
-import { always, moments, revision, sometimes } from "./invariants.ts";
+import { always, recoveryConditions, revision, sometimes } from "./invariants.ts";
 import { abortTransfer, commands, nodesOf } from "./membership.ts";
 import * as reads from "./reads.ts";
 import { appendToOwnLog, flush, sendDeferred, sendDueHeartbeats } from "./replication.ts";
@@ -386,7 +386,7 @@ export const raft: Protocol<typeof parameters, RaftNode, RaftMessage, RaftDurabl
   always,
   revision,
   sometimes,
-  moments,
+  recoveryConditions,
   describe,
   counts: ({ timesLed }) => ({ timesLed }),
   measures: leaderMeasures,

@@ -16,7 +16,7 @@ import type { Ctx, Read, ZabNode } from "./state.ts";
 
 /** Replies to a client from this server's current state. */
 export function replyToClient(node: ZabNode, operation: Operation, ctx: Ctx): void {
-  if (operation.kind === "read") ctx.execute?.(1);
+  if (operation.kind === "read") ctx.execute(1);
   node.machine.answer(operation, ctx, ctx.settings.reads === "local" ? node.delivered : 0);
 }
 

@@ -125,7 +125,7 @@ test("zab: failover starts immediately if the leader is killed, and after a time
       faults,
       ...settings,
     });
-    const moment = "leaderStandsAfterCrash";
+    const moment = "leaderElectedAfterCrash";
     return simulateRun(zab, system, null, { seed: 1, maxSeconds: 20, moments: [moment] }).own[moment];
   };
   // Establishing a new leader takes a few one-way delays. The last ping arrived between 0 and 1 s before the

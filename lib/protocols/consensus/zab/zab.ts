@@ -145,7 +145,7 @@ function deliver(node: ZabNode, upTo: number, ctx: Ctx): void {
     const txn = node.log.get(index) as Txn;
     const { operation } = txn;
     ctx.claim("committed", index, txn.epoch * OPERATION_ID_LIMIT + operation.id);
-    ctx.execute?.(1);
+    ctx.execute(1);
     ctx.rules.apply(node, txn);
     if (txn.origin === node.id) replyToClient(node, operation, ctx);
   }

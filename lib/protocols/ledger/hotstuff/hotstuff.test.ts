@@ -105,7 +105,7 @@ slow("a crashed node costs two views per rotation, which stops all 3-chain commi
 
 slow("f Byzantine nodes out of 3f + 1 cannot cause conflicting commits, but f + 1 can", () => {
   const runs = { walks: cases(1000), schedules: cases(30), nodes: 4 };
-  const tooMany = erased({ ...hotstuff, liars: () => 2 } as typeof hotstuff);
+  const tooMany = erased({ ...hotstuff, maxByzantine: () => 2 } as typeof hotstuff);
   for (const chain of [2, 3]) {
     const { walks, schedules } = campaign(erased(hotstuff), { ...runs, settings: { chain } });
     assert.equal(walks.violations + schedules.violations + schedules.stuck, 0);

@@ -57,7 +57,7 @@ function commit(node: Replica, last: Ref, context: Ctx): void {
   if (end !== GENESIS.of) context.claim("block", end.height, end.id);
   for (const { ref } of path) {
     context.claim("block", ref.height, ref.id);
-    context.ended?.("blockTime", ref.id);
+    context.ended("blockTime", ref.id);
   }
   if (path.length === 0 || end !== node.done) return;
   for (const { ref, writes } of path) {
@@ -66,7 +66,7 @@ function commit(node: Replica, last: Ref, context: Ctx): void {
     node.ledger.execute(writes, context);
   }
   // A Byzantine node keeps old branches so that it can try to revive them.
-  const kept = context.lies ? 9 : 0;
+  const kept = context.isByzantine ? 9 : 0;
   prune(node.blocks, node.done, kept);
   node.certificates.forget(({ height }) => height <= node.done.height - kept);
   if (node.ledger.waiting.size === 0) context.clearTimer("view");
@@ -176,14 +176,14 @@ function propose(node: Replica, context: Ctx): void {
   // Propose empty blocks only until the last nonempty block is committed everywhere.
   if (block.writes.length === 0 && block.ref.height > block.ref.full + context.settings.chain) return;
   node.proposed = view;
-  if (context.lies) {
+  if (context.isByzantine) {
     equivocate(node, context);
     return;
   }
   chargeSignatures(context, 1);
   // Measure the commit time of nonempty blocks only. Trailing empty blocks stay uncommitted until new
   // transactions arrive.
-  if (block.writes.length > 0) context.began?.("blockTime", block.ref.id);
+  if (block.writes.length > 0) context.began("blockTime", block.ref.id);
   context.broadcast({ kind: "propose", block });
   context.send(context.self, { kind: "propose", block });
 }
@@ -204,7 +204,10 @@ function vote(node: Replica, context: Ctx): void {
     return;
   }
   node.held = null;
-  if (!context.lies && (ref.view < node.view || !context.rules.mayVote(node, block, context.settings.chain)))
+  if (
+    !context.isByzantine &&
+    (ref.view < node.view || !context.rules.mayVote(node, block, context.settings.chain))
+  )
     return;
   node.voted = Math.max(node.voted, ref.view);
   save(node, context);
@@ -238,7 +241,8 @@ function onPropose(node: Replica, block: Block, from: NodeId, context: Ctx): voi
   handleCertificate(node, parent, from, context);
   enterView(node, ref.view, proof, context);
   if (node.best.of === ref) applyChainRules(node, ref, from, context);
-  if (node.held === null || node.held.block.ref.view < ref.view || context.lies) node.held = { block, from };
+  if (node.held === null || node.held.block.ref.view < ref.view || context.isByzantine)
+    node.held = { block, from };
   vote(node, context);
   propose(node, context);
 }
@@ -254,7 +258,7 @@ function onTimeoutMessage(
   chargeSignatures(context, 0, 1 + (best.of.view > node.best.of.view ? best.votes.length : 0));
   handleCertificate(node, best, from, context);
   if (isTimeoutCertificate(proof, view - 1, context.nodes)) enterView(node, view, proof, context);
-  if (view < node.view && !context.lies) sendSync(node, from, done, context);
+  if (view < node.view && !context.isByzantine) sendSync(node, from, done, context);
   if (view >= node.view - 1) {
     const late = node.timeouts.get(view) ?? new Map<NodeId, Vote<Timeout>>();
     node.timeouts.set(view, late.set(seen.by, seen));
@@ -271,7 +275,7 @@ function onViewTimeout(node: Replica, context: Ctx): void {
   node.voted = Math.max(node.voted, view);
   save(node, context);
   chargeSignatures(context, 1);
-  const of: Timeout = { view, best: context.lies ? randomCertificate(node, context) : node.best };
+  const of: Timeout = { view, best: context.isByzantine ? randomCertificate(node, context) : node.best };
   const late = {
     kind: "late",
     vote: signed(of, context),
@@ -399,12 +403,12 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
       if (certificate === null) return;
       handleCertificate(node, certificate, from, context);
       // A Byzantine leader proposes again on every branch that gets certified.
-      if (context.lies) node.proposed = 0;
+      if (context.isByzantine) node.proposed = 0;
       propose(node, context);
     },
     late: onTimeoutMessage,
     ask(node, { done, missing }, from, context) {
-      if (context.lies) return;
+      if (context.isByzantine) return;
       if (missing.length > 0) context.send(from, { kind: "transactions", operations: missing });
       else sendSync(node, from, done, context);
     },
@@ -435,7 +439,7 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
     committed: (nodes) => nodes.some(({ counts }) => counts.blocks > 1),
     viewLost: (nodes) => nodes.some(({ counts }) => counts.lost > 0),
   },
-  moments: {
+  recoveryConditions: {
     blocksGoOn: (atFault) => {
       const before = maxCommittedHeight(atFault);
       return (nodes) => maxCommittedHeight(nodes) > before + 3;

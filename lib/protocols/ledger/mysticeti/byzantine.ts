@@ -6,7 +6,6 @@
  * 2021). In other rounds, each Byzantine node sends conflicting blocks at random.
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
-import { lotsOf } from "../../shared-random.ts";
 import { byzantineQuorum } from "../ledger.ts";
 import type { Block, Graph, Ref } from "./graph.ts";
 import { type Ctx, newBlock } from "./state.ts";
@@ -39,7 +38,7 @@ function blockBy(
  */
 export function equivocate(graph: Graph, honest: Block, context: Ctx): void {
   const { random, nodes, self } = context;
-  const plan = lotsOf(context, Math.floor(graph.top / PLAN_ROUNDS));
+  const plan = context.lots(Math.floor(graph.top / PLAN_ROUNDS));
   const halves = plan.integer(2) === 0 ? Array.from({ length: nodes }, () => plan.integer(2)) : null;
   const send = (to: NodeId, block: Block): void => context.send(to, { kind: "block", block });
   const blocks = [0, 1].map((half) => {

@@ -71,7 +71,7 @@ test("f Byzantine nodes out of 3f + 1 cannot cause conflicting slot decisions, b
   });
   assert.equal(walks.violations + schedules.violations + schedules.stuck, 0);
   assert.ok(walks.sometimes["ordered"] > walks.tried / 10, `${walks.sometimes["ordered"]} order`);
-  const tooMany = erased({ ...mysticeti, liars: () => 2 });
+  const tooMany = erased({ ...mysticeti, maxByzantine: () => 2 });
   const found = campaign(tooMany, { walks: 0, schedules: 100, nodes: 4, stopAtFirst: true });
   assert.equal(found.schedules.violation?.name, "slot");
 });

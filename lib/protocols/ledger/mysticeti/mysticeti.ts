@@ -97,14 +97,14 @@ function propose(node: Replica, context: Ctx): void {
   if (!node.roundDelayElapsed) context.setTimer("round", roundDelay);
   if (block.operations.length > 0) {
     node.own.push(block);
-    context.began?.("blockTime", block.ref.id);
+    context.began("blockTime", block.ref.id);
   }
   chargeSignatures(context, 1);
   const record: MysticetiRecord = { adopted: node.adopted, blocks: node.unsaved, own: block };
   context.persist(record);
   node.adopted = null;
   node.unsaved = [];
-  if (context.lies) equivocate(graph, block, context);
+  if (context.isByzantine) equivocate(graph, block, context);
   else {
     context.broadcast({ kind: "block", block });
     context.send(context.self, { kind: "block", block });
@@ -121,7 +121,7 @@ function commit(node: Replica, context: Ctx): void {
     if (leader === null) counts.skipped++;
     counts.blocks += blocks.length;
     for (const { ref, operations } of blocks) {
-      if (operations.length > 0) context.ended?.("blockTime", ref.id);
+      if (operations.length > 0) context.ended("blockTime", ref.id);
       ledger.execute(operations, context);
     }
   }
@@ -139,7 +139,7 @@ const ONE_WAY = 0.05;
  * parent is still in the send queue of the parent's author.
  */
 const mayBeInTransit = (context: Ctx): boolean =>
-  (context.transferDelay?.(context.settings.resendDelay) ?? 0) > ONE_WAY * context.settings.resendDelay;
+  context.transferDelay(context.settings.resendDelay) > ONE_WAY * context.settings.resendDelay;
 
 /** Buffers a block whose parents are missing, and requests the parents from the sender. */
 function awaitParents(node: Replica, block: Block, from: NodeId, context: Ctx): void {
@@ -190,7 +190,7 @@ function receive(node: Replica, blocks: readonly Block[], from: NodeId, context:
 function sendBlocks(node: Replica, asked: Extract<Message, { kind: "ask" }>, to: NodeId, context: Ctx): void {
   const { graph, ledger } = node;
   const { missing, top, next } = asked;
-  if (context.lies) return;
+  if (context.isByzantine) return;
   if (next < graph.next && (top < graph.floor || missing.some(({ round }) => round <= graph.floor))) {
     context.send(to, { kind: "state", snapshot: { graph: graph.copy(), machine: ledger.machine.copy() } });
     return;
@@ -331,7 +331,7 @@ export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, Myst
     ordered: (nodes) => nodes.some(({ counts }) => counts.blocks > 4),
     leaderSkipped: (nodes) => nodes.some(({ counts }) => counts.skipped > 0),
   },
-  moments: {
+  recoveryConditions: {
     ordersOn: (atFault) => {
       const later = maxNextSlot(atFault) + 3 * (atFault[0]?.graph.group.leaders ?? 1);
       return (nodes) => maxNextSlot(nodes) > later;

@@ -16,7 +16,7 @@ import { batchTimingId, type Ctx, headerOn, leaderOf, type Replica } from "./sta
 function verifySignatures(node: Replica, from: NodeId, context: Ctx, votes = 0): void {
   if (from === context.self) return;
   chargeSignatures(context, 0, 1);
-  context.compute?.(votes * context.settings.certificateTime);
+  context.compute(votes * context.settings.certificateTime);
   node.counts.checked += 1 + votes;
 }
 
@@ -57,7 +57,7 @@ export function propose(node: Replica, context: Ctx): void {
   if (links === null || !(node.headerDelayElapsed || mayAdvance(node, context))) return;
   node.headerDelayElapsed = false;
   context.setTimer("header", headerDelay);
-  if (context.lies) {
+  if (context.isByzantine) {
     equivocate(node, links, context);
     return;
   }
@@ -68,8 +68,8 @@ export function propose(node: Replica, context: Ctx): void {
   node.round = header.round;
   node.counts.rounds++;
   node.own.set(header.round, header);
-  for (const batch of header.batches) context.began?.("orderTime", batchTimingId(batch, context));
-  context.began?.("certificateTime", header.id);
+  for (const batch of header.batches) context.began("orderTime", batchTimingId(batch, context));
+  context.began("certificateTime", header.id);
   node.dag.at(header.round).voted[context.self] = header;
   addToRecord(node, "votes", header);
   chargeSignatures(context, 1);
@@ -98,7 +98,7 @@ function tryVote(node: Replica, header: Header, from: NodeId, context: Ctx): voi
   const { round, author, batches } = header;
   if (round <= dag.floor || (round > 1 && header.parents < byzantineQuorum(context.nodes))) return;
   const level = dag.at(round);
-  if (!context.lies) {
+  if (!context.isByzantine) {
     const isLinked = dag.hasParents(header);
     const missing = batches.filter((batch) => lacks(node, batch));
     if (!isLinked) requestParents(node, header, from, context);
@@ -137,9 +137,9 @@ export function onVote(node: Replica, vote: Vote<Header>, from: NodeId, context:
   verifySignatures(node, from, context);
   const certificate = node.votes.add(vote);
   if (certificate === null) return;
-  context.ended?.("certificateTime", of.id);
+  context.ended("certificateTime", of.id);
   // A Byzantine node sends its certificate to only some nodes.
-  if (context.lies)
+  if (context.isByzantine)
     for (const to of randomPeers(context)) context.send(to, { kind: "certificate", certificate });
   else context.broadcast({ kind: "certificate", certificate });
   context.send(context.self, { kind: "certificate", certificate });

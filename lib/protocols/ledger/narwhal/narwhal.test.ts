@@ -111,7 +111,7 @@ slow("f Byzantine nodes out of 3f + 1 cannot cause conflicting orders, but f + 1
     });
     assert.equal(walks.violations + schedules.violations + schedules.stuck, 0);
     assert.ok(walks.sometimes["ordered"] > walks.tried / 10, `${walks.sometimes["ordered"]} order`);
-    const tooMany = erased({ ...narwhal, liars: () => 2 });
+    const tooMany = erased({ ...narwhal, maxByzantine: () => 2 });
     const found = campaign(tooMany, {
       walks: 0,
       schedules: 100,

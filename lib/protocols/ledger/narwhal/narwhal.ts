@@ -68,7 +68,7 @@ function sealBatch(node: Replica, context: Ctx): void {
 function addToBatch(node: Replica, operation: Operation, context: Ctx): void {
   const isKnown = node.ledger.has(operation);
   if (!node.ledger.ask(operation, context) || isKnown) return;
-  context.began?.("firstCommitTime", operation.id);
+  context.began("firstCommitTime", operation.id);
   node.unsent.push(operation);
   node.unsentBytes += DIGEST_BYTES + operation.bytes;
   if (node.unsentBytes >= context.settings.batchSize) sealBatch(node, context);
@@ -153,7 +153,7 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
     ordered: (nodes) => nodes.some(({ counts }) => counts.headers > 4),
     leaderSkipped: (nodes) => nodes.some(({ counts }) => counts.skipped > 0),
   },
-  moments: {
+  recoveryConditions: {
     ordersOn: (atFault) => {
       const before = lastRound(atFault);
       return (nodes) => lastRound(nodes) > before + 2;

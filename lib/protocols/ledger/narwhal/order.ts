@@ -117,8 +117,8 @@ function commit(node: Replica, leader: Header, context: Ctx): void {
   for (const header of headers) {
     context.claim("order", node.ordered++, header.id);
     for (const batch of header.batches) {
-      context.ended?.("orderTime", batchTimingId(batch, context));
-      for (const { id } of batch.operations) context.ended?.("firstCommitTime", id);
+      context.ended("orderTime", batchTimingId(batch, context));
+      for (const { id } of batch.operations) context.ended("firstCommitTime", id);
     }
   }
   counts.headers += headers.length;

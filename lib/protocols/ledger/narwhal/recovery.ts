@@ -33,7 +33,7 @@ export function onBatchRequest(
   to: NodeId,
   context: Ctx,
 ): void {
-  if (context.lies) return;
+  if (context.isByzantine) return;
   if (node.batches.has(batch)) context.send(to, { kind: "batch", batch });
   else if (node.done.round > done) sendState(node, to, context);
 }
@@ -49,7 +49,7 @@ export function onCertificateRequest(
   context: Ctx,
 ): void {
   const { dag } = node;
-  if (context.lies) return;
+  if (context.isByzantine) return;
   if (round <= dag.floor || top < dag.floor) {
     sendState(node, to, context);
     return;

@@ -5,7 +5,6 @@ import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";
 import { flagged } from "../../setting-shapes.ts";
-import { lotsOf } from "../../shared-random.ts";
 import { type Bits, countBits } from "../bits.ts";
 import { DIGEST_BYTES, type Ledger, maxFaulty, SIGNED_BYTES, signatureSettings } from "../ledger.ts";
 import type { Batch, Dag, Header } from "./dag.ts";
@@ -245,7 +244,7 @@ export type Ctx = Context<Settings, Message, NarwhalRules>;
 export function leaderOrder(context: Ctx): readonly NodeId[] {
   const order = Array.from({ length: context.nodes }, (_, node) => node);
   if (context.settings.rule !== "tusk") return order;
-  const random = lotsOf(context, 0);
+  const random = context.lots(0);
   const keys = order.map(() => random.uniform());
   return order.sort((a, b) => keys[a] - keys[b]);
 }

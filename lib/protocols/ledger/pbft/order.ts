@@ -46,16 +46,16 @@ export function propose(node: Replica, context: Ctx): void {
     const writes = node.ledger.next(batchLimit, node.proposedIds);
     if (writes.length === 0) return;
     const slot = node.next++;
-    const batches = Array.from({ length: context.lies ? 2 : 1 }, (): Batch => {
+    const batches = Array.from({ length: context.isByzantine ? 2 : 1 }, (): Batch => {
       node.made++;
       return { slot, id: node.made * context.nodes + context.self + 1, writes };
     });
     const prepared = batches.map((batch) => prePrepare(node.view, batch, context));
-    if (context.lies) {
+    if (context.isByzantine) {
       equivocate(node, prepared, context);
       continue;
     }
-    context.began?.("batchTime", batches[0].id);
+    context.began("batchTime", batches[0].id);
     accept(node, prepared[0], context);
     chargeSignatures(context, 1);
     context.broadcast({ kind: "prePrepare", ...prepared[0] });
@@ -92,7 +92,7 @@ export function accept(node: Replica, { proposal, vote }: PrePrepare, context: C
     node.prepares.add(own);
     context.broadcast({ kind: "prepare", vote: own });
   }
-  if (context.lies) sendCommit(node, proposal, context);
+  if (context.isByzantine) sendCommit(node, proposal, context);
   advance(node, proposal, context);
 }
 
@@ -133,7 +133,7 @@ export function execute(node: Replica, context: Ctx): void {
     for (const { id } of batch.writes) node.proposedIds.delete(id);
     node.last = batch;
     node.counts.batches++;
-    context.ended?.("batchTime", batch.id);
+    context.ended("batchTime", batch.id);
     if (batch.slot % context.settings.checkpointEvery === 0) checkpoint(node, batch, context);
     batch = node.committed.get(batch.slot + 1);
   }
@@ -182,7 +182,7 @@ export function sendSync(node: Replica, to: NodeId, done: number, view: number, 
   const { last, ledger, begun } = node;
   const executed = last !== null && last.slot > done ? { last, machine: ledger.machine.copy() } : null;
   const isLater = begun !== null && begun.view > view;
-  if (context.lies || (executed === null && !isLater)) return;
+  if (context.isByzantine || (executed === null && !isLater)) return;
   context.send(to, { kind: "state", executed, begun: isLater ? begun : null });
 }
 

@@ -55,6 +55,6 @@ slow("f Byzantine nodes out of 3f + 1 cannot cause conflicting batches, but f + 
   const runs = { walks: cases(500), schedules: cases(20), nodes: 4 };
   const { walks, schedules } = campaign(erased(pbft), runs);
   assert.equal(walks.violations + schedules.violations + schedules.stuck, 0);
-  const found = campaign(erased({ ...pbft, liars: () => 2 }), { walks: 0, schedules: 100, nodes: 4 });
+  const found = campaign(erased({ ...pbft, maxByzantine: () => 2 }), { walks: 0, schedules: 100, nodes: 4 });
   assert.equal(found.schedules.violation?.name, "batch");
 });

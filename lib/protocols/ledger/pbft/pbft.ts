@@ -146,7 +146,7 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
       const base = slotOf(node.stable?.of);
       if (batch.slot <= base || batch.slot > base + 2 * checkpointEvery) return;
       verifySignatures(node, 1, context);
-      if (context.lies || context.rules.mayAccept(node.accepted.get(batch.slot), proposal))
+      if (context.isByzantine || context.rules.mayAccept(node.accepted.get(batch.slot), proposal))
         accept(node, { proposal, vote }, context);
     },
     prepare(node, { vote }, _from, context) {
@@ -199,7 +199,7 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
     executed: (nodes) => nodes.some(({ counts }) => counts.batches > 1),
     viewChanged: (nodes) => nodes.some(({ counts }) => counts.views > 0),
   },
-  moments: {
+  recoveryConditions: {
     executesOn: (atFault) => {
       const before = Math.max(0, ...atFault.map(({ last }) => slotOf(last)));
       return (nodes) => Math.max(0, ...nodes.map(({ last }) => slotOf(last))) > before + 1;

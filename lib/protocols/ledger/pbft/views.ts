@@ -51,7 +51,7 @@ function startViewChange(node: Replica, view: number, context: Ctx): void {
   node.isChanging = true;
   save(node, context);
   chargeSignatures(context, 1);
-  const hides = context.lies && context.random.integer(2) === 0;
+  const hides = context.isByzantine && context.random.integer(2) === 0;
   const prepared = hides ? [] : context.rules.carried([...node.prepared.values()]);
   const vote = signed<ViewChange>({ view, stable: node.stable, prepared }, context);
   context.broadcast({ kind: "change", vote, done: slotOf(node.last), pending: node.ledger.own });

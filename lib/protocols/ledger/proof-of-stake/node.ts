@@ -1,6 +1,5 @@
 /** A proof-of-stake validator, with LMD-GHOST fork choice and Casper FFG finality. */
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
-import { lotsOf } from "../../shared-random.ts";
 import type { StakeSettings } from "./settings.ts";
 
 export interface SlotBlock {
@@ -79,7 +78,7 @@ export class StakeNode {
     context.setTimer("slot", slotTime);
     if (this.slot % slotsPerEpoch === 0) this.endEpoch(context);
     if (self >= Math.round(nodes * (1 - settings.offline))) return;
-    if (lotsOf(context, this.slot).integer(nodes) === self) this.propose(context);
+    if (context.lots(this.slot).integer(nodes) === self) this.propose(context);
     if (this.slot % slotsPerEpoch === self % slotsPerEpoch) context.setTimer("vote", slotTime / 3);
   }
 
@@ -88,7 +87,7 @@ export class StakeNode {
     if (parent.slot >= this.slot) return;
     const { self, nodes } = context;
     const block = { id: this.slot * nodes + self, slot: this.slot, parent, proposer: self };
-    context.began?.("finalityTime", block.id);
+    context.began("finalityTime", block.id);
     this.learn(block);
     context.broadcast({ kind: "block", block });
   }
@@ -193,7 +192,7 @@ export class StakeNode {
     this.final = checkpoint;
     let one: SlotBlock | null = checkpoint.block;
     for (; one !== null && one.slot > last.slot; one = one.parent)
-      if (one.proposer === context.self) context.ended?.("finalityTime", one.id);
+      if (one.proposer === context.self) context.ended("finalityTime", one.id);
     const { slot } = checkpoint.block;
     for (const block of this.known) if (block.slot <= slot) this.known.delete(block);
     for (const { operation } of this.payments.filter((payment) => payment.slot < slot))

@@ -76,7 +76,7 @@ export const proofOfStake: Protocol<
   },
   revision: ({ changes }) => changes,
   sometimes: { blockFinal: (nodes) => nodes.some(({ final }) => final.epoch > 0) },
-  moments: {
+  recoveryConditions: {
     /** Every node has finalized a checkpoint newer than any that was finalized before the fault. */
     finalAgain(atFault) {
       const before = Math.max(...atFault.map(({ final }) => final.epoch));

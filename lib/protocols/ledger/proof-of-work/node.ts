@@ -78,7 +78,7 @@ export class ChainNode {
     const block = this.mine(this.tree.best, context);
     // Start measuring the confirmation time of a hypothetical payment that is made now and included in the
     // next block.
-    context.began?.("confirmationTime", block.id);
+    context.began("confirmationTime", block.id);
     this.payments.push({ height: block.height, id: block.id, operation: null });
     this.take(block, context);
     this.publish(block, context);
@@ -88,7 +88,7 @@ export class ChainNode {
   publish(block: Block, context: ChainContext): void {
     const { nodes, settings, self } = context;
     for (let node = 0; node < nodes; node++)
-      if (node !== self) context.began?.("propagationTime", block.id * nodes + node);
+      if (node !== self) context.began("propagationTime", block.id * nodes + node);
     const miners = minersOf(settings, nodes);
     const { betweenMiners } = settings;
     for (const peer of this.peers)
@@ -126,7 +126,7 @@ export class ChainNode {
     const { height } = this.tree.best;
     const queue = [block];
     for (const next of queue) {
-      context.ended?.("propagationTime", next.id * context.nodes + this.self);
+      context.ended("propagationTime", next.id * context.nodes + this.self);
       const { best } = this.tree;
       this.take(next, context);
       // Under GHOST, blocks outside the best chain also affect fork choice, so relay them too.
@@ -166,7 +166,7 @@ export class ChainNode {
     const dropped = best.height - common.height;
     if (dropped > 0) {
       this.reorganisations++;
-      context.observed?.("reorganisationDepth", dropped);
+      context.observed("reorganisationDepth", dropped);
     }
     if (this.attack === null) this.recount(best, tip, common);
     const finalBefore = Math.max(0, best.height + 1 - context.settings.confirmations);
@@ -203,7 +203,7 @@ export class ChainNode {
         continue;
       }
       this.leastBlocks = Math.min(this.leastBlocks, blocks);
-      if (payment.operation === null) context.ended?.("confirmationTime", payment.id);
+      if (payment.operation === null) context.ended("confirmationTime", payment.id);
       else context.reply(payment.operation, payment.operation.id);
     }
     this.payments = waiting;

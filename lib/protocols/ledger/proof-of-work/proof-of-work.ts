@@ -155,7 +155,7 @@ export const proofOfWork: Protocol<
   sometimes: {
     chainChanged: (nodes) => nodes.some(({ reorganisations }) => reorganisations > 0),
   },
-  moments: {
+  recoveryConditions: {
     /** All nodes have the same tip. */
     chainsAgree: () => (nodes) => nodes.every(({ tree }) => tree.best === nodes[0].tree.best),
   },

@@ -59,7 +59,7 @@ slow("f Byzantine nodes out of 3f + 1 cannot cause conflicting decisions, but f 
     nodes: 4,
   });
   assert.equal(walks.violations + schedules.violations + schedules.stuck, 0);
-  const tooMany = erased({ ...tendermint, liars: () => 2 });
+  const tooMany = erased({ ...tendermint, maxByzantine: () => 2 });
   const found = campaign(tooMany, { walks: 0, schedules: 200, nodes: 4, stopAtFirst: true });
   assert.equal(found.schedules.violation?.name, "block");
 });

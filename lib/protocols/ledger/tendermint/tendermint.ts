@@ -95,12 +95,12 @@ function startRound(node: Replica, round: number, context: Ctx): void {
 
 function propose(node: Replica, context: Ctx): void {
   const { height, round, valid } = node;
-  if (context.lies) {
+  if (context.isByzantine) {
     equivocate(node, context);
     return;
   }
   const block = valid?.of.block ?? newBlock(node, context);
-  context.began?.("blockTime", block.id);
+  context.began("blockTime", block.id);
   persistAndBroadcast(
     node,
     { kind: "propose", proposal: { height, round, block, polka: valid, commit: {} } },
@@ -187,9 +187,9 @@ function decide(node: Replica, { block }: Proposal, context: Ctx): void {
   node.ledger.execute(block.writes, context);
   node.unsaved.blocks.push(block);
   node.counts.blocks++;
-  context.ended?.("blockTime", block.id);
+  context.ended("blockTime", block.id);
   const now = context.localTime();
-  if (node.decided !== null) context.observed?.("blockInterval", now - node.decided);
+  if (node.decided !== null) context.observed("blockInterval", now - node.decided);
   node.decided = now;
   nextHeight(node, block.height + 1, context);
 }
@@ -233,10 +233,10 @@ function onPropose(node: Replica, proposal: Proposal, from: NodeId, context: Ctx
   const isProven =
     polka === null || (polka.of.block === block && polka.of.round < round && node.prevotes.holds(polka));
   if (!isProven) return;
-  context.compute?.(block.writes.length * context.settings.checkTime);
+  context.compute(block.writes.length * context.settings.checkTime);
   node.proposals.push(proposal);
   for (const operation of block.writes) node.ledger.addFromPeer(operation);
-  if (context.lies)
+  if (context.isByzantine)
     for (const phase of ["prevote", "precommit"] as const) vote(node, phase, proposal, context);
 }
 
@@ -296,7 +296,7 @@ function onRetransmission(
   context: Ctx,
 ): void {
   startIfIdle(node, context);
-  if (height < node.height && !context.lies)
+  if (height < node.height && !context.isByzantine)
     context.send(from, { kind: "state", height: node.height, machine: node.ledger.machine.copy() });
   const proposals: Proposal[] = [];
   for (const message of said) {
@@ -393,7 +393,7 @@ export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, Ten
     decided: (nodes) => nodes.some(({ counts }) => counts.blocks > 0),
     roundLost: (nodes) => nodes.some(({ counts }) => counts.lost > 0),
   },
-  moments: {
+  recoveryConditions: {
     blocksGoOn: (atFault) => {
       const before = maxHeight(atFault);
       return (nodes) => maxHeight(nodes) > before + 1;

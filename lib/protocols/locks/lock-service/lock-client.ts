@@ -100,7 +100,7 @@ export function lockState(node: LockNode, m: MessageOf<"lockState">, _from: Node
   visit.token = m.token;
   if (isLeased(visit, ctx)) {
     visit.phase = "working";
-    ctx.setWorkTimer?.("work", ctx.settings.hold);
+    ctx.setWorkTimer("work", ctx.settings.hold);
   } else if (visit.renewals === MOST_RENEWALS) abandon(node, visit, ctx);
   else if (visit.asked === null || visit.asked.step === "look") sendLockRequest(node, visit, "renew", ctx);
 }
@@ -111,7 +111,7 @@ export function finishWork(node: LockNode, ctx: Ctx): void {
   if (visit?.phase !== "working") return;
   if (isLeased(visit, ctx)) {
     visit.phase = "writing";
-    ctx.setWorkTimer?.("write", ctx.settings.writeDelay);
+    ctx.setWorkTimer("write", ctx.settings.writeDelay);
     return;
   }
   abandon(node, visit, ctx);

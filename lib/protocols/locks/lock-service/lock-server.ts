@@ -120,7 +120,7 @@ export function expire(node: LockNode, ctx: Ctx): void {
   const now = ctx.localTime();
   let next = Number.POSITIVE_INFINITY;
   const checkLease = (key: number, { waiting, renewals, until }: LeaseTimers, place: number): void => {
-    next = Math.min(next, until[place] <= now ? ctx.settings.patience : until[place] - now);
+    next = Math.min(next, until[place] <= now ? ctx.settings.rpcTimeout : until[place] - now);
     if (until[place] > now) return;
     const owner = waiting[place];
     const last = place === 0 ? renewals : STILL_WAITING;
@@ -136,7 +136,7 @@ export function expire(node: LockNode, ctx: Ctx): void {
 }
 
 /** Handles a loss of leadership: stops tracking the lock's leases and redirects the requester. */
-export function turnedAway(node: LockNode, m: MessageOf<"turnedAway">, _from: NodeId, ctx: Ctx): void {
+export function rejected(node: LockNode, m: MessageOf<"rejected">, _from: NodeId, ctx: Ctx): void {
   const { id, key, client: requester } = m.operation;
   node.watched.delete(key);
   if (requester !== NO_REQUESTER) ctx.send(requester, { kind: "elsewhere", id, leader: m.leader });

@@ -35,7 +35,7 @@ import type { Part } from "../../parts/part.ts";
 import { type Own, type SharedDisk, withParts } from "../../parts/with-parts.ts";
 import { lockDemand } from "../lock-use.ts";
 import { begin, finishWork, lockPassed, lockState, renew, used, write } from "./lock-client.ts";
-import { expire, handleLockRequest, replied, turnedAway } from "./lock-server.ts";
+import { expire, handleLockRequest, rejected, replied } from "./lock-server.ts";
 import {
   type Ctx,
   check,
@@ -54,7 +54,7 @@ type Fences = Map<number, number>;
 function boot({ settings, nodes }: Ctx, disk: Fences | null, parts: readonly Part[]): LockNode {
   return {
     parts,
-    calls: new Calls("unanswered", settings.patience),
+    calls: new Calls("unanswered", settings.rpcTimeout),
     toServers: new Group(Array.from({ length: settings.replicas }, (_, node) => node)),
     toResource: new Group([nodes - 1]),
     operations: [],
@@ -110,7 +110,7 @@ const own: Own<typeof parameters, LockNode, LockMessage, Fences, LockRules> = {
   entry: "any",
   refuses: true,
   answers: "none",
-  asksOnce: true,
+  noWriteRetry: true,
   commits: false,
   isSerial: true,
   demands: lockDemand,
@@ -133,7 +133,7 @@ const own: Own<typeof parameters, LockNode, LockMessage, Fences, LockRules> = {
   timers: { unanswered: (node, ctx) => node.calls.look(ctx), renew, work: finishWork, write, expire },
   messages: {
     replied,
-    turnedAway,
+    rejected,
     askLock: handleLockRequest,
     lockState,
     lockPassed,

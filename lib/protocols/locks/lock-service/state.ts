@@ -6,15 +6,9 @@ import type { Context, NodeId, Operation, SystemFacts } from "../../../simulatio
 import { headerBytesSetting, heartbeatIntervalSetting } from "../../consensus/settings.ts";
 import type { Calls, Group } from "../../parts/calls.ts";
 import { LOGS, logOf, logSetting } from "../../parts/logs.ts";
-import type { PartAnswer } from "../../parts/part.ts";
+import type { PartReply } from "../../parts/part.ts";
 import type { Holder } from "../../parts/with-parts.ts";
-import {
-  flagged,
-  nodeCountSetting,
-  rpcTimeoutSetting,
-  timeoutSetting,
-  timeSetting,
-} from "../../setting-shapes.ts";
+import { flagged, nodeCountSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
   fencing: {
@@ -59,7 +53,7 @@ export const parameters = {
   },
   hold: timeSetting("time that a lock holder works before it writes", 0.01),
   writeDelay: timeSetting("delay between a holder's last lease check and sending its write", 0.001),
-  patience: rpcTimeoutSetting(
+  rpcTimeout: timeoutSetting(
     "timeout before a request is resent; 0 means a value derived from the longest round trip and the disk write time",
     "automatic",
   ),
@@ -157,7 +151,7 @@ interface OfLock {
 }
 
 export type LockMessage =
-  | PartAnswer
+  | PartReply
   | (OfLock & {
       readonly kind: "askLock";
       readonly id: number;
@@ -269,7 +263,7 @@ export function derive(settings: Settings, facts: SystemFacts): Settings {
     ...settings,
     ...({ heartbeatInterval, electionTimeoutMin, electionTimeoutMax } as Partial<Settings>),
     replicas,
-    patience: settings.patience || Math.max(0.1, 5 * facts.longestRtt + 10 * facts.write),
+    rpcTimeout: settings.rpcTimeout || Math.max(0.1, 5 * facts.longestRtt + 10 * facts.write),
   };
 }
 

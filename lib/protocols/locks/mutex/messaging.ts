@@ -107,10 +107,10 @@ export function missing(node: MutexNode, letter: MutexMessage, from: NodeId, ctx
  * Repeated requests back off.
  */
 export function checkTimeout(node: MutexNode, ctx: Ctx): void {
-  const { patience } = ctx.settings;
+  const { rpcTimeout } = ctx.settings;
   if (node.phase !== "waiting") return;
-  ctx.setTimer("look", patience);
-  if (isBusy(ctx.backlog(), patience) || !isDue(++node.checks, 1)) return;
+  ctx.setTimer("look", rpcTimeout);
+  if (isBusy(ctx.backlog(), rpcTimeout) || !isDue(++node.checks, 1)) return;
   node.alarms++;
   node.token ??= ctx.rules.replaceToken(ctx.nodes);
   floodAlarm(node, node.alarms * ctx.nodes + node.self, ctx);

@@ -93,7 +93,7 @@ function begin(node: MutexNode, ctx: Ctx): void {
   node.since = ctx.localTime();
   node.checks = 0;
   algorithms[ctx.settings.algorithm].ask(node, ctx);
-  if (node.phase === "waiting") ctx.setTimer("look", ctx.settings.patience);
+  if (node.phase === "waiting") ctx.setTimer("look", ctx.settings.rpcTimeout);
 }
 
 function leave(node: MutexNode, ctx: Ctx): void {
@@ -132,7 +132,7 @@ export const mutex: Protocol<typeof parameters, MutexNode, MutexMessage, object,
   rules: mutexRules,
   entry: "any",
   answers: "none",
-  asksOnce: true,
+  noWriteRetry: true,
   commits: false,
   isSerial: true,
   demands: (settings, load) => lockDemand(settings, { ...load, keys: 1 }),

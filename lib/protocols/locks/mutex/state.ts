@@ -3,7 +3,7 @@ import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
-import { countSetting, rpcTimeoutSetting, timeSetting } from "../../setting-shapes.ts";
+import { countSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
 import type { Link, Numbered } from "../ordered-links.ts";
 
 export const ALGORITHMS = [
@@ -26,7 +26,7 @@ export const parameters = {
   },
   hold: timeSetting("time that a client spends in the critical section", 0.01),
   branches: countSetting("number of children per node in Raymond's tree; 1 gives a chain", 2, 1),
-  patience: rpcTimeoutSetting(
+  rpcTimeout: timeoutSetting(
     "how long a node waits to enter the critical section before it requests retransmission of lost messages; 0 means twice the time that all nodes need to enter once each",
     "automatic",
   ),
@@ -188,8 +188,7 @@ export function enter(node: MutexNode, ctx: Ctx): void {
   node.entries++;
   node.secondsWaited += now - node.since;
   node.since = now;
-  if (ctx.setWorkTimer === undefined) ctx.setTimer("leave", ctx.settings.hold);
-  else ctx.setWorkTimer("leave", ctx.settings.hold);
+  ctx.setWorkTimer("leave", ctx.settings.hold);
 }
 
 export function derive(settings: Settings, { nodes, longestRtt }: SystemFacts): Settings {
@@ -199,5 +198,5 @@ export function derive(settings: Settings, { nodes, longestRtt }: SystemFacts): 
     );
   const all = nodes * (settings.hold + longestRtt);
   const branches = settings.algorithm === "raymond" ? settings.branches : parameters.branches.default;
-  return { ...settings, branches, patience: settings.patience || Math.max(0.1, 2 * all) };
+  return { ...settings, branches, rpcTimeout: settings.rpcTimeout || Math.max(0.1, 2 * all) };
 }

@@ -57,7 +57,7 @@ export function attempt(node: RedlockNode, ctx: Ctx): void {
   const { visit } = node;
   if (visit?.phase === "asking") backOff(visit, ctx);
   else if (visit?.phase === "resting") {
-    if (ctx.isAwaited?.(visit.operation) === false) end(node, visit, false, ctx);
+    if (!ctx.isAwaited(visit.operation)) end(node, visit, false, ctx);
     else startAttempt(node, visit, ctx);
   }
 }
@@ -86,7 +86,7 @@ export function seen(node: RedlockNode, { id, last }: MessageOf<"seen">, _from: 
   if (node.calls.answered(id) === undefined || visit?.phase !== "reading") return;
   visit.last = last;
   visit.phase = "working";
-  ctx.setWorkTimer?.("work", ctx.settings.hold);
+  ctx.setWorkTimer("work", ctx.settings.hold);
 }
 
 /** Handles the end of the work. The client proceeds to its write only if its lock is still valid. */
@@ -95,7 +95,7 @@ export function finishWork(node: RedlockNode, ctx: Ctx): void {
   if (visit?.phase !== "working") return;
   if (ctx.localTime() < visit.validUntil) {
     visit.phase = "writing";
-    ctx.setWorkTimer?.("write", ctx.settings.writeDelay);
+    ctx.setWorkTimer("write", ctx.settings.writeDelay);
     return;
   }
   node.abandoned++;

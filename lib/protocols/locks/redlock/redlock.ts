@@ -45,7 +45,7 @@ type Writes = Map<number, number>;
 function boot(ctx: Ctx, disk: Writes | null): RedlockNode {
   const { settings, nodes, rules } = ctx;
   return {
-    calls: new Calls("unanswered", settings.patience),
+    calls: new Calls("unanswered", settings.rpcTimeout),
     toResource: new Group([nodes - 1]),
     operations: [],
     visit: null,
@@ -127,7 +127,7 @@ export const redlock: Protocol<typeof parameters, RedlockNode, RedlockMessage, W
   entry: "any",
   refuses: true,
   answers: "none",
-  asksOnce: true,
+  noWriteRetry: true,
   commits: false,
   isSerial: true,
   demands: lockDemand,

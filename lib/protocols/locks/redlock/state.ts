@@ -4,7 +4,7 @@ import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import type { Calls, Group } from "../../parts/calls.ts";
-import { nodeCountSetting, rpcTimeoutSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
+import { nodeCountSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
   fencing: {
@@ -42,7 +42,7 @@ export const parameters = {
   ),
   hold: timeSetting("time that a lock holder works before it writes", 0.01),
   writeDelay: timeSetting("delay between a holder's last validity check and sending its write", 0.001),
-  patience: rpcTimeoutSetting(
+  rpcTimeout: timeoutSetting(
     "timeout before a request to the resource is resent; 0 derives it from the longest round trip and the disk write time",
     "automatic",
   ),
@@ -166,7 +166,7 @@ export function derive(settings: Settings, { nodes, longestRtt, write }: SystemF
     ...settings,
     masters: settings.masters || most - ((most + 1) % 2),
     askTimeout: settings.askTimeout || Math.max(0.01, 3 * longestRtt),
-    patience: settings.patience || Math.max(0.1, 5 * longestRtt + 10 * write),
+    rpcTimeout: settings.rpcTimeout || Math.max(0.1, 5 * longestRtt + 10 * write),
   };
 }
 

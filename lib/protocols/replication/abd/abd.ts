@@ -25,7 +25,7 @@ import { partOf } from "../../../simulation/custom-metrics.ts";
 import type { Context, NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { isBusy, isDue } from "../../consensus/retransmission.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
-import { nodeCountSetting, rpcTimeoutSetting } from "../../setting-shapes.ts";
+import { nodeCountSetting, timeoutSetting } from "../../setting-shapes.ts";
 
 const parameters = {
   replicas: nodeCountSetting(
@@ -39,7 +39,7 @@ const parameters = {
     meaning:
       'when a read writes its result back to a majority. With "always", every read does. With "if needed", a read does so only if the replies differ. With "off", no read does, which gives a regular register that allows new-old inversions',
   },
-  patience: rpcTimeoutSetting(
+  rpcTimeout: timeoutSetting(
     "timeout before a request is resent to replicas that have not replied; if 0, the timeout is derived from the longest round-trip time and the disk write time",
     "automatic",
   ),
@@ -143,13 +143,13 @@ function startPhase(pending: Pending, question: AbdMessage, ctx: Ctx): void {
 
 /** Resends each overdue request to the replicas that have not replied. */
 function retransmit(node: AbdNode, ctx: Ctx): void {
-  const { patience, replicas } = ctx.settings;
+  const { rpcTimeout, replicas } = ctx.settings;
   if (node.pending.size === 0) return;
-  ctx.setTimer("again", patience, "adaptive");
-  if (isBusy(ctx.backlog(), patience)) return;
+  ctx.setTimer("again", rpcTimeout, "adaptive");
+  if (isBusy(ctx.backlog(), rpcTimeout)) return;
   for (const [id, pending] of node.pending) {
     if (!isDue(++pending.ticks, 2)) continue;
-    if (ctx.isAwaited?.(pending.operation) === false) {
+    if (!ctx.isAwaited(pending.operation)) {
       node.pending.delete(id);
       continue;
     }
@@ -172,7 +172,7 @@ function request(node: AbdNode, operation: Operation, ctx: Ctx): void {
   const { id, key, kind } = operation;
   // The operation is already in progress. The timer retransmits its requests until the operation completes.
   if (node.pending.has(id)) return;
-  if (node.pending.size === 0) ctx.setTimer("again", ctx.settings.patience, "adaptive");
+  if (node.pending.size === 0) ctx.setTimer("again", ctx.settings.rpcTimeout, "adaptive");
   const question: AbdMessage = kind === "read" ? { kind: "get", id, key } : { kind: "askTag", id, key };
   const pending = { operation, question, answered: [], newest: null, agreed: true, ticks: 0 };
   node.pending.set(id, pending);
@@ -251,11 +251,11 @@ export const abd: Abd = {
   entry: "any",
   traits: ({ replicas }) => ({ copies: replicas }),
   answers: ({ writeBack }) => (writeBack === "off" ? "eventual" : "register"),
-  asksOnce: true,
+  noWriteRetry: true,
   derive: (settings, { nodes, longestRtt, write }) => ({
     ...settings,
     replicas: settings.replicas || nodes,
-    patience: settings.patience || Math.max(0.05, 2 * longestRtt + 5 * write),
+    rpcTimeout: settings.rpcTimeout || Math.max(0.05, 2 * longestRtt + 5 * write),
   }),
   check({ replicas }, nodes) {
     if (replicas > nodes) throw new DomainError(`abd: replicas must be <= nodes ${nodes}, got ${replicas}`);

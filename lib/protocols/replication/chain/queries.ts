@@ -31,7 +31,7 @@ export function query(node: ChainNode, copy: Copy, operation: Operation, asker: 
     }
     node.cleanReads++;
   }
-  ctx.execute?.(1);
+  ctx.execute(1);
   const read = { operation, value: machine.values.get(key), chain, need, at: ctx.localTime(), asker };
   if (need <= settled && ctx.rules.mayServe(node, read, ctx)) {
     replyToRead(read, ctx);

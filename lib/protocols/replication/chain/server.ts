@@ -111,7 +111,7 @@ function apply(_node: ChainNode, copy: Copy, update: Update, ctx: Ctx): void {
   copy.last = seq;
   copy.log.append(operation);
   for (const write of operationsOf(operation)) {
-    ctx.execute?.(1);
+    ctx.execute(1);
     copy.machine.writeOnce(write);
     copy.latest.set(write.key, seq);
   }

@@ -257,7 +257,7 @@ export const crdt: Protocol<typeof parameters, CrdtNode, CrdtMessage, Map<number
   entry: "any",
   traits: (_, nodes) => ({ copies: nodes, isAsynchronous: true }),
   answers: "eventual",
-  asksOnce: true,
+  noWriteRetry: true,
   calls: ["counter", "set"],
   measures: {
     ...stalenessMeasures,
@@ -303,7 +303,7 @@ export const crdt: Protocol<typeof parameters, CrdtNode, CrdtMessage, Map<number
   sometimes: {
     updatesCrossed: (nodes) => nodes.some(({ concurrentMerges }) => concurrentMerges > 0),
   },
-  moments: { replicasAgree },
+  recoveryConditions: { replicasAgree },
   outcome: (nodes) => ({ divergentKeys: divergentKeys(nodes) }),
   describe: ({ states }) => `${states.size} keys`,
   counts: ({ sent }) => ({ sent }),

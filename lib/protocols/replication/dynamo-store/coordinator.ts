@@ -57,7 +57,7 @@ export interface DynamoSettings {
   readonly sloppy: boolean;
   readonly conflicts: string;
   readonly coordinator: string;
-  readonly patience: number;
+  readonly rpcTimeout: number;
   readonly handoff: number;
   readonly readRepair: boolean;
   readonly antiEntropy: number;
@@ -206,7 +206,7 @@ function coordinatorFor(node: DynamoNode, { key, kind }: Operation, ctx: Ctx): N
 
 function begin(node: DynamoNode, pending: Pending, ctx: Ctx): void {
   const { operation, coordinator, cell } = pending;
-  if (node.pending.size === 0) ctx.setTimer("impatient", ctx.settings.patience);
+  if (node.pending.size === 0) ctx.setTimer("impatient", ctx.settings.rpcTimeout);
   node.pending.set(operation.id, pending);
   if (coordinator !== ctx.self) ctx.send(coordinator, { kind: "forward", operation, cell });
   else for (const home of homesOf(operation.key, node.settings)) sendToReplica(node, pending, home, ctx);
@@ -229,9 +229,9 @@ export function forward(node: DynamoNode, message: Of<"forward">, from: NodeId, 
 
 /** Handles request timeouts: marks unresponsive nodes as down and retries with other nodes. */
 export function handleTimeouts(node: DynamoNode, ctx: Ctx): void {
-  const { patience } = ctx.settings;
+  const { rpcTimeout } = ctx.settings;
   const now = ctx.localTime();
-  const timeout = adaptiveTimeout(patience, ctx);
+  const timeout = adaptiveTimeout(rpcTimeout, ctx);
   for (const [id, pending] of node.pending) {
     if (now - pending.since < timeout) continue;
     if (pending.coordinator === ctx.self) retryOnFallbacks(node, pending, ctx);
@@ -242,9 +242,9 @@ export function handleTimeouts(node: DynamoNode, ctx: Ctx): void {
     }
     // The client has given up, so drop the request. The request is dropped only after it has been retried, so
     // that the retry still stores hints on the fallback nodes.
-    if (ctx.isAwaited?.(pending.operation) === false) node.pending.delete(id);
+    if (!ctx.isAwaited(pending.operation)) node.pending.delete(id);
   }
-  if (node.pending.size > 0) ctx.setTimer("impatient", patience, "adaptive");
+  if (node.pending.size > 0) ctx.setTimer("impatient", rpcTimeout, "adaptive");
 }
 
 function retryOnFallbacks(node: DynamoNode, pending: Pending, ctx: Ctx): void {

@@ -58,7 +58,7 @@ test("a write whose coordinator crashes is forwarded to the next replica and kee
   // Node 0 crashes just after it has received a write and sent it to the other replicas.
   const load = workload.deterministic(10, { clients: "node 4", keys: 1, timeout: 1 });
   const faults = [fault.crash({ node: 0, at: 1.0015 })];
-  const { history, messages, own } = run({ faults, patience: 0.05 }, load, 30);
+  const { history, messages, own } = run({ faults, rpcTimeout: 0.05 }, load, 30);
   assert.ok(history.every(({ outcome }) => outcome === "ok"));
   assert.equal(messages.byKind.forward, 31);
   assert.equal(own.lostUpdates, 0);
@@ -92,7 +92,7 @@ const parted = (given: Given) =>
           lasts: 5,
         }),
       ],
-      patience: 0.05,
+      rpcTimeout: 0.05,
       ...given,
     },
     workload.poisson(100, { reads: 0.5, keys: 10, clients: ["node 0", "node 4"], timeout: 0.5 }),

@@ -20,7 +20,7 @@ import { type OwnMeasure, partOf, perOther, total } from "../../../simulation/cu
 import type { Context, NodeId, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { stalenessMeasures } from "../../measure-shapes.ts";
-import { nodeCountSetting, rpcTimeoutSetting } from "../../setting-shapes.ts";
+import { nodeCountSetting, timeoutSetting } from "../../setting-shapes.ts";
 import { checkQuorums, quorumStore } from "../quorum-store.ts";
 import { bytesOf, type Cell, mergeCell, repairHandlers } from "../quorum-store-repair.ts";
 import {
@@ -75,7 +75,7 @@ const parameters = {
       'which node coordinates a request: with "home", a node that is not a replica of the key forwards the request to the first healthy replica; with "home for writes", such a node forwards only writes; with "any", requests are never forwarded',
     source: `${DYNAMO}, §4.5, §6.4`,
   },
-  patience: rpcTimeoutSetting(
+  rpcTimeout: timeoutSetting(
     "timeout after which an unresponsive node is considered down; 0 means twice the longest round-trip time plus five disk writes, at least 50 ms",
     "automatic",
   ),
@@ -300,7 +300,7 @@ function derive(given: Settings, { nodes, longestRtt, write: writing }: SystemFa
     replicas,
     read: given.read || majority(replicas),
     write: given.write || majority(replicas),
-    patience: given.patience || Math.max(0.05, 2 * longestRtt + 5 * writing),
+    rpcTimeout: given.rpcTimeout || Math.max(0.05, 2 * longestRtt + 5 * writing),
   };
 }
 
@@ -330,7 +330,7 @@ export const dynamoStore: Protocol<typeof parameters, DynamoNode, DynamoMessage,
     shards: replicas < nodes ? nodes : 1,
   }),
   answers: "eventual",
-  asksOnce: true,
+  noWriteRetry: true,
   measures,
   derive,
   check: checkQuorums("dynamo-store"),
@@ -380,7 +380,7 @@ export const dynamoStore: Protocol<typeof parameters, DynamoNode, DynamoMessage,
       ),
     nodesStoodIn: (nodes) => nodes.some(({ counts }) => counts.hinted > 0),
   },
-  moments: { replicasAgree },
+  recoveryConditions: { replicasAgree },
   outcome: (nodes) => ({
     divergentKeys: [...new Set(nodes.flatMap(({ cells }) => [...cells.keys()]))].filter(
       (key) => !agree(nodes, key),

@@ -202,7 +202,7 @@ const messages: Handlers["messages"] = {
     if (acks > 0 && !backupSync) ctx.send(from, ack);
     if (isNew) {
       ctx.persist({ kind: "write", index, write, held: 0 });
-      ctx.execute?.(node.end - node.applied);
+      ctx.execute(node.end - node.applied);
       applyUpTo(node, node.end);
     }
     if (!acksDurably(ctx.settings)) return;
@@ -364,7 +364,7 @@ function request(node: PrimaryBackupNode, operation: Operation, ctx: Ctx): void 
   const isLocal = operation.kind === "read" && ctx.settings.reads === "nearest";
   if (isLocal) {
     const seen = versionAt({ epoch: node.epoch, end: node.applied });
-    ctx.execute?.(1);
+    ctx.execute(1);
     ctx.reply(operation, node.machine.values.get(operation.key), seen);
   } else if (node.lead !== null) serve(node, node.lead, operation, ctx);
   else if (ctx.settings.batchAt === "contact" && ctx.settings.batchMax > 1) batcher.add(node, operation, ctx);
@@ -436,7 +436,7 @@ export const primaryBackup: Protocol<
   recordBytes: (record, settings) => recordBytes(record as PrimaryBackupRecord, settings),
   leads: ({ lead }) => lead !== null,
   always: {},
-  moments: { replicasAgree },
+  recoveryConditions: { replicasAgree },
   replicatedLog: {
     // A backup applies a write on arrival, which may be before the primary commits it.
     progress: ({ applied, lead, epoch }) => ({ applied, committed: lead === null ? 0 : applied, epoch }),

@@ -121,7 +121,7 @@ const tryReply = (node: PrimaryBackupNode, lead: PrimaryState, id: number, ctx: 
     return;
   const { operation, origin } = waiting;
   lead.waiting.delete(id);
-  if (operation.kind === "read") ctx.execute?.(1);
+  if (operation.kind === "read") ctx.execute(1);
   const value = operation.kind === "read" ? node.machine.values.get(operation.key) : id;
   if (operation.kind === "write" && node.answered.addNew(id)) node.acknowledged++;
   // A retried write may have been accepted by an earlier primary, in which case its index is unknown here.
@@ -157,7 +157,7 @@ export const advance = (node: PrimaryBackupNode, lead: PrimaryState, ctx: Ctx): 
     const next = node.applied + 1;
     if (countCopies(node, lead, next, ctx) < needed) return;
     const { id } = node.log.get(next) as Operation;
-    ctx.execute?.(1);
+    ctx.execute(1);
     applyUpTo(node, next);
     tryReply(node, lead, id, ctx);
   }

@@ -18,7 +18,7 @@ const CUT = { groups: [[0, 3]], at: 10, lasts: 10 };
 
 /** Returns the seconds from the primary's crash until a new one is promoted, for each seed. */
 function outages(killed: boolean, runs: number): number[] {
-  const moment = "leaderStandsAfterCrash";
+  const moment = "leaderElectedAfterCrash";
   return Array.from({ length: runs }, (_, seed) => {
     const faults = [fault.crash({ node: 0, at: 2 + seed / runs, killed })];
     const system = sentinel({ network, faults, downAfter: 2 });

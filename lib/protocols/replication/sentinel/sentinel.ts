@@ -208,7 +208,7 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
       return first === undefined || others.every((other) => isSameCopy(first, other));
     },
   },
-  moments: { replicasAgree },
+  recoveryConditions: { replicasAgree },
   replicatedLog: {
     progress: (node) => ("offset" in node ? { applied: node.offset, epoch: node.era } : null),
   },

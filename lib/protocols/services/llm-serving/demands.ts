@@ -17,7 +17,7 @@ const MAX_LENGTH_FRACTION = 0.1;
  * be cached.
  */
 export function gpuDemand(settings: LlmSettings, { rate }: OfferedLoad): Demand[] {
-  const { requests, servers, memory, questions, mostRunning, prefixCaching } = settings;
+  const { requests, servers, kvCacheTokens, questions, maxBatchSize, prefixCaching } = settings;
   const { base, request, promptToken } = stepCosts(settings);
   const tokens = (part: "prompt" | "answer"): number =>
     requests.length === 0
@@ -25,8 +25,8 @@ export function gpuDemand(settings: LlmSettings, { rate }: OfferedLoad): Demand[
       : requests.reduce((sum, row) => sum + row[part], 0) / requests.length;
   const prompt = tokens("prompt");
   const answer = tokens("answer");
-  if (settings.prefixTokens + prompt + answer > MAX_LENGTH_FRACTION * memory) return [];
+  if (settings.prefixTokens + prompt + answer > MAX_LENGTH_FRACTION * kvCacheTokens) return [];
   const prefill = questions > 0 && prefixCaching ? 0 : Math.max(0, prompt - 1) * promptToken;
-  const seconds = prefill + answer * (request + base / mostRunning);
+  const seconds = prefill + answer * (request + base / maxBatchSize);
   return [{ resource: "GPU pool", utilization: (rate * seconds) / servers }];
 }

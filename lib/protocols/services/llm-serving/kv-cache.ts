@@ -83,12 +83,12 @@ export class KvCache {
     return span.tokens;
   }
 
-  /** Adds a request's own tokens to a cache of `memory` tokens, and overwrites the head of the queue to fit. */
-  grow(tokens: number, memory: number): void {
+  /** Adds a request's own tokens to a cache of `kvCacheTokens` tokens, and overwrites the head of the queue to fit. */
+  grow(tokens: number, kvCacheTokens: number): void {
     this.held += tokens;
-    while (this.held + this.freed > memory && this.ends.next !== this.ends) {
+    while (this.held + this.freed > kvCacheTokens && this.ends.next !== this.ends) {
       const head = this.ends.next;
-      const lost = Math.min(head.tokens, this.held + this.freed - memory);
+      const lost = Math.min(head.tokens, this.held + this.freed - kvCacheTokens);
       this.freed -= lost;
       head.tokens -= lost;
       head.read = Math.min(head.read, head.tokens);

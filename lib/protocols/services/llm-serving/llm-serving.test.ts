@@ -69,16 +69,23 @@ test("a full KV cache preempts requests, and all of them still complete", () => 
   const { own, latencies } = run(1, workload.replay(Array.from({ length: 20 }, (_, i) => i / 100)), 20, {
     ...STEPS,
     requests,
-    memory: 1000,
+    kvCacheTokens: 1000,
   });
   assert.equal(latencies.length, 20);
   assert.ok(own.evictions > 0);
-  const exact = { ...STEPS, requests: [{ prompt: 900, answer: 100 }], memory: 1000 };
+  const exact = { ...STEPS, requests: [{ prompt: 900, answer: 100 }], kvCacheTokens: 1000 };
   near(run(1, workload.replay([0, 100]), 2, exact).own.tokenRate, 2, 0.05);
 });
 
 slow("prefix routing raises the prefix cache hit rate and lowers TTFT", () => {
-  const given = { ...STEPS, prefixes: 40, prefixTokens: 2000, memory: 60_000, prompt: 100, answer: 20 };
+  const given = {
+    ...STEPS,
+    prefixes: 40,
+    prefixTokens: 2000,
+    kvCacheTokens: 60_000,
+    prompt: 100,
+    answer: 20,
+  };
   const [apart, together] = (["round-robin", "prefix"] as const).map((routing) =>
     run(4, workload.poisson(40), 3000, { ...given, routing }),
   );
@@ -106,6 +113,6 @@ test("a shared prefix is prefilled and stored once, and a repeated question need
   // Ten concurrent requests need 800 + 10 · 111 tokens with a shared prefix, and would need 9,110 without
   // sharing.
   const together = Array.from({ length: 10 }, (_, i) => i / 1e4);
-  assert.equal(run(1, workload.replay(together), 10, { ...given, memory: 2000 }).own.evictions, 0);
-  assert.ok(run(1, workload.replay(together), 10, { ...given, memory: 1700 }).own.running < 9);
+  assert.equal(run(1, workload.replay(together), 10, { ...given, kvCacheTokens: 2000 }).own.evictions, 0);
+  assert.ok(run(1, workload.replay(together), 10, { ...given, kvCacheTokens: 1700 }).own.running < 9);
 });

@@ -19,7 +19,6 @@ import { distributionFrom, exponential } from "../../../core/distributions.ts";
 import { DomainError } from "../../../core/errors.ts";
 import { drawFrom } from "../../../core/settings/data-settings.ts";
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
-import { knownAs } from "../../../core/settings/preferred-names.ts";
 import { countOf, observed, partOf, perOther } from "../../../simulation/custom-metrics.ts";
 import type { Context, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
@@ -89,14 +88,14 @@ const parameters = {
     meaning:
       "whether servers keep shared prefixes, and the tokens of preempted requests, in the KV cache and skip their prefill",
   },
-  mostRunning: knownAs("maxBatchSize", {
+  maxBatchSize: {
     ...countSetting(
       "maximum batch size: number of requests that a server runs at once (max_num_seqs); vLLM uses 1,024 on GPUs with at least 70 GiB, except the A100",
       256,
       1,
     ),
     source: SMALL_GPU,
-  }),
+  },
   stepTokens: {
     ...countSetting(
       "maximum number of tokens processed per step (max_num_batched_tokens); vLLM uses 8,192 on GPUs with at least 70 GiB, except the A100",
@@ -105,10 +104,10 @@ const parameters = {
     ),
     source: SMALL_GPU,
   },
-  memory: knownAs("kvCacheTokens", {
+  kvCacheTokens: {
     ...countSetting("KV cache capacity of a server, in tokens", 400_000, 1),
     max: 1e9,
-  }),
+  },
   stepBase: stepTimeSetting("fixed time of each step (one forward pass over the batch)", 0.0132),
   stepRequest: stepTimeSetting("additional step time per request in the batch", 20.4e-6),
   stepContext: stepTimeSetting("additional step time per context token in the KV cache", 87.8e-9),
@@ -176,7 +175,7 @@ const MAX_IMBALANCE = 8;
 
 function sampleRequest(router: Router, asked: Operation, context: LlmContext): RoutedRequest {
   const { settings, random } = context;
-  const { requests, memory } = settings;
+  const { requests, kvCacheTokens } = settings;
   const row = requests.length === 0 ? undefined : requests[router.received % requests.length];
   const tokens = (law: LlmSettings["prompt"]): number => Math.max(1, Math.round(drawFrom(law, random)));
   const [prompt, answer] =
@@ -185,8 +184,8 @@ function sampleRequest(router: Router, asked: Operation, context: LlmContext): R
   const parts = prefix < 0 ? [] : sharedParts(router, prefix, prompt, context);
   const shared = parts.reduce((sum, part) => sum + part.tokens, 0);
   // Truncate a random request that exceeds the KV cache, as a model does at its maximum context length.
-  const whole = Math.min(parts.length > 1 ? shared + 1 : prompt + shared, memory - 1);
-  const length = Math.min(answer, memory - whole);
+  const whole = Math.min(parts.length > 1 ? shared + 1 : prompt + shared, kvCacheTokens - 1);
+  const length = Math.min(answer, kvCacheTokens - whole);
   const progress = { read: 0, answered: 0, now: 0, first: 0, wasEvicted: false };
   const cached = settings.prefixCaching ? { parts, shared } : { parts: [], shared: 0 };
   return { prefix, request: { asked, prompt: whole, answer: length, ...cached, ...progress } };
@@ -202,11 +201,11 @@ function sharedParts(
   prompt: number,
   { settings, random }: LlmContext,
 ): SharedPart[] {
-  const { prefixes, questions, memory } = settings;
-  const begin = { id: prefix, tokens: Math.min(settings.prefixTokens, memory - 2) };
+  const { prefixes, questions, kvCacheTokens } = settings;
+  const begin = { id: prefix, tokens: Math.min(settings.prefixTokens, kvCacheTokens - 2) };
   if (questions === 0) return [begin];
   const id = prefixes + prefix * questions + random.integer(questions);
-  const tokens = lengths.get(id) ?? Math.min(prompt - 1, memory - 2 - begin.tokens);
+  const tokens = lengths.get(id) ?? Math.min(prompt - 1, kvCacheTokens - 2 - begin.tokens);
   lengths.set(id, tokens);
   return [begin, { id, tokens }];
 }
@@ -296,7 +295,7 @@ export const llmServing: Protocol<typeof parameters, Router | LlmServer, LlmMess
     const server = serverFor(node, prefix, context);
     node.requests[server]++;
     node.tokens[server] += request.prompt + request.answer;
-    context.began?.("firstToken", asked.id);
+    context.began("firstToken", asked.id);
     context.send(server + 1, { kind: "ask", request });
   },
   timers: { step: (node, context) => node.role === "server" && node.end(context) },

@@ -45,15 +45,15 @@ const sharedTokens = ({ prefixes, prefixTokens }: LlmSettings): number => (prefi
 
 /** Rejects a traced request, or a mean length, that exceeds the KV cache of a server. */
 export function rejectOversizedRequests(settings: LlmSettings): void {
-  const { requests, memory } = settings;
+  const { requests, kvCacheTokens } = settings;
   const isTraced = requests.length > 0;
   const all = isTraced ? requests : [{ prompt: meanOf(settings.prompt), answer: meanOf(settings.answer) }];
   const lengths = all.map(({ prompt, answer }) => sharedTokens(settings) + prompt + answer);
   const longest = lengths.reduce((most, length) => Math.max(most, length));
-  if (longest <= memory) return;
+  if (longest <= kvCacheTokens) return;
   const what = isTraced ? `requests[${lengths.indexOf(longest)}]` : "the mean request";
   throw new DomainError(
-    `llm-serving: kvCacheTokens must be >= ${Math.ceil(longest)} to hold the prompt and answer of ${what}, got ${memory}`,
+    `llm-serving: kvCacheTokens must be >= ${Math.ceil(longest)} to hold the prompt and answer of ${what}, got ${kvCacheTokens}`,
   );
 }
 
@@ -65,7 +65,7 @@ export function truncatedFraction(settings: LlmSettings): number {
   if (settings.requests.length > 0) return 0;
   const prompt = distributionFrom(settings.prompt);
   const answer = distributionFrom(settings.answer);
-  const free = settings.memory - sharedTokens(settings);
+  const free = settings.kvCacheTokens - sharedTokens(settings);
   if (prompt.quantile(1 - 0.1 / STEPS) + answer.quantile(1 - 0.1 / STEPS) <= free) return 0;
   let sum = 0;
   for (let i = 0; i < STEPS; i++) sum += 1 - answer.cdf(free - prompt.quantile((i + 0.5) / STEPS));

@@ -20,7 +20,7 @@ interface Served {
 }
 
 const saturate = (prompt: number, answer: number, prefixCaching = true): Served =>
-  serve(new Array(REQUESTS).fill({ prompt, answer }), { memory: MEMORY, prefixCaching });
+  serve(new Array(REQUESTS).fill({ prompt, answer }), { kvCacheTokens: MEMORY, prefixCaching });
 
 /** Serves a backlog of requests. Returns requests per second and the peak number of tokens in memory. */
 function serve(requests: readonly Lengths[], given: Partial<LlmSettings>): Served {
@@ -34,6 +34,9 @@ function serve(requests: readonly Lengths[], given: Partial<LlmSettings>): Serve
     settings,
     localTime: () => now,
     send: () => done++,
+    began() {},
+    ended() {},
+    observed() {},
     work(_timer: string, seconds: number) {
       step = seconds;
       peak = Math.max(peak, server.used);
@@ -82,8 +85,8 @@ test("a preempted request recomputes only the tokens that were overwritten", () 
   // Both requests start in step 1 and 2. After step 11, the first holds 110 tokens and the second 109, which fills
   // the cache. The second is preempted, and the first overwrites one of its tokens in each remaining step.
   const second = { prompt: 100, answer: 20 };
-  const after = (steps: number, prefixCaching = true, memory = 219): number =>
-    prefilled({ prompt: 100, answer: 11 + steps }, second, { memory, prefixCaching }) - 200;
+  const after = (steps: number, prefixCaching = true, kvCacheTokens = 219): number =>
+    prefilled({ prompt: 100, answer: 11 + steps }, second, { kvCacheTokens, prefixCaching }) - 200;
   assert.equal(after(5, true, 1000), 0);
   // The request also prefills its newest token, which was not in the cache yet.
   assert.equal(after(5), 5 + 1);
@@ -97,7 +100,7 @@ test("a preempted request recomputes only the tokens that were overwritten", () 
 test("a preempted request's own tokens are overwritten before its prefix, and are useless without it", () => {
   const second = { prompt: 100, answer: 20, parts: [{ id: 0, tokens: 40 }], shared: 40 };
   const after = (steps: number): number =>
-    prefilled({ prompt: 100, answer: 11 + steps }, second, { memory: 219 }) - 200;
+    prefilled({ prompt: 100, answer: 11 + steps }, second, { kvCacheTokens: 219 }) - 200;
   assert.equal(after(5), 5 + 1);
   assert.equal(after(69), 69 + 1);
   // The prefix is overwritten from its end, too.
@@ -109,7 +112,7 @@ test("the tokens of finished requests push an idle prefix out, from its end", ()
   const costs = { stepBase: 0, stepRequest: 0, stepContext: 0, promptToken: 1 };
   const recomputedAfter = (others: number): number => {
     const requests = [withPrefix, ...new Array(others).fill({ prompt: 25, answer: 1 }), withPrefix];
-    const given = { ...costs, requests: [{ prompt: 25, answer: 1 }], memory: 100, mostRunning: 1 };
+    const given = { ...costs, requests: [{ prompt: 25, answer: 1 }], kvCacheTokens: 100, maxBatchSize: 1 };
     return serve(requests, given).server.counts.busy - (50 + 25 * others + 10);
   };
   // The others first fill 50 unused tokens, and then overwrite the first request's own 10.

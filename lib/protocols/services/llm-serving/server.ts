@@ -85,7 +85,7 @@ export class LlmServer {
       if (request.read < lengthOf(request)) continue;
       this.counts.tokens++;
       if (request.answered++ === 0) {
-        context.ended?.("firstToken", request.asked.id);
+        context.ended("firstToken", request.asked.id);
         request.first = now;
       }
       if (request.answered < request.answer) continue;
@@ -97,7 +97,7 @@ export class LlmServer {
   }
 
   private finish(request: LlmRequest, now: number, context: ServerContext): void {
-    if (request.answer > 1) context.observed?.("betweenTokens", (now - request.first) / (request.answer - 1));
+    if (request.answer > 1) context.observed("betweenTokens", (now - request.first) / (request.answer - 1));
     this.leave(request, "none");
     context.send(0, { kind: "done", asked: request.asked, tokens: request.prompt + request.answer });
   }
@@ -115,7 +115,7 @@ export class LlmServer {
       request.now = chunkOf(request);
       budget -= request.now;
       this.used += request.now;
-      this.cache.grow(growthOf(request, request.now), settings.memory);
+      this.cache.grow(growthOf(request, request.now), settings.kvCacheTokens);
       if (request.read < request.shared) this.cache.reached(request.parts, request.read + request.now);
       if (lengthOf(request) - request.read > 1) prompts += request.now;
     };
@@ -123,7 +123,7 @@ export class LlmServer {
     for (let i = 0; i < this.running.length && budget > 0; i++) {
       const request = this.running[i];
       const needed = growthOf(request, chunkOf(request));
-      while (i < this.running.length && this.cache.held + needed > settings.memory)
+      while (i < this.running.length && this.cache.held + needed > settings.kvCacheTokens)
         this.evictNewest(settings);
       if (i < this.running.length) give(request);
     }
@@ -142,10 +142,10 @@ export class LlmServer {
     context.work("step", seconds, this);
   }
 
-  private canAdmit({ mostRunning, memory }: LlmSettings): boolean {
-    if (this.waiting.length === 0 || this.running.length >= mostRunning) return false;
+  private canAdmit({ maxBatchSize, kvCacheTokens }: LlmSettings): boolean {
+    if (this.waiting.length === 0 || this.running.length >= maxBatchSize) return false;
     const [next] = this.waiting;
-    return this.cache.held + this.cache.needed(next.parts) + growthOf(next, lengthOf(next)) <= memory;
+    return this.cache.held + this.cache.needed(next.parts) + growthOf(next, lengthOf(next)) <= kvCacheTokens;
   }
 
   /** Moves the first waiting request into the batch, skipping its tokens that are still cached. */

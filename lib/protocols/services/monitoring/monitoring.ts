@@ -191,10 +191,10 @@ function changeHealth(node: Target, context: MonitoringContext): void {
   const { betweenProblems, problemLength } = context.settings;
   if (node.problem === 0) {
     Object.assign(node, { problem: context.self * PROBLEM_IDS_PER_TARGET + ++node.problems, isSeen: false });
-    context.began?.("alertDelay", node.problem);
+    context.began("alertDelay", node.problem);
     context.setTimer("health", drawFrom(problemLength, context.random));
   } else {
-    if (node.isSeen) context.began?.("endDelay", node.problem);
+    if (node.isSeen) context.began("endDelay", node.problem);
     else node.missed++;
     node.problem = 0;
     context.setTimer("health", drawFrom(betweenProblems, context.random));
@@ -216,7 +216,7 @@ function handleNotification(node: Receiver, page: Page, context: MonitoringConte
     node.alerts++;
     if (problem < 0) node.falseAlerts++;
     else {
-      context.ended?.("alertDelay", problem);
+      context.ended("alertDelay", problem);
       context.send(targetOf(problem), { kind: "seen", problem });
     }
   }
@@ -227,7 +227,7 @@ function handleNotification(node: Receiver, page: Page, context: MonitoringConte
     // resolves, it carries a problem ID that the receiver has never seen. That also counts as a change.
     news++;
     node.known.set(problem, false);
-    if (wasFiring) context.ended?.("endDelay", problem);
+    if (wasFiring) context.ended("endDelay", problem);
   }
   node.pages++;
   if (news === 0 && now - last < context.settings.repeatInterval) node.repeated++;

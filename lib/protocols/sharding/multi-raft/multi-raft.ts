@@ -29,9 +29,9 @@ import { batchSettings, headerBytesSetting, heartbeatIntervalSetting } from "../
 import { busiestShare } from "../../measure-shapes.ts";
 import { Calls, Group } from "../../parts/calls.ts";
 import { LOGS, logOf, logSetting } from "../../parts/logs.ts";
-import type { Part, PartAnswer } from "../../parts/part.ts";
+import type { Part, PartReply } from "../../parts/part.ts";
 import { type Holder, type Own, partIn, type SharedDisk, withParts } from "../../parts/with-parts.ts";
-import { nodeCountSetting, rpcTimeoutSetting, timeoutSetting } from "../../setting-shapes.ts";
+import { nodeCountSetting, timeoutSetting } from "../../setting-shapes.ts";
 
 const parameters = {
   groups: nodeCountSetting(
@@ -43,7 +43,7 @@ const parameters = {
     "automatic",
   ),
   log: logSetting,
-  patience: rpcTimeoutSetting(
+  rpcTimeout: timeoutSetting(
     "timeout after which a request is resent to another member of its group; 0 means a value derived from the longest round-trip time and the disk write time",
     "automatic",
   ),
@@ -63,7 +63,7 @@ const parameters = {
 type Settings = ValuesOf<typeof parameters>;
 
 export type MultiRaftMessage =
-  | PartAnswer
+  | PartReply
   | { readonly kind: "askGroup"; readonly operation: Operation }
   | {
       readonly kind: "answered";
@@ -94,7 +94,7 @@ const membersOf = (group: number, { replicas }: Settings, nodes: number): NodeId
 
 function boot({ settings, nodes }: Ctx, _disk: object | null, parts: readonly Part[]): MultiRaftNode {
   const groups = Array.from({ length: settings.groups }, (_, i) => new Group(membersOf(i, settings, nodes)));
-  const calls = new Calls<MultiRaftMessage>("unanswered", settings.patience);
+  const calls = new Calls<MultiRaftMessage>("unanswered", settings.rpcTimeout);
   return { parts, calls, groups, gateways: new Map(), served: 0, sentOn: 0 };
 }
 
@@ -115,7 +115,7 @@ function replied(node: MultiRaftNode, m: MessageOf<"replied">, _from: NodeId, ct
   ctx.send(takeGateway(node, operation, ctx), { kind: "answered", operation, value, answer });
 }
 
-function turnedAway(node: MultiRaftNode, m: MessageOf<"turnedAway">, _from: NodeId, ctx: Ctx): void {
+function rejected(node: MultiRaftNode, m: MessageOf<"rejected">, _from: NodeId, ctx: Ctx): void {
   const { operation, leader } = m;
   ctx.send(takeGateway(node, operation, ctx), { kind: "elsewhere", operation, leader });
 }
@@ -144,7 +144,7 @@ function derive(settings: Settings, facts: SystemFacts): Settings {
     ...({ heartbeatInterval, electionTimeoutMin, electionTimeoutMax } as Partial<Settings>),
     groups: settings.groups || facts.nodes,
     replicas,
-    patience: settings.patience || Math.max(0.1, 5 * facts.longestRtt + 10 * facts.write),
+    rpcTimeout: settings.rpcTimeout || Math.max(0.1, 5 * facts.longestRtt + 10 * facts.write),
   };
 }
 
@@ -172,7 +172,7 @@ const own: Own<typeof parameters, MultiRaftNode, MultiRaftMessage, object, unkno
   messages: {
     askGroup,
     replied,
-    turnedAway,
+    rejected,
     answered,
     elsewhere: (node, { operation, leader }, _from, ctx) => node.calls.redirected(operation.id, leader, ctx),
   },

@@ -266,7 +266,7 @@ export const shardedStore: Store = {
   recordBytes: (record, settings) => recordBytes(record as ShardRecord, settings),
   always: { oneOwner, mapIsTrue, hitsReachNoServer, scansReadWhatIsOwned },
   sometimes,
-  moments: { dataInPlace: () => dataInPlace },
+  recoveryConditions: { dataInPlace: () => dataInPlace },
   describe: ({ router, server, monitor }) =>
     [
       monitor === null ? "" : `monitor, ${monitor.planned.size} migrations pending`,

@@ -114,7 +114,7 @@ function copyOf({ incarnation, inDoubt, committed, aborted, open, decided, ballo
 
 function checkTimeouts(node: CommitNode, ctx: Ctx): void {
   node.isTimerArmed = false;
-  if (!isBusy(ctx.backlog(), ctx.settings.patience)) {
+  if (!isBusy(ctx.backlog(), ctx.settings.rpcTimeout)) {
     checkDoubts(node, ctx);
     coordinator.checkRounds(node, ctx);
   }
@@ -151,7 +151,7 @@ export const atomicCommit: Protocol<typeof parameters, CommitNode, CommitMessage
   entry: "any",
   refuses: true,
   answers: "none",
-  asksOnce: true,
+  noWriteRetry: true,
   derive,
   check,
   role: (node, { participants, coordinator: by }) =>

@@ -1,7 +1,6 @@
 /** The atomic commit participant: voting, applying decisions, and inquiring about in-doubt transactions. */
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { isDue } from "../../consensus/retransmission.ts";
-import { lotsOf } from "../../shared-random.ts";
 import { begin } from "./coordinator.ts";
 import { isSettled, settle, settleAlone } from "./outcome.ts";
 import {
@@ -27,7 +26,7 @@ const MIN_CHECKS = 2;
 function drawVote(node: CommitNode, transaction: number, ctx: Ctx): Vote {
   const { noVotes, readOnly } = ctx.settings;
   if (noVotes === 0 && readOnly === 0) return "yes";
-  const random = lotsOf(ctx, transaction * ctx.nodes + ctx.self);
+  const random = ctx.lots(transaction * ctx.nodes + ctx.self);
   if (random.uniform() < noVotes) return "no";
   return random.uniform() < readOnly && !node.clients.has(transaction) ? "read" : "yes";
 }

@@ -6,7 +6,7 @@ import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import type { Group } from "../../parts/calls.ts";
-import { nodeCountSetting, rpcTimeoutSetting } from "../../setting-shapes.ts";
+import { nodeCountSetting, timeoutSetting } from "../../setting-shapes.ts";
 import type { CommitRules } from "./rules.ts";
 
 const probabilitySetting = (meaning: string) =>
@@ -57,7 +57,7 @@ export const parameters = {
     meaning: "whether an in-doubt participant also queries the other participants (cooperative termination)",
     source: "Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery, 1987, §7.4",
   },
-  patience: rpcTimeoutSetting(
+  rpcTimeout: timeoutSetting(
     "interval between timeout checks, which resend unanswered messages and detect blocked participants; if 0, the interval is derived from the longest round trip and the disk write time",
     "automatic",
   ),
@@ -314,7 +314,7 @@ export function write(node: CommitNode, record: LogRecord, forced: boolean, ctx:
 export function armTimeoutCheck(node: CommitNode, ctx: Ctx): void {
   if (node.isTimerArmed) return;
   node.isTimerArmed = true;
-  ctx.setTimer("unanswered", ctx.settings.patience, "adaptive");
+  ctx.setTimer("unanswered", ctx.settings.rpcTimeout, "adaptive");
 }
 
 /** Resolves the defaults that depend on the system. */
@@ -327,7 +327,7 @@ export function derive(settings: Settings, { nodes, longestRtt, write }: SystemF
     // queries the peers.
     cooperative: settings.cooperative || isPaxos(settings) || settings.variant === "three-phase",
     participants: settings.participants || Math.max(0, nodes - others),
-    patience: settings.patience || Math.max(0.1, 5 * longestRtt + 10 * write),
+    rpcTimeout: settings.rpcTimeout || Math.max(0.1, 5 * longestRtt + 10 * write),
   };
 }
 

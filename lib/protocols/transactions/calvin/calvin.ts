@@ -87,7 +87,7 @@ export const calvin: Protocol<typeof parameters, CalvinNode, CalvinMessage, Calv
   rules: calvinRules,
   entry: "any",
   calls: ["transaction"],
-  asksOnce: true,
+  noWriteRetry: true,
   derive,
   check,
   durable: {

@@ -47,7 +47,7 @@ function lock(node: CalvinNode, { place, steps, writers }: Transaction, ctx: Ctx
     reads: early.get(place) ?? steps.map(() => UNREAD),
     locksLeft: 0,
     since: ctx.localTime(),
-    patience: ctx.settings.patience,
+    rpcTimeout: ctx.settings.rpcTimeout,
   };
   node.active.set(place, active);
   for (const [kind, key] of steps) {

@@ -51,11 +51,11 @@ function closeEpoch(node: CalvinNode, epoch: number, ctx: Ctx): void {
 
 function assignPositions(node: CalvinNode, epoch: number, ctx: Ctx): Transaction[] {
   const since = ctx.localTime();
-  const { patience } = ctx.settings;
+  const { rpcTimeout } = ctx.settings;
   const transactions = node.gathering.map((operation, i): Transaction => {
     const steps = stepsOf(operation);
     const place = positionOf(epoch, ctx.self, i, ctx.nodes);
-    node.asked.set(place, { operation, steps, reads: steps.map(() => UNREAD), since, patience });
+    node.asked.set(place, { operation, steps, reads: steps.map(() => UNREAD), since, rpcTimeout });
     const bytes = operation.bytes * steps.filter(([kind]) => kind === "w").length;
     return { place, steps, writers: writersOf(steps, ctx.settings), bytes };
   });
@@ -97,7 +97,7 @@ export function batch(node: CalvinNode, m: MessageOf<"batch">, from: NodeId, ctx
   inputs.done = Math.max(inputs.done, m.done);
   if (m.after > heard) {
     const now = ctx.localTime();
-    if (now - inputs.resendRequestedAt < adaptiveTimeout(ctx.settings.patience, ctx)) return;
+    if (now - inputs.resendRequestedAt < adaptiveTimeout(ctx.settings.rpcTimeout, ctx)) return;
     inputs.resendRequestedAt = now;
     ctx.send(from, { kind: "resend", after: heard });
   } else if (m.epoch > heard) {
@@ -125,8 +125,8 @@ export function resend(node: CalvinNode, { after }: MessageOf<"resend">, from: N
 /** Requests overdue reads again, with exponential backoff. */
 function retryOverdueReads(node: CalvinNode, ctx: Ctx): void {
   const now = ctx.localTime();
-  const { patience } = ctx.settings;
-  if (now - node.checkedAt < patience || isBusy(ctx.backlog(), patience)) return;
+  const { rpcTimeout } = ctx.settings;
+  if (now - node.checkedAt < rpcTimeout || isBusy(ctx.backlog(), rpcTimeout)) return;
   node.checkedAt = now;
   for (const [place, active] of node.active)
     if (active.locksLeft === 0) requestMissingReads(place, active, now, ctx);
@@ -134,9 +134,9 @@ function retryOverdueReads(node: CalvinNode, ctx: Ctx): void {
 }
 
 function requestMissingReads(place: number, waiting: Collector, now: number, ctx: Ctx): void {
-  if (now - waiting.since < adaptiveTimeout(waiting.patience, ctx)) return;
+  if (now - waiting.since < adaptiveTimeout(waiting.rpcTimeout, ctx)) return;
   waiting.since = now;
-  waiting.patience *= 2;
+  waiting.rpcTimeout *= 2;
   const missing = waiting.steps.filter((_, step) => waiting.reads[step] === UNREAD);
   for (const server of new Set(missing.map(([, key]) => serverOf(key, ctx.settings))))
     ctx.send(server, { kind: "ask", place });

@@ -5,7 +5,7 @@ import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Step } from "../../../semantics/transaction.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
-import { rpcTimeoutSetting } from "../../setting-shapes.ts";
+import { timeoutSetting } from "../../setting-shapes.ts";
 import type { LockTable } from "../lock-table.ts";
 import { checkServers, serverOf, serversSetting } from "../stores.ts";
 import type { CalvinRules } from "./rules.ts";
@@ -19,7 +19,7 @@ export const parameters = {
     source: "Thomson et al., SIGMOD 2012, §3.1: 10 ms",
   },
   servers: serversSetting,
-  patience: rpcTimeoutSetting(
+  rpcTimeout: timeoutSetting(
     "timeout before a request is resent; if 0, the timeout is derived from the longest round trip, the disk write time, and the epoch length",
     "automatic",
   ),
@@ -138,9 +138,9 @@ export function applyEpoch(log: CalvinLog, record: Omit<EpochRecord, "executed">
 export interface Collector {
   readonly steps: readonly Step[];
   readonly reads: number[];
-  /** Local time at which the wait began, in seconds. The reads are requested again after `patience`. */
+  /** Local time at which the wait began, in seconds. The reads are requested again after `rpcTimeout`. */
   since: number;
-  patience: number;
+  rpcTimeout: number;
 }
 
 /** Copies the known values of `others` into `reads`. */
@@ -203,8 +203,8 @@ export function writersOf(steps: readonly Step[], settings: Settings): NodeId[] 
 }
 
 export function derive(settings: Settings, { nodes, longestRtt, write }: SystemFacts): Settings {
-  const patience = Math.max(0.1, 5 * longestRtt + 10 * write + 2 * settings.epoch);
-  return { ...settings, servers: settings.servers || nodes, patience: settings.patience || patience };
+  const rpcTimeout = Math.max(0.1, 5 * longestRtt + 10 * write + 2 * settings.epoch);
+  return { ...settings, servers: settings.servers || nodes, rpcTimeout: settings.rpcTimeout || rpcTimeout };
 }
 
 export const check = checkServers("calvin");

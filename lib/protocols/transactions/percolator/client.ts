@@ -228,8 +228,8 @@ export const restartNext = (node: PercolatorNode, ctx: Ctx): void =>
  * out, because only the primary knows whether it committed.
  */
 export function checkTransactions(node: PercolatorNode, ctx: Ctx): void {
-  const { patience, transactionTimeout } = adaptiveTimeouts(ctx);
-  if (isBusy(ctx.backlog(), patience)) return;
+  const { rpcTimeout, transactionTimeout } = adaptiveTimeouts(ctx);
+  if (isBusy(ctx.backlog(), rpcTimeout)) return;
   const now = ctx.localTime();
   for (const running of [...node.running.values()]) {
     const isLate = now - running.began >= transactionTimeout;
@@ -242,6 +242,6 @@ export function checkTransactions(node: PercolatorNode, ctx: Ctx): void {
     // to be written, because the server already has that value.
     if (running.locked > 0 && running.phase !== "committing")
       ctx.send(running.written[0], prewriteOf(running, running.writes.slice(0, 1), 0));
-    if (now - running.moved >= patience) enterPhase(running, running.phase, running.awaiting, ctx);
+    if (now - running.moved >= rpcTimeout) enterPhase(running, running.phase, running.awaiting, ctx);
   }
 }

@@ -109,7 +109,7 @@ export const percolator: Protocol<
   refuses: true,
   calls: ["transaction"],
   isolation: ({ isolation }) => (isolation === "serializable" ? "strict-serializable" : "strong-snapshot"),
-  asksOnce: true,
+  noWriteRetry: true,
   derive,
   check,
   durable: { empty: emptyLog, store: (log, record) => applyRecord(log, record as PercolatorRecord) },

@@ -7,8 +7,8 @@ import { timeoutSetting, timeSetting } from "../../setting-shapes.ts";
 import {
   checkServers,
   deriveTimeouts,
-  patienceSetting,
   restartDelaySetting,
+  rpcTimeoutSetting,
   serversSetting,
 } from "../stores.ts";
 import type { PercolatorRules } from "./rules.ts";
@@ -42,7 +42,7 @@ export const parameters = {
     "time after which an uncommitted transaction fails; 0 means 10 × rpcTimeout",
     "automatic",
   ),
-  patience: patienceSetting,
+  rpcTimeout: rpcTimeoutSetting,
   headerBytes: headerBytesSetting,
 } as const;
 
@@ -335,7 +335,7 @@ export interface PercolatorNode {
 
 export function derive(settings: Settings, facts: SystemFacts): Settings {
   const times = deriveTimeouts(settings, facts);
-  const lockLife = settings.lockLife || 2 * times.patience;
+  const lockLife = settings.lockLife || 2 * times.rpcTimeout;
   return { ...settings, ...times, servers: settings.servers || facts.nodes, lockLife };
 }
 

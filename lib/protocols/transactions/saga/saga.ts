@@ -75,7 +75,7 @@ function begin(node: SagaNode, saga: number, operation: Operation | null, ctx: C
 function sendStep(node: SagaNode, saga: number, running: Running, ctx: Ctx): void {
   running.moved = ctx.localTime();
   ctx.send(running.at, { kind: "act", saga, undoes: running.undoes });
-  if (!node.isTimerArmed) ctx.setTimer("look", ctx.settings.patience);
+  if (!node.isTimerArmed) ctx.setTimer("look", ctx.settings.rpcTimeout);
   node.isTimerArmed = true;
 }
 
@@ -137,15 +137,15 @@ function end(node: SagaNode, saga: number, running: Running, isCommitted: boolea
 
 function checkTimeouts(node: SagaNode, ctx: Ctx): void {
   node.isTimerArmed = false;
-  const { patience, services } = ctx.settings;
+  const { rpcTimeout, services } = ctx.settings;
   const now = ctx.localTime();
-  const isWaiting = isBusy(ctx.backlog(), patience);
+  const isWaiting = isBusy(ctx.backlog(), rpcTimeout);
   for (const [saga, running] of node.running)
-    if (!isWaiting && running.at < services && now - running.moved >= patience)
+    if (!isWaiting && running.at < services && now - running.moved >= rpcTimeout)
       sendStep(node, saga, running, ctx);
   if (node.running.size > 0 && !node.isTimerArmed) {
     node.isTimerArmed = true;
-    ctx.setTimer("look", patience);
+    ctx.setTimer("look", rpcTimeout);
   }
 }
 
@@ -178,7 +178,7 @@ export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, S
   entry: "any",
   refuses: true,
   answers: "none",
-  asksOnce: true,
+  noWriteRetry: true,
   derive,
   check,
   durable: { empty: emptyLog, store: (log, record) => applyRecord(log, record as SagaRecord) },
@@ -204,7 +204,7 @@ export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, S
     ].join(", ") || "idle",
   counts: ({ ended, committed, compensated, secondsTaken, secondsHalfDone, running }, at) => {
     // A saga counts as stuck once it has taken longer than one timeout per step and per compensation.
-    const longest = at === undefined ? 0 : 2 * at.settings.services * at.settings.patience;
+    const longest = at === undefined ? 0 : 2 * at.settings.services * at.settings.rpcTimeout;
     const stuck = [...running.values()].filter(
       ({ operation, began }) => operation !== null && at !== undefined && at.now - began > longest,
     );

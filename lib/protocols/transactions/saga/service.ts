@@ -23,7 +23,7 @@ function sendReply(node: SagaNode, saga: number, undoes: boolean, to: NodeId, ct
 
 function begin(node: SagaNode, saga: number, undoes: boolean, coordinator: NodeId, ctx: Ctx): void {
   const { stepTime, compensationTime } = ctx.settings;
-  const until = runTime(ctx) + (undoes ? compensationTime : stepTime);
+  const until = ctx.runTime() + (undoes ? compensationTime : stepTime);
   const work: Work = { saga, undoes, coordinator, until };
   let at = node.working.length;
   while (at > 0 && node.working[at - 1].until > until) at--;
@@ -32,12 +32,9 @@ function begin(node: SagaNode, saga: number, undoes: boolean, coordinator: NodeI
   if (node.working[0] === work) setFinishTimer(node, ctx);
 }
 
-/** Returns the time that the process has spent running, so that a pause delays the work. */
-const runTime = (ctx: Ctx): number => ctx.runTime?.() ?? ctx.localTime();
-
 function setFinishTimer({ working }: SagaNode, ctx: Ctx): void {
   if (working.length === 0) ctx.clearTimer("finish");
-  else ctx.setWorkTimer?.("finish", Math.max(0, working[0].until - runTime(ctx)));
+  else ctx.setWorkTimer("finish", Math.max(0, working[0].until - ctx.runTime()));
 }
 
 /** Completes the work with the earliest deadline. A step that fails needs no compensation. */

@@ -5,7 +5,7 @@ import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
-import { nodeCountSetting, rpcTimeoutSetting, timeSetting } from "../../setting-shapes.ts";
+import { nodeCountSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
   services: nodeCountSetting(
@@ -21,7 +21,7 @@ export const parameters = {
     default: 0.1,
     meaning: "probability that a step fails, which triggers compensation of the earlier steps",
   },
-  patience: rpcTimeoutSetting(
+  rpcTimeout: timeoutSetting(
     "timeout before a request is resent; 0 derives it from the longest round trip, the disk write time, and the longest step",
     "automatic",
   ),
@@ -138,8 +138,8 @@ export function write(node: SagaNode, record: SagaRecord, ctx: Ctx): void {
 
 export function derive(settings: Settings, { nodes, longestRtt, write }: SystemFacts): Settings {
   const longest = Math.max(settings.stepTime, settings.compensationTime);
-  const patience = Math.max(0.1, 5 * longestRtt + 10 * write + 2 * longest);
-  return { ...settings, services: settings.services || nodes, patience: settings.patience || patience };
+  const rpcTimeout = Math.max(0.1, 5 * longestRtt + 10 * write + 2 * longest);
+  return { ...settings, services: settings.services || nodes, rpcTimeout: settings.rpcTimeout || rpcTimeout };
 }
 
 export function check({ services }: Settings, nodes: number): void {

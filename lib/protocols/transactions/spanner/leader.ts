@@ -26,7 +26,7 @@ export interface LeaderCallbacks {
 export interface Leadership {
   question(node: SpannerNode, m: LeaderRequest, from: NodeId, ctx: Ctx): void;
   replied(node: SpannerNode, m: MessageOf<"replied">, from: NodeId, ctx: Ctx): void;
-  turnedAway(node: SpannerNode, m: MessageOf<"turnedAway">, from: NodeId, ctx: Ctx): void;
+  rejected(node: SpannerNode, m: MessageOf<"rejected">, from: NodeId, ctx: Ctx): void;
 }
 
 /** Returns the next ID for a log operation. IDs are unique across the group's replicas. */
@@ -142,7 +142,7 @@ export function createLeadership(duties: LeaderCallbacks): Leadership {
         if (!duties.logged(node, tenure, entry.command, ctx)) stepDown(node, tenure);
       }
     },
-    turnedAway(node, { group, leader }, _from, ctx) {
+    rejected(node, { group, leader }, _from, ctx) {
       const tenure = node.leaderStates.get(group);
       if (tenure === undefined) return;
       for (const { m, from } of tenure.waiting.values())

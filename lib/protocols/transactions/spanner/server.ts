@@ -416,23 +416,23 @@ export function forget(
 }
 
 /**
- * Time that a coordinator waits for votes before aborting, as a multiple of the request timeout (`patience`).
+ * Time that a coordinator waits for votes before aborting, as a multiple of the request timeout (`rpcTimeout`).
  */
 const VOTE_TIMEOUT_FACTOR = 4;
 
 /** Checks on idle transactions, and aborts those whose votes are overdue. */
 export function checkLocalTransactions(node: SpannerNode, tenure: LeaderState, ctx: Ctx): void {
   const now = ctx.localTime();
-  const { patience, transactionTimeout } = adaptiveTimeouts(ctx);
+  const { rpcTimeout, transactionTimeout } = adaptiveTimeouts(ctx);
   const earliest = timeAt(node, ctx)?.earliest ?? 0;
   // Drop blocked reads whose clients have timed out.
   for (const [call, { m }] of tenure.reads)
     if (earliest - m.at > transactionTimeout) tenure.reads.delete(call);
   for (const [attempt, txn] of [...tenure.txns]) {
     const silent = now - txn.heard;
-    if (txn.status === "gathering" && silent >= VOTE_TIMEOUT_FACTOR * patience)
+    if (txn.status === "gathering" && silent >= VOTE_TIMEOUT_FACTOR * rpcTimeout)
       abortAsCoordinator(node, tenure, attempt, txn, ctx);
-    if (txn.status !== "running" || silent < patience) continue;
+    if (txn.status !== "running" || silent < rpcTimeout) continue;
     if (tenure.locks.waitsFor(attempt) !== undefined)
       wound(tenure, attempt, tenure.locks.waitForEdges(attempt), ctx);
     if (txn.inquired) {

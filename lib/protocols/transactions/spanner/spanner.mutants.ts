@@ -38,7 +38,7 @@ const SPREAD_TIMESTAMPS = { settings: { replicas: 1, wait: false, maxDrift: 0.5 
 /** A short lease and a long timeout, so that an isolated leader outlives its lease without noticing. */
 const ISOLATED_LEADER = {
   nodes: 4,
-  settings: { groups: 1, leaderLease: 0.05, patience: 3, maxDrift: 200e-6 },
+  settings: { groups: 1, leaderLease: 0.05, rpcTimeout: 3, maxDrift: 200e-6 },
 } as const;
 
 export const spannerMutants: readonly Mutant[] = [

@@ -82,7 +82,7 @@ function boot(ctx: Ctx, _disk: object | null, parts: readonly Part[]): SpannerNo
   return {
     parts,
     isTimeServer: self === settings.servers,
-    calls: new Calls("askAgain", settings.patience),
+    calls: new Calls("askAgain", settings.rpcTimeout),
     groups: Array.from({ length: settings.groups }, (_, i) => new Group(membersOf(i, settings))),
     leaderStates: new Map(parts.slice(0, -1).map((part) => [part.group, initLeaderState(part)])),
     serial: Math.ceil(ctx.localTime() * MAX_CALLS_PER_SECOND),
@@ -106,7 +106,7 @@ function checkTimeouts(node: SpannerNode, ctx: Ctx): void {
     // A leader whose log has stopped responding may have been deposed.
     const isSilent =
       tenure.unanswered > 0 &&
-      ctx.localTime() - tenure.moved >= 2 * adaptiveTimeout(ctx.settings.patience, ctx);
+      ctx.localTime() - tenure.moved >= 2 * adaptiveTimeout(ctx.settings.rpcTimeout, ctx);
     if (isSilent) stepDown(node, tenure);
     else server.checkLocalTransactions(node, tenure, ctx);
     isBusy ||= tenure.txns.size + tenure.unanswered > 0;
@@ -125,7 +125,7 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
   leavesOut: "follower reads; reads far in the past; moving keys between groups",
   parameters,
   nodeLimit: "groupNodes",
-  defaults: { ...TRANSACTION_LOAD, rate: "100 1/s", replications: 5, operations: 5000 },
+  defaults: { ...TRANSACTION_LOAD, rate: "100 1/s", runs: 5, operations: 5000 },
   rules: spannerRules,
   entry: "any",
   masters: 1,
@@ -133,7 +133,7 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
   refuses: true,
   calls: ["transaction"],
   isolation: ({ wait }) => (wait ? "strict-serializable" : "serializable"),
-  asksOnce: true,
+  noWriteRetry: true,
   derive,
   check,
   boot,
@@ -152,7 +152,7 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
     promised: server.leadership.question,
     decide: server.leadership.question,
     replied: server.leadership.replied,
-    turnedAway: server.leadership.turnedAway,
+    rejected: server.leadership.rejected,
     decided: server.decided,
     forget: server.forget,
     alive,

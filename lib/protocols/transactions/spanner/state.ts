@@ -7,11 +7,11 @@ import { clockSync } from "../../clocks/clock-sync.ts";
 import { headerBytesSetting, heartbeatIntervalSetting } from "../../consensus/settings.ts";
 import type { Calls, Group } from "../../parts/calls.ts";
 import { LOGS, logOf, logSetting } from "../../parts/logs.ts";
-import type { Part, PartAnswer } from "../../parts/part.ts";
+import type { Part, PartReply } from "../../parts/part.ts";
 import type { Holder } from "../../parts/with-parts.ts";
 import { nodeCountSetting, timeoutSetting } from "../../setting-shapes.ts";
 import type { LockTable } from "../lock-table.ts";
-import { deriveTimeouts, patienceSetting, restartDelaySetting } from "../stores.ts";
+import { deriveTimeouts, restartDelaySetting, rpcTimeoutSetting } from "../stores.ts";
 import type { GroupState, LockedKey } from "./log.ts";
 import type { SpannerRules } from "./rules.ts";
 
@@ -54,7 +54,7 @@ export const parameters = {
     "time after which a transaction that cannot get its locks fails; 0 means 10 × rpcTimeout",
     "automatic",
   ),
-  patience: patienceSetting,
+  rpcTimeout: rpcTimeoutSetting,
   heartbeatInterval: heartbeatIntervalSetting,
   electionTimeoutMin: timeoutSetting(
     "minimum election timeout of the replicated logs; 0 uses the log protocol's default",
@@ -80,7 +80,7 @@ interface ToGroup extends OfAttempt {
 }
 
 export type SpannerMessage =
-  | PartAnswer
+  | PartReply
   /** Locks and reads a key. */
   | (ToGroup & { readonly kind: "access"; readonly key: number; readonly writes: boolean })
   | (OfAttempt & {

@@ -230,8 +230,8 @@ export function probe(node: StoreNode, { attempt, path }: MessageOf<"probe">, _f
 
 /** Resends overdue requests and commits, and fails transactions that have timed out. */
 export function checkTransactions(node: StoreNode, ctx: Ctx): void {
-  const { patience, transactionTimeout } = adaptiveTimeouts(ctx);
-  if (isBusy(ctx.backlog(), patience)) return;
+  const { rpcTimeout, transactionTimeout } = adaptiveTimeouts(ctx);
+  if (isBusy(ctx.backlog(), rpcTimeout)) return;
   const now = ctx.localTime();
   for (const running of [...node.running.values()]) {
     // A one-phase commit may already have succeeded at its server, so the coordinator must not abort it on a
@@ -242,7 +242,7 @@ export function checkTransactions(node: StoreNode, ctx: Ctx): void {
       ctx.refuse(running.operation, null);
       continue;
     }
-    if (now - running.moved < patience) continue;
+    if (now - running.moved < rpcTimeout) continue;
     ctx.barrier();
     sendRequests(running, running.awaiting, ctx);
   }

@@ -263,9 +263,9 @@ export function alive(node: StoreNode, { attempt }: MessageOf<"alive">, _from: N
 export function checkLocalTransactions(node: StoreNode, ctx: Ctx): void {
   const now = ctx.localTime();
   for (const [attempt, txn] of [...node.txns]) {
-    if (node.locks.waitsFor(attempt) !== undefined && now - txn.waitsSince >= ctx.settings.patience)
+    if (node.locks.waitsFor(attempt) !== undefined && now - txn.waitsSince >= ctx.settings.rpcTimeout)
       deadlockPolicyOf(ctx.settings).onLongWait(node, attempt, ctx);
-    if (txn.status === "storing" || now - txn.heard < ctx.settings.patience) continue;
+    if (txn.status === "storing" || now - txn.heard < ctx.settings.rpcTimeout) continue;
     if (txn.asked && txn.status === "running") {
       releaseTransaction(node, attempt, ctx);
       continue;

@@ -12,8 +12,8 @@ import type { LockTable } from "../lock-table.ts";
 import {
   checkServers,
   deriveTimeouts,
-  patienceSetting,
   restartDelaySetting,
+  rpcTimeoutSetting,
   serversSetting,
 } from "../stores.ts";
 import type { StoreRules } from "./rules.ts";
@@ -53,7 +53,7 @@ export const parameters = {
     "time limit for a transaction, including its restarts; a transaction that has not committed by then fails; 0 means 10 × rpcTimeout",
     "automatic",
   ),
-  patience: patienceSetting,
+  rpcTimeout: rpcTimeoutSetting,
   headerBytes: headerBytesSetting,
 } as const;
 

@@ -98,7 +98,13 @@ test("a transaction times out if a server does not vote", () => {
   const network = networks.lan({ nodes: 4, oneWay: ms(5) });
   // All keys are locked 30 ms after the request arrives, and the prepare messages are then sent.
   const faults = [fault.crash({ node: 1, at: ms(232), lasts: 20 })];
-  const system = transactionStore({ network, disk: disk.fsync(ms(1)), servers: 3, patience: ms(50), faults });
+  const system = transactionStore({
+    network,
+    disk: disk.fsync(ms(1)),
+    servers: 3,
+    rpcTimeout: ms(50),
+    faults,
+  });
   const load = workload.deterministic(5, { ...ASKED, timeout: 30 });
   const { history } = simulateRun(protocol, system, load, { seed: 1, operations: 3, history: "keep" });
   const [first] = history.filter(({ id }) => id === 0);

@@ -103,7 +103,7 @@ export const transactionStore: Protocol<typeof parameters, StoreNode, StoreMessa
   refuses: true,
   calls: ["transaction"],
   isolation: ({ isolation }) => (isolation === "serializable" ? "strict-serializable" : isolation),
-  asksOnce: true,
+  noWriteRetry: true,
   derive,
   check,
   durable: {

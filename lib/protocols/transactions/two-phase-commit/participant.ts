@@ -9,7 +9,6 @@ import type { CountedAt, Counts } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Operation } from "../../../simulation/protocol.ts";
 import { waitsSince } from "../../overdue.ts";
 import { Group } from "../../parts/calls.ts";
-import { lotsOf } from "../../shared-random.ts";
 import { begin } from "./coordinator.ts";
 import {
   type Ctx,
@@ -67,7 +66,7 @@ const voteId = ({ parts }: TwoPhaseNode, transaction: number, { nodes, settings 
 /** Samples whether this participant votes no. The result is the same on every replica and every call. */
 function votesNo(node: TwoPhaseNode, transaction: number, ctx: Ctx): boolean {
   if (ctx.settings.noVotes === 0) return false;
-  const unable = lotsOf(ctx, voteId(node, transaction, ctx)).uniform() < ctx.settings.noVotes;
+  const unable = ctx.lots(voteId(node, transaction, ctx)).uniform() < ctx.settings.noVotes;
   if (unable) ctx.claim("outcome", transaction, 0);
   return unable;
 }
@@ -194,7 +193,7 @@ export function replied(node: TwoPhaseNode, m: MessageOf<"replied">, _from: Node
 }
 
 /** Handles the log's rejection of an operation because this node is not the leader. */
-export function turnedAway(node: TwoPhaseNode, m: MessageOf<"turnedAway">, _from: NodeId, ctx: Ctx): void {
+export function rejected(node: TwoPhaseNode, m: MessageOf<"rejected">, _from: NodeId, ctx: Ctx): void {
   const { operation, leader, group: participant } = m;
   const transaction = Math.floor(operation.id / STEPS);
   const client = node.clients.get(transaction);

@@ -7,10 +7,9 @@ import type { Context, NodeId, Operation, SystemFacts } from "../../../simulatio
 import { headerBytesSetting, heartbeatIntervalSetting } from "../../consensus/settings.ts";
 import type { Calls, Group } from "../../parts/calls.ts";
 import { LOGS, logOf, logSetting } from "../../parts/logs.ts";
-import type { PartAnswer } from "../../parts/part.ts";
+import type { PartReply } from "../../parts/part.ts";
 import type { Holder } from "../../parts/with-parts.ts";
-import { nodeCountSetting, rpcTimeoutSetting, timeoutSetting } from "../../setting-shapes.ts";
-import { lotsOf } from "../../shared-random.ts";
+import { nodeCountSetting, timeoutSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
   coordinator: {
@@ -34,7 +33,7 @@ export const parameters = {
     default: 0,
     meaning: "probability that a participant votes no",
   },
-  patience: rpcTimeoutSetting(
+  rpcTimeout: timeoutSetting(
     "timeout after which a request is resent and a waiting participant counts as blocked; 0 selects a default based on the longest round-trip time and the disk write time",
     "automatic",
   ),
@@ -58,7 +57,7 @@ interface OfTransaction {
 }
 
 export type TwoPhaseMessage =
-  | PartAnswer
+  | PartReply
   /** A prepared participant's commit request to the fixed coordinator (Gray and Lamport 2006, §3). */
   | (OfTransaction & {
       readonly kind: "beginCommit";
@@ -214,7 +213,7 @@ export function participantsOf({ id, key }: Operation, ctx: Ctx): readonly numbe
     return allGroups[groups];
   }
   const chosen = new Set([key % groups]);
-  const random = lotsOf(ctx, id * groups + (key % groups));
+  const random = ctx.lots(id * groups + (key % groups));
   random.uniform(); // Skip the first number, which determines the vote of the key's group.
   while (chosen.size < settings.participants) chosen.add(random.integer(groups));
   return [...chosen];
@@ -227,7 +226,7 @@ export function derive(settings: Settings, facts: SystemFacts): Settings {
     ...settings,
     ...({ heartbeatInterval, electionTimeoutMin, electionTimeoutMax } as Partial<Settings>),
     participants: settings.participants || groupsIn(facts.nodes, settings),
-    patience: settings.patience || Math.max(0.1, 5 * facts.longestRtt + 10 * facts.write),
+    rpcTimeout: settings.rpcTimeout || Math.max(0.1, 5 * facts.longestRtt + 10 * facts.write),
   };
 }
 

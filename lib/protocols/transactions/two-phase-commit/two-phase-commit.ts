@@ -25,7 +25,7 @@ import { LOGS, logOf } from "../../parts/logs.ts";
 import type { Part } from "../../parts/part.ts";
 import { type Own, type SharedDisk, withParts } from "../../parts/with-parts.ts";
 import { beginCommit, castVote, done, elsewhere, recover } from "./coordinator.ts";
-import { askVote, countsOf, decision, replied, request, turnedAway } from "./participant.ts";
+import { askVote, countsOf, decision, rejected, replied, request } from "./participant.ts";
 import {
   type Ctx,
   check,
@@ -50,7 +50,7 @@ function boot(ctx: Ctx, disk: Decisions | null, parts: readonly Part[]): TwoPhas
   const coordinates = isLast || bySite;
   const node: TwoPhaseNode = {
     parts,
-    calls: new Calls("unanswered", settings.patience),
+    calls: new Calls("unanswered", settings.rpcTimeout),
     votes: new Map(),
     decisions: noDecisions(),
     unlogged: new Map(),
@@ -92,7 +92,7 @@ const own: Own<typeof parameters, TwoPhaseNode, TwoPhaseMessage, Decisions, TwoP
   traits: ({ replicas }) => ({ copies: replicas }),
   refuses: true,
   answers: "none",
-  asksOnce: isBySite,
+  noWriteRetry: isBySite,
   derive,
   check,
   measures: blockingMeasures,
@@ -113,7 +113,7 @@ const own: Own<typeof parameters, TwoPhaseNode, TwoPhaseMessage, Decisions, TwoP
     done,
     elsewhere,
     replied,
-    turnedAway,
+    rejected,
     recovered: (node, _m, _from, ctx) => node.calls.askAgain(ctx),
   },
   bytes: (message, { headerBytes }) => headerBytes + ("operation" in message ? message.operation.bytes : 0),

@@ -1,6 +1,6 @@
 /**
  * Byzantine nodes. Such a node either runs one of the protocol's known bugs or runs the normal handlers with
- * `context.lies` set, which lets them equivocate.
+ * `context.isByzantine` set, which lets them equivocate.
  *
  * The protocol is wrapped only in runs that have such a fault. Once a node has been Byzantine, its claims are
  * ignored, and its state is excluded from invariants and recovery conditions.
@@ -11,7 +11,7 @@ import type { AnyProtocol, Context, MessageShape } from "../../protocol.ts";
 
 /** The context fields that are read or overridden while a Byzantine node's handler runs. */
 type MutableContext = {
-  -readonly [K in keyof Pick<Context<never, MessageShape>, "self" | "rules" | "lies">]: Context<
+  -readonly [K in keyof Pick<Context<never, MessageShape>, "self" | "rules" | "isByzantine">]: Context<
     never,
     MessageShape
   >[K];
@@ -75,12 +75,12 @@ export class Deviants {
     const bug = this.active.get(context.self);
     if (bug === undefined) return handle(this.protocol);
     const { rules } = context;
-    context.lies = bug === null;
+    context.isByzantine = bug === null;
     if (bug !== null) context.rules = bug.rules;
     try {
       return handle(bug ?? this.protocol);
     } finally {
-      context.lies = false;
+      context.isByzantine = false;
       context.rules = rules;
     }
   }

@@ -38,42 +38,42 @@ test("a recovery metric's name encodes its condition, its fault, and whether it 
   assert.equal(timeName(neverName(name)), name);
   assert.equal(readRecoveryMetric(neverName(name))?.never, true);
   assert.equal(
-    recoveryMetricInfo("leaderStandsAfterSlowNode")?.title,
+    recoveryMetricInfo("leaderElectedAfterSlowNode")?.title,
     "time from slow node until a leader is elected",
   );
-  for (const other of ["commitLatency", "untilAllKnow", "AfterCrash", "leaderStandsAfterCrashes"])
+  for (const other of ["commitLatency", "untilAllKnow", "AfterCrash", "leaderElectedAfterCrashes"])
     assert.equal(readRecoveryMetric(other), undefined, other);
 });
 
-test("leaderStands is met when a leader claims its term, and leaderServes at its first commit", () => {
+test("leaderElected is met when a leader claims its term, and leaderServes at its first commit", () => {
   const system = raft({ network, faults: [fault.crash({ node: "leader", at: 2 })] });
-  const asked = ["leaderStandsAfterCrash", "leaderServesAfterCrash"] as const;
+  const asked = ["leaderElectedAfterCrash", "leaderServesAfterCrash"] as const;
   for (let seed = 0; seed < 20; seed++) {
     const { own, faults, seconds } = timesOf(system, asked, { seed });
     const next = faults.leaders.find(({ from }) => from > 2);
     assert.ok(next !== undefined);
-    assert.equal(own.leaderStandsAfterCrash, next.from - 2);
+    assert.equal(own.leaderElectedAfterCrash, next.from - 2);
     assert.equal(own.leaderServesAfterCrash, next.serves - 2);
     assert.ok(seconds < next.serves + 0.001, "the run ends once its last condition is met");
   }
 });
 
-test("leaderStands is 0 after a follower's crash, but an isolated leader does not count", () => {
+test("leaderElected is 0 after a follower's crash, but an isolated leader does not count", () => {
   const crash = raft({ network, faults: [fault.crash({ node: 3, at: 2 })] });
-  assert.equal(timesOf(crash, ["leaderStandsAfterCrash"]).own.leaderStandsAfterCrash, 0);
+  assert.equal(timesOf(crash, ["leaderElectedAfterCrash"]).own.leaderElectedAfterCrash, 0);
   const cut = raft({ network, faults: [fault.isolation({ node: "leader", at: 2 })] });
-  const { own, faults } = timesOf(cut, ["leaderStandsAfterIsolation"]);
-  assert.equal(own.leaderStandsAfterIsolation, (faults.leaders[1]?.from ?? 0) - 2);
-  assert.ok(own.leaderStandsAfterIsolation > 0.1);
+  const { own, faults } = timesOf(cut, ["leaderElectedAfterIsolation"]);
+  assert.equal(own.leaderElectedAfterIsolation, (faults.leaders[1]?.from ?? 0) - 2);
+  assert.ok(own.leaderElectedAfterIsolation > 0.1);
 });
 
 test("a recovery time is Infinity if the condition is never met, and NaN if the fault never occurs", () => {
   const crashes = [0, 1, 2].map((node) => fault.crash({ node, at: 2 }));
-  const { own, seconds } = timesOf(raft({ network, faults: crashes }), ["leaderStandsAfterCrash"]);
-  assert.equal(own.leaderStandsAfterCrash, Number.POSITIVE_INFINITY);
+  const { own, seconds } = timesOf(raft({ network, faults: crashes }), ["leaderElectedAfterCrash"]);
+  assert.equal(own.leaderElectedAfterCrash, Number.POSITIVE_INFINITY);
   assert.ok(seconds > 19);
   const late = raft({ network, faults: [fault.crash({ node: 1, at: 30 })] });
-  assert.ok(Number.isNaN(timesOf(late, ["leaderStandsAfterCrash"]).own.leaderStandsAfterCrash));
+  assert.ok(Number.isNaN(timesOf(late, ["leaderElectedAfterCrash"]).own.leaderElectedAfterCrash));
 });
 
 slow("in a partition, the majority side is served immediately, and the minority only after healing", () => {
@@ -132,12 +132,12 @@ test("recovery metrics that cannot be measured are rejected with a specific mess
     /unknown recovery condition of raft "leaderElect" .*did you mean leaderElected\?/,
   );
   refused(
-    "leaderStandsAfterPartition",
-    "simulate raft: leaderStandsAfterPartition needs a partition fault, but the system has none",
+    "leaderElectedAfterPartition",
+    "simulate raft: leaderElectedAfterPartition needs a partition fault, but the system has none",
   );
   refused(
-    "leaderStandsAfterCrashEnd",
-    "simulate raft: leaderStandsAfterCrashEnd needs a crash fault that ends, but it is permanent",
+    "leaderElectedAfterCrashEnd",
+    "simulate raft: leaderElectedAfterCrashEnd needs a crash fault that ends, but it is permanent",
   );
   refused(
     "someoneServedAfterCrash",

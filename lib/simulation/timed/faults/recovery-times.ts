@@ -181,8 +181,8 @@ export class RecoveryTimes {
     if (name === "leaderElected") return (now) => leaderSince(engine, begun, now);
     if (name === "leaderServes")
       return (now) => Math.max(leaderSince(engine, begun, now), engine.log.leaders.at(-1)?.serves ?? now);
-    const { moments = {}, sometimes } = this.protocol;
-    const holds = Object.hasOwn(moments, name) ? moments[name](engine.up) : sometimes[name];
+    const { recoveryConditions: own = {}, sometimes } = this.protocol;
+    const holds = Object.hasOwn(own, name) ? own[name](engine.up) : sometimes[name];
     return (now) => (holds(engine.up) ? now : Number.POSITIVE_INFINITY);
   }
 }

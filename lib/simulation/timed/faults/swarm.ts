@@ -48,7 +48,7 @@ function drawByzantine(
   random: RandomStream,
   { nodes, settings = {} }: SwarmOptions,
 ): FaultSpec[] {
-  const most = protocol.liars?.(nodes, settings) ?? 0;
+  const most = protocol.maxByzantine?.(nodes, settings) ?? 0;
   if (most === 0 || random.integer(2) === 0) return [];
   const first = random.integer(nodes);
   const struck = Array.from({ length: 1 + random.integer(most) }, (_, i) => (first + i) % nodes);

@@ -52,8 +52,8 @@ test("on 10 random maps, latency is within 3% (median 1%) and the fast-path frac
       .run({
         seed,
         precision: 0.01,
-        minReplications: 12,
-        maxReplications: 20,
+        minRuns: 12,
+        maxRuns: 20,
         operations: 4000,
         progress: false,
       });
@@ -84,7 +84,7 @@ async function amongChains(fastVotes: "first" | "named") {
   })
     .sweep({ commands: [0.6, 1, 2, 4] })
     .compareWith(epaxosWanCommit, { tolerance: 0.02, map: { commitLatency: "commitLatency" } })
-    .run({ seed: 1, precision: 0.005, maxReplications: 20, operations: 8000, progress: false });
+    .run({ seed: 1, precision: 0.005, maxRuns: 20, operations: 8000, progress: false });
   return result.rows.map(({ comparisons: [{ verdict, error }] }) => ({ verdict, error: Number(error) }));
 }
 
@@ -121,8 +121,8 @@ test("commands on other keys do not affect latency: the model still agrees with 
     .compareWith(epaxosWanCommit, { tolerance: 0.02, map: { commitLatency: "commitLatency" } })
     .run({
       seed: 1,
-      minReplications: 8,
-      maxReplications: 20,
+      minRuns: 8,
+      maxRuns: 20,
       operations: 4000,
       precision: 0.01,
       progress: false,

@@ -36,7 +36,7 @@ test("five and seven replicas commit with the nearest 2 and 4 others, as wanComm
       const commits: number[] = [];
       simulateRun(
         protocolNamed("epaxos"),
-        epaxos({ network: net, patience: 10 }),
+        epaxos({ network: net, rpcTimeout: 10 }),
         workload.deterministic(1, { clients: site, keys: 1000 }),
         { seed: 1, operations: 12, completion: (commit) => commits.push(commit) },
       );

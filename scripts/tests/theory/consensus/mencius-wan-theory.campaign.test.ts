@@ -27,7 +27,7 @@ test("the delayed-commit model is within 8% (median 2.5%) on 8 random maps", asy
     random.restart(seed);
     const result = await study(drawProposers(random))
       .compareWith(menciusWanCommit, { tolerance: 0.08, map: { commitLatency: "commitLatency" } })
-      .run({ seed, precision: 0.02, maxReplications: 20, operations: 3000, progress: false });
+      .run({ seed, precision: 0.02, maxRuns: 20, operations: 3000, progress: false });
     const [{ verdict, error }] = result.rows[0].comparisons;
     assert.equal(verdict, "agrees", `map ${seed}: error ${error}`);
     errors.push(Math.abs(Number(error)));

@@ -54,7 +54,7 @@ export async function assertAgreesAtRandom(
     if (!formula.stable || busiest.some((name) => formula.outputs[name] > limit)) continue;
     const result = await study({ title: `system ${seed}`, system, workload: load })
       .compareWith(model, { tolerance: 0.05, map: { commitLatency: "commitLatency" } })
-      .run({ seed, precision: 0.02, maxReplications: 30, operations: 3000, progress: false });
+      .run({ seed, precision: 0.02, maxRuns: 30, operations: 3000, progress: false });
     const [{ verdict, error }] = result.rows[0].comparisons;
     assert.equal(verdict, "agrees", `system ${seed}: error ${error}`);
     errors.push(Math.abs(Number(error)));

@@ -30,7 +30,7 @@ test("relay latency matches the model of two hops, the slowest node per group, a
       inputs: (p) => ({ nodes: p.nodes, groups: p.groups, roundTrip }),
       map: { commitLatency: "latency" },
     })
-    .run({ seed: 4, operations: 1500, minReplications: 5, maxReplications: 5, workers: 1 });
+    .run({ seed: 4, operations: 1500, minRuns: 5, maxRuns: 5, workers: 1 });
   for (const row of result.rows) {
     const [{ error, verdict }] = row.comparisons;
     assert.equal(verdict, "agrees", `${JSON.stringify(row.point)}: ${error}`);
@@ -49,7 +49,7 @@ test("peak CPU utilization matches the model's message count at the leader", asy
     workload: workload.poisson(2000),
   })
     .sweep({ groups: [2, 3, 6] })
-    .run({ seed: 5, operations: 2000, minReplications: 5, maxReplications: 5, workers: 1 });
+    .run({ seed: 5, operations: 2000, minRuns: 5, maxRuns: 5, workers: 1 });
   for (const row of result.rows) {
     const { outputs } = models.relay.evaluate({
       nodes: 25,

@@ -25,7 +25,7 @@ for (const detector of Object.keys(TOLERANCE) as Detector[])
     assertAgrees(
       detector,
       { loss: [0.05, 0.2], jitter: [0.01, 0.15], until: [...UNTIL[detector]] },
-      { horizon: "20 h", maxReplications: 40, workers: 1 },
+      { horizon: "20 h", maxRuns: 40, workers: 1 },
       ({ loss, jitter, until }) =>
         detector === "phi-accrual" && loss === 0.05 && jitter === 0.01 && until === 4,
     ));

@@ -16,5 +16,5 @@ for (const detector of few(Object.keys(TOLERANCE) as Detector[]))
     assertAgrees(
       detector,
       { loss: [...few([0.3, 0.05])], jitter: [0.15], until: [UNTIL[detector]] },
-      { horizon: "4 h", maxReplications: 15, workers: 1 },
+      { horizon: "4 h", maxRuns: 15, workers: 1 },
     ));

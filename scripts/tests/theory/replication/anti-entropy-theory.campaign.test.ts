@@ -63,7 +63,7 @@ test("convergence time matches the Markov model for push and push-pull exchanges
       warmUp: { rule: "fixed", operations: 0 },
       workers: 1,
       progress: false,
-      maxReplications: 150,
+      maxRuns: 150,
       precision: 0.08,
       measure: "replicasAgreeAfterPartitionEnd",
     });

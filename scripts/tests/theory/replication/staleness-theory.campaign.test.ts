@@ -69,7 +69,7 @@ const STORES: readonly (readonly [string, Given, readonly string[], (write: Hist
   ["quorum-store", { network: jittery(6), replicas: 5, read: 2, write: 1 }, beside(0, 5), byClock],
   [
     "dynamo-store",
-    { network: jittery(5), read: 1, write: 1, patience: 5, coordinator: "any" },
+    { network: jittery(5), read: 1, write: 1, rpcTimeout: 5, coordinator: "any" },
     beside(0, 4),
     byClock,
   ],
@@ -79,7 +79,7 @@ const STORES: readonly (readonly [string, Given, readonly string[], (write: Hist
       network: jittery(5),
       read: 1,
       write: 2,
-      patience: 5,
+      rpcTimeout: 5,
       conflicts: "last writer wins",
       coordinator: "any",
     },

@@ -104,7 +104,7 @@ test("the number and duration of transactions blocked by coordinator crashes mat
     const system = atomicCommit({
       network: networks.lan({ nodes: participants + 1, oneWay }),
       disk: disk.fsync(write),
-      patience: ms(40),
+      rpcTimeout: ms(40),
       coordinator: "one",
       faults: [fault.crash({ node: "leader", mttf: timeToFailure, mttr: deterministic(timeToRepair) })],
     });

@@ -104,7 +104,7 @@ function count(given: Case, operations: number): Counted {
   const { participants, toleratedFaults, colocated } = given;
   const size = participants + (colocated ? 0 : 2 * toleratedFaults + 1);
   const network = networks.lan({ nodes: size, oneWay: 1 });
-  const system = buildSystem(protocol, { network, disk: disk.fsync(1e-6), patience: 1000, ...given });
+  const system = buildSystem(protocol, { network, disk: disk.fsync(1e-6), rpcTimeout: 1000, ...given });
   const load = workload.deterministic(0.01, { clients: "node 0", timeout: 90 });
   const { sent } = simulateRun(protocol, system, load, { seed: 1, operations: operations + 1 }).messages;
   return { votes, messages: sent, forced, lazy, delays };

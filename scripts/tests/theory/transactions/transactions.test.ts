@@ -16,7 +16,7 @@ const load = workload.poisson(1000, {
 });
 const RUN = {
   seed: 1,
-  maxReplications: 5,
+  maxRuns: 5,
   operations: 300,
   progress: false,
   workers: 1,

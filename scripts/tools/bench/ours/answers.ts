@@ -37,7 +37,7 @@ const meanOf = (values: readonly number[]): number => values.reduce((sum, x) => 
 async function loadedRaft(controlVariate: boolean): Promise<number> {
   const system = raft({ network: networks.lan({ nodes: 5, rtt: ms(1), jitter: 0.05 }), ...machine });
   const one = study({ system, workload: workload.poisson(size / 100 / us(125)) });
-  const precise = { precision: 0.02, operations: 5000, maxReplications: 1000, controlVariate };
+  const precise = { precision: 0.02, operations: 5000, maxRuns: 1000, controlVariate };
   const rows: StudyRow[] = [];
   for (let i = 0; i < answers; i++)
     rows.push((await one.run({ ...singleThreaded, ...precise, seed: seed * answers + i })).rows[0]);
@@ -95,7 +95,7 @@ async function asStudy(): Promise<number> {
       ...singleThreaded,
       operations: size / REPLICATIONS,
       warmUp: { rule: "fixed", operations: 0 },
-      maxReplications: REPLICATIONS,
+      maxRuns: REPLICATIONS,
     });
   return meanOf(rows.map(latencyOf));
 }

@@ -28,8 +28,8 @@ const result = await study({ system, workload: (point) => workload.poisson(point
     seed,
     operations: Math.ceil(operations / size / REPLICATIONS),
     warmUp: { rule: "fixed", operations: 0 },
-    minReplications: REPLICATIONS,
-    maxReplications: REPLICATIONS,
+    minRuns: REPLICATIONS,
+    maxRuns: REPLICATIONS,
     workers: Number(variant),
     progress: false,
   });
