@@ -86,7 +86,7 @@ export function simulation<const Defaults extends SettingDefaults>(
   try {
     // Registering the code makes it available together with the functions that it uses.
     define(NOTHING_KNOWN);
-    const hints = new SourceHints(String(setup), currentCode(base.name)?.split(VALUES)[0] ?? String(setup));
+    const hints = new SourceHints(currentCode(base.name)?.split(VALUES)[0] ?? String(setup));
     hints.rejectBareCalls(base.name);
     const own = define(new FactFinder(hints, define).find());
     const builder = Object.assign(

@@ -39,6 +39,8 @@ const STUBBED = [
   "measure/progress/forecast",
   "study/stored-result",
 ];
+/** The modules that load a package on first use, and their replacements, which import it. */
+const IN_EVERY_PAGE = { "runs/code/lezer": "lab/app/page-lezer" };
 /** Marks nested `resolve` calls, so that the plugin does not recurse. */
 const RESOLVED = Symbol("resolved");
 
@@ -78,7 +80,10 @@ function resolvePackages(build: PluginBuild): void {
 
 function replaceModules(build: PluginBuild, { replaced = {}, generated = {} }: Modules): void {
   const names = new Map(Object.keys(generated).map((name) => [libraryFile(name), name]));
-  const pairs = [...STUBBED.map((name) => [name, "browser-stubs"]), ...Object.entries(replaced)];
+  const pairs = [
+    ...STUBBED.map((name) => [name, "browser-stubs"]),
+    ...Object.entries({ ...IN_EVERY_PAGE, ...replaced }),
+  ];
   const stale = pairs.flat().find((name) => !existsSync(libraryFile(name)));
   if (stale !== undefined)
     throw new Error(`a page's bundle replaces or uses lib/${stale}, which is no module`);

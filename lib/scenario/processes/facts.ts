@@ -68,7 +68,7 @@ export class FactFinder {
 
   /** Some defaults, such as a `schedule`, are valid only with an ability. A trial must then confirm that it is used. */
   private firstPlan(): Planned {
-    const first = this.planned(ABILITIES.filter((one) => this.hints.wasReleasedWith(one)));
+    const first = this.planned([]);
     const guesses: readonly Ability[][] = [["hasArrivals"], ["hasNodes"], ["hasArrivals", "hasNodes"]];
     for (const more of first.error ? guesses : []) {
       if (more.some((one) => first.abilities.includes(one))) continue;
@@ -81,7 +81,7 @@ export class FactFinder {
   /** Tries other settings, if the source has a call that the defaults did not reach. */
   private widened(plan: Planned): Planned {
     const { abilities, own, error } = plan;
-    const wanted = ABILITIES.slice(1).filter((one) => !abilities.includes(one) && this.hints.mayNeed(one));
+    const wanted = ABILITIES.filter((one) => !abilities.includes(one) && this.hints.mayNeed(one));
     if (error || own === undefined || wanted.length === 0) return plan;
     for (const [key, parameter] of Object.entries(own.protocol.parameters))
       for (const value of variationsOf(parameter)) {

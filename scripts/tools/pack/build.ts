@@ -36,6 +36,7 @@ const LOADED = [
   "lib/notebook/kernel/kernel.ts",
   "lib/lab/app/cell-runtime.ts",
   "lib/lab/app/node-in-page.ts",
+  "lib/lab/app/page-lezer.ts",
   ...["worker", "page-analyses", "page-catalog", "page-files", "page-mathjs", "page-readers"].map(
     (name) => `lib/lab/explore/${name}.ts`,
   ),
