@@ -237,9 +237,9 @@ test("code is collapsed, labeled, and highlighted by default, and can be expande
   assert.equal(main(report(cells, { code: "hidden" })), "");
   assert.equal(
     // biome-ignore lint/suspicious/noTemplateCurlyInString: TypeScript as text
-    highlight("a.from; { type: 1e3, of } `x\n${y}` // of\nformat /* if */ 0x1F"),
+    highlight("const é = /'<\\/\\//; a.from; { type: 1e3, of } `x\n${y}` // of\nformat /* if */ 0x1F"),
     // biome-ignore lint/suspicious/noTemplateCurlyInString: TypeScript as text
-    'a.from; { type: <span class="number">1e3</span>, <span class="keyword">of</span> } <span class="text">`x\n${y}`</span> <span class="comment">// of</span>\nformat <span class="comment">/* if */</span> <span class="number">0x1F</span>',
+    '<span class="keyword">const</span> é = /\'&lt;\\/\\//; a.from; { type: <span class="number">1e3</span>, of } <span class="text">`x</span>\n${y}<span class="text">`</span> <span class="comment">// of</span>\nformat <span class="comment">/* if */</span> <span class="number">0x1F</span>',
   );
 });
 
@@ -250,7 +250,7 @@ test("shows an output's richest supported MIME type", () => {
       .trim();
   assert.equal(
     one({ "text/html": ["<table><tr>", "<td>1</table>"], "text/plain": "t" }),
-    '<div class="html"><table><tr><td>1</td></tr></table></div>',
+    '<div class="html"><table><tbody><tr><td>1</td></tr></tbody></table></div>',
   );
   assert.equal(
     one({ "text/html": "<script>draw()</script><div></div>", "text/plain": "a < b" }),

@@ -15,7 +15,7 @@ const CASES: readonly (readonly [html: string, clean: string])[] = [
   ["a<script>alert(1)</script>b", "ab"],
   ["a<SCRIPT type='x'>alert(1)</SCRIPT >b", "ab"],
   ["a<script>never closed <b>x</b>", "a"],
-  ["<scr<script></script>ipt>alert(1)", "&lt;script&gt;alert(1)"],
+  ["<scr<script></script>ipt>alert(1)", "ipt&gt;alert(1)"],
   ["<style>body { display: none }</style>x", "x"],
   ["<iframe src='https://x.org'></iframe><object data=x></object><embed src=x>", ""],
   ["<svg onload=alert(1)><script>1</script></svg>y", "y"],
@@ -45,11 +45,16 @@ const CASES: readonly (readonly [html: string, clean: string])[] = [
   ["<!-- never closed <b>x</b>", ""],
   ["</div></main>t", "t"],
   ["<div><b>t", "<div><b>t</b></div>"],
-  ["<i><b>t</i>u", "<i><b>t</b></i>u"],
+  ["<i><b>t</i>u", "<i><b>t</b></i><b>u</b>"],
   ["1 < 2 and 3 > 2 <", "1 &lt; 2 and 3 &gt; 2 &lt;"],
   ["<custom-tag>t</custom-tag>", "t"],
-  ['<td title="a &quot; > b">t', '<td title="a &quot; > b">t</td>'],
-  ["<td title='\"><b>'>t", '<td title="&quot;>&lt;b>">t</td>'.replace("&lt;b>", "&lt;b>")],
+  ['<p title="a &quot; > b">t', '<p title="a &quot; &gt; b">t</p>'],
+  ["<p title='\"><b>'>t", '<p title="&quot;&gt;&lt;b&gt;">t</p>'],
+  ["<table><tr><td>1<td>2</table>", "<table><tbody><tr><td>1</td><td>2</td></tr></tbody></table>"],
+  ["<svg><textarea><img src=x onerror=alert(1)></textarea></svg>", "<img>"],
+  ["<plaintext><script>1</script>", "&lt;script&gt;1&lt;/script&gt;"],
+  ["<embed src=x>東京 &amp 5 &micro;s 🙂", "東京 &amp; 5 µs 🙂"],
+  ['<a href="R&D.html">t</a>', '<a href="R&amp;D.html" rel="noopener noreferrer">t</a>'],
   ["a<br/>b<hr>", "a<br>b<hr>"],
   ["<meta http-equiv=refresh content='0;url=x'><link rel=stylesheet href=x><base href=x>t", "t"],
 ];
@@ -57,6 +62,10 @@ const CASES: readonly (readonly [html: string, clean: string])[] = [
 for (const [html, clean] of CASES) {
   test(`sanitizes ${html.slice(0, 50)}`, () => assert.equal(sanitizeHtml(html), clean));
 }
+
+test("deep nesting does not exhaust the stack", () => {
+  assert.match(sanitizeHtml(`a${"<span>".repeat(20_000)}`), /^a(?:<span>){512}<\/span>/);
+});
 
 test("sanitizing is idempotent", () => {
   for (const [, clean] of CASES)
