@@ -1,4 +1,5 @@
 /** Follows the include directives of configuration files. */
+import picomatch from "picomatch/posix.js";
 import { type ConfigFile, type Entry, type Gap, syntaxError } from "./entries.ts";
 
 /** Access to the files that a configuration may include. */
@@ -25,21 +26,16 @@ function resolve(file: string, path: string): string {
   return parts.join("/");
 }
 
-/** Whether a name matches one part of a glob. As in a shell, wildcards do not match hidden files. */
-function matches(glob: string, name: string): boolean {
-  const source = glob.replace(/\[!?\w[\w-]*\]|\*+|[^\w]/g, (part) => {
-    if (part.startsWith("*")) return ".*";
-    return part === "?" ? "." : part.length > 1 ? part.replace("!", "^") : `\\${part}`;
-  });
-  return new RegExp(`^${source}$`).test(name) && (!name.startsWith(".") || glob.startsWith("."));
-}
+/** Returns a test for one part of a glob. As in C's `glob`, only `*?[` are special, and wildcards skip hidden files. */
+const matcherOf = (glob: string): ((name: string) => boolean) =>
+  picomatch(glob.replace(/[(){}|+"]/g, "\\$&"), { posix: true, nonegate: true, fastpaths: false });
 
 function expand(pattern: string, disk: Disk): string[] {
   let found = [""];
   for (const [i, part] of pattern.split("/").entries())
     found = found.flatMap((folder) => {
       const prefix = i === 0 ? "" : `${folder}/`;
-      const names = isGlob(part) ? disk.list(prefix || ".").filter((name) => matches(part, name)) : [part];
+      const names = isGlob(part) ? disk.list(prefix || ".").filter((name) => matcherOf(part)(name)) : [part];
       return names.sort((a, b) => (a < b ? -1 : 1)).map((name) => prefix + name);
     });
   return found;

@@ -34,6 +34,7 @@ const JUST_CHANGED = 2000;
 
 /** Packages that cannot be bundled, because they load their own files or start threads from them. */
 const LEFT_OUT = [
+  "open",
   "piscina",
   "tsx",
   "playwright-core",

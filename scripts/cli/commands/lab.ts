@@ -1,6 +1,5 @@
 /** `protolab lab`: serves the browser workbench until Ctrl-C. */
 
-import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { DomainError, UsageError, unknownName } from "../../../lib/core/errors.ts";
@@ -83,7 +82,7 @@ export async function lab(terminal: Terminal, given: string, flags: LabFlags): P
   const server = await startLab({ ...target, ...first, ...story, ...port, pages });
   const hints = names.length === 0 ? protocolHints(target.folder) : [];
   terminal.out(`Workbench: ${server.address}\n${hints.join("")}Press Ctrl-C to stop.\n`);
-  if (flags.open) openBrowser(server.address);
+  if (flags.open) void openBrowser(server.address);
   await new Promise<void>((resolve) => {
     if (terminal.signal.aborted) resolve();
     else terminal.signal.addEventListener("abort", () => resolve(), { once: true });
@@ -100,12 +99,7 @@ function readPort(text: string): number {
 }
 
 /** Opens the default browser. Failures are ignored, because the address has already been printed. */
-function openBrowser(address: string): void {
-  const [program, ...words] = {
-    darwin: ["open"],
-    win32: ["rundll32", "url.dll,FileProtocolHandler"],
-  }[process.platform as string] ?? ["xdg-open"];
-  const child = spawn(program, [...words, address], { stdio: "ignore", detached: true });
-  child.on("error", () => {});
-  child.unref();
+async function openBrowser(address: string): Promise<void> {
+  const { default: open } = await import("open");
+  await open(address).catch(() => {});
 }

@@ -1,7 +1,17 @@
 /** Tests the tarball of an installed package, and unpacks it with the system's `tar`. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, test } from "node:test";
@@ -14,6 +24,8 @@ after(() => rmSync(folder, { recursive: true }));
 const FILES = {
   "README.md": "",
   [`build/${"deep/".repeat(25)}größe.js`]: "x".repeat(512),
+  [`build/${"n".repeat(120)} #1.js`]: "",
+  "build/copy.js": "y".repeat(513),
   "build/index.js": "y".repeat(513),
   "package.json": JSON.stringify({
     name: "protolab",
@@ -44,10 +56,13 @@ test("tar unpacks the listed files, and the command is executable", () => {
   assert.ok(statSync(join(folder, "package", "run.mjs")).mode & 0o100);
 });
 
-test("the bytes do not depend on the folder, the clock, file times, or caches", (t) => {
+test("the bytes do not depend on the folder, the clock, file times, permissions, links, or caches", (t) => {
   const fresh = packProtolab(installed("fresh"));
   const used = installed("50% used", { "build/.protolab/program/program-simulate.cache": "compiled" });
   utimesSync(join(used, "run.mjs"), 1, 1);
+  chmodSync(join(used, "README.md"), 0o700);
+  rmSync(join(used, "build/copy.js"));
+  linkSync(join(used, "build/index.js"), join(used, "build/copy.js"));
   t.mock.timers.enable({ apis: ["Date"], now: 5e9 });
   assert.deepEqual(packProtolab(used), fresh);
 });
@@ -59,9 +74,4 @@ slow("a checkout is built first, and a failed build is reported in one line", ()
   assert.throws(() => packProtolab(broken), {
     message: `archive: cannot build Protolab (Error: --build); run npm pack in ${broken} for details`,
   });
-});
-
-test("a path that a tar file cannot hold is rejected", () => {
-  const root = installed("long", { [`build/${"n".repeat(101)}`]: "" });
-  assert.throws(() => packProtolab(root), /build\/n+ is too long a path for a tar file/);
 });
