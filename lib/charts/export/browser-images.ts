@@ -71,10 +71,9 @@ export class BrowserImages {
     const style = `@page{size:${width}px ${height}px;margin:0}body{margin:0}svg{display:block}`;
     const html = `<title>${escapeHtml(title)}</title><style>${style}</style>${svg}`;
     await page.evaluate(`void (document.body.innerHTML = ${JSON.stringify(html)})`);
-    const options = { preferCSSPageSize: true, printBackground: true, pageRanges: "1" };
-    const { data } = await page.send("Page.printToPDF", options);
+    const pdf = await page.pdf();
     await page.evaluate("document.body.replaceChildren()");
-    return withoutDates(Buffer.from(String(data), "base64"));
+    return withoutDates(pdf);
   }
 
   /** Returns the characters for which the browser has no font. */
