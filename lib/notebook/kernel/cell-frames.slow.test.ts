@@ -79,7 +79,7 @@ async function outer(): Promise<void> {
 });
 
 test("an error of the library names the call, whether it is thrown at once or during a study", async () => {
-  await run('import { RICH_DISPLAY, scenario, simulation, study } from "protolab";');
+  await run('import { scenario, simulation, study } from "protolab";');
   await assertFrames('study(scenario("raft", { rtt: "5 kg" })).systemAt({}); // A', "A");
   const running =
     'const few = study(scenario("raft")).sweep({ nodes: [3, -1] });\nawait few.run({ seed: 1 }); // A';
@@ -88,7 +88,7 @@ test("an error of the library names the call, whether it is thrown at once or du
     'simulation("s", {}, function* (sim) { // A\n  yield* sim.sleep(1);\n  JSON.parse("{"); // B\n});';
   const [, cell, line] = /^DomainError: cell (\d+):(\d+): /.exec(await assertFrames(process, "A")) ?? [];
   assert.equal(`cell ${cell}, line ${line}`, marked.get("B")?.split(":")[0]);
-  const shown = 'const odd = { [RICH_DISPLAY]: () =>\n  JSON.parse("{") }; // A\nodd // B';
+  const shown = 'const odd = { [Symbol.for("Jupyter.display")]: () =>\n  JSON.parse("{") }; // A\nodd // B';
   await assertFrames(shown, "AB");
 });
 
