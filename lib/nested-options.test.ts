@@ -189,7 +189,6 @@ test("async functions reject an unknown field before they start", async () => {
     () => protolab.exportFigures([], stray),
     () => protolab.reproducePublished([], stray),
     () => protolab.runNotebook("none.ipynb", stray),
-    async () => protolab.policyGrid(stray),
     async () => protolab.notebookReport({ cells: [] } as never, stray),
     () => study({ system }).run({ seed: 1, warmUp: { rule: "mser-5", idleOption: 1 } as never }),
   ])

@@ -86,12 +86,6 @@ export type { ValidityBoundary, ValidityResult } from "../analyses/where-it-hold
 export type { MissedComponent } from "../analyses/where-it-holds/missed-component.ts";
 export type { Calibration } from "../core/spec/calibration.ts";
 export { type DerivedScope, derivedInputs } from "../derive/derived-inputs.ts";
-export { type PolicyGridOptions, policyGrid } from "../evidence/policies/policy-grid.ts";
-export type {
-  Grid as PolicyGrid,
-  GridRow as PolicyGridRow,
-  OrderRow as PolicyOrderRow,
-} from "../evidence/policies/run-grid.ts";
 export type { CaseVerdict, ReproducedCase } from "../evidence/published/case.ts";
 export { type ReproduceOptions, reproducePublished } from "../evidence/published/reproduce.ts";
 export { type PlottableTable, publishedTable } from "../evidence/published/table-plot.ts";

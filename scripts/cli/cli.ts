@@ -5,7 +5,7 @@
  * `EXIT_CODES` documents the exit codes.
  */
 import { Command, CommanderError, Help, type Option } from "commander";
-import { DataError, UsageError } from "../../lib/core/errors.ts";
+import { DataError } from "../../lib/core/errors.ts";
 import { useFileSource } from "../../lib/files/file-source.ts";
 import { useKillable } from "../../lib/runs/killable.ts";
 import type { ModelQuery } from "../../lib/scenario/model-query.ts";
@@ -13,12 +13,10 @@ import { protolabVersion } from "../../lib/views/export/version.ts";
 import { groupItems, groupOf } from "./command-groups.ts";
 import type { CheckFlags } from "./commands/check.ts";
 import { toUsageError } from "./commands/command-errors.ts";
-import type { CoverageFlags } from "./commands/coverage.ts";
 import { describeError } from "./commands/describe-error.ts";
 import { JSON_SHAPES } from "./commands/json-shapes.ts";
 import { addLab } from "./commands/lab-commands.ts";
 import { addNotebooks } from "./commands/notebook-commands.ts";
-import type { PolicyFlags } from "./commands/policies.ts";
 import {
   type Action,
   type Add,
@@ -59,10 +57,15 @@ export async function main(): Promise<void> {
  * Runs one command line and returns its exit code. Never throws.
  *
  * @param argv the arguments after `protolab`
+ * @param build builds the command tree
  */
-export async function runCli(argv: readonly string[], terminal: Terminal): Promise<number> {
+export async function runCli(
+  argv: readonly string[],
+  terminal: Terminal,
+  build = buildProgram,
+): Promise<number> {
   let chosen: Action | undefined;
-  const program = buildProgram(terminal, (action) => {
+  const program = build(terminal, (action) => {
     chosen = action;
   });
   try {
@@ -156,12 +159,17 @@ export function buildProgram(terminal: Terminal, choose: Choose): Command {
   addNotebooks(add, choose);
   addNew(add, choose);
   addChecks(add, choose);
+  return onTerminal(program, terminal).configureHelp({ optionDescription, groupItems });
+}
+
+/** Makes a command tree write to a terminal, and throw its errors instead of exiting. */
+export function onTerminal(program: Command, terminal: Terminal): Command {
   for (const command of [program, ...program.commands, ...program.commands.flatMap((c) => [...c.commands])]) {
     command.exitOverride((error) => {
       throw toUsageError(command, error);
     });
     command.configureOutput({ writeOut: terminal.out, writeErr: terminal.err, outputError: () => {} });
-    command.configureHelp({ optionDescription, ...(command === program && { groupItems }) });
+    command.configureHelp({ optionDescription });
   }
   return program;
 }
@@ -337,40 +345,6 @@ function addFuzzing(add: Add, choose: Choose): void {
     });
 }
 
-/**
- * Explains a failed import of the `bench` command. The published package omits that command, because
- * benchmarking needs the other engines' sources and development dependencies.
- */
-function explainMissingBench(error: NodeJS.ErrnoException): never {
-  if (error.code !== "ERR_MODULE_NOT_FOUND") throw error;
-  throw new UsageError(
-    "bench: must run in a source checkout of Protolab, because the package omits the other engines",
-  );
-}
-
-interface BenchFlags {
-  readonly runs?: string;
-  readonly quick?: boolean;
-  readonly out?: string;
-  readonly quiet?: boolean;
-  readonly json?: boolean;
-}
-
-function addCoverage(add: Add, choose: Choose): void {
-  add("coverage", "measure how often confidence intervals contain the true value", "coverage --seeds 100")
-    .option("--seeds <count>", "number of studies to run for each load, kind of event, or difference", "400")
-    .option("--loads <list>", "utilizations of the M/M/1 queue", "0.5,0.9,0.95")
-    .option("--counted", "check the intervals for event fractions and rates instead of latencies")
-    .option("--differences", "check the intervals for differences between two queues instead")
-    .option("--out <file>", "write the table to this CSV file")
-    .option(...ON_OPTION)
-    .option(...WORKERS_OPTION)
-    .option(...QUIET_OPTION)
-    .action((options: CoverageFlags) =>
-      choose(async (t) => (await import("./commands/coverage.ts")).coverage(t, options)),
-    );
-}
-
 function addChecks(add: Add, choose: Choose): void {
   addFuzzing(add, choose);
   add(
@@ -395,38 +369,5 @@ function addChecks(add: Add, choose: Choose): void {
     .option(...JSON_OPTION)
     .action((tables: readonly string[], options: RunFlags & { list?: boolean; effort: string }) =>
       choose(async (t) => (await import("./commands/reproduce.ts")).reproduce(t, tables, options)),
-    );
-  add(
-    "policies [policies...]",
-    "compare simulated load-balancing policies with their analytical models and with each other",
-    "policies random d-choices --servers 10 --loads 0.5,0.9",
-  )
-    .option("--servers <list>", "server counts to simulate", "2,10,100")
-    .option("--loads <list>", "utilizations to simulate, between 0 and 1", "0.5,0.7,0.9,0.95")
-    .option("--effort <factor>", "multiplier for the number of operations", "1")
-    .option("--messages", "simulate every message instead of only the queues; about ten times slower")
-    .option("--out <file>", "write the table to this CSV file")
-    .option(...ON_OPTION)
-    .option(...WORKERS_OPTION)
-    .option(...QUIET_OPTION)
-    .option(...JSON_OPTION)
-    .action((names: readonly string[], options: PolicyFlags) =>
-      choose(async (t) => (await import("./commands/policies.ts")).policies(t, names, options)),
-    );
-  addCoverage(add, choose);
-  add(
-    "bench [workloads...]",
-    "benchmark the simulator against other engines on this machine",
-    "bench W1 --json",
-  )
-    .option("--runs <count>", "number of measured rounds (default: 5)")
-    .option("--quick", "use shorter runs and fewer rounds")
-    .option("--out <file>", "write the measurements to this JSON file")
-    .option(...QUIET_OPTION)
-    .option(...JSON_OPTION)
-    .action((workloads: readonly string[], options: BenchFlags) =>
-      choose(async (t) =>
-        (await import("./commands/bench.ts").catch(explainMissingBench)).bench(t, workloads, options),
-      ),
     );
 }

@@ -10,7 +10,6 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   "Share results:": ["export", "archive", "site"],
   "Run on more machines, or in other tools:": ["worker", "collect", "kernel", "mcp"],
   "Check protocols and accuracy:": ["check", "reproduce"],
-  "Commands for maintainers:": ["policies", "coverage", "bench"],
 };
 
 const ORDER = Object.values(GROUPS).flat();

@@ -7,7 +7,7 @@ import { SHIPPED } from "../server/notebook-list.ts";
 export const PACKAGE_ROOT = dirname(SHIPPED ?? ".");
 /** The page whose headings and links form the navigation. */
 export const INDEX = "docs/README.md";
-const TOP_LEVEL = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md"];
+const TOP_LEVEL = ["README.md", "CHANGELOG.md"];
 
 /** Returns the source files of all pages, as paths from the package root. */
 export function manualSources(): string[] {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { mean } from "simple-statistics";
-import { countCovered } from "../../evidence/coverage-by-seed.ts";
+import { countCovered } from "../../../scripts/tools/coverage/coverage-by-seed.ts";
 import { scenario, study } from "../../index.ts";
 import type { StudyRow } from "../../results/row.ts";
 import { proportionInterval } from "../../statistics/interval.ts";

@@ -8,7 +8,6 @@ export const WORK_MODULES = [
   "lib/analyses/experiments/queue-task",
   "lib/analyses/day/task",
   "lib/analyses/experiments/storage-task",
-  "lib/evidence/policies/policy-run",
   "lib/evidence/published/benchmarked-raft",
   "lib/evidence/published/elections",
   "lib/evidence/published/supermarket-simulation",

@@ -209,20 +209,6 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
     ["", "[{ table, case, measure, published, ours, low, high, tolerance, verdict, note? }]"],
     ["with --list", "[{ table, tried, tolerance, evidence }]"],
   ],
-  policies: [
-    [
-      "",
-      `{ complete, points, rows: [{ policy, servers, load, simulated: { ${INTERVAL} }, ` +
-        "theory: { kind, what?, time?, low?, high?, note? }, tolerance, verdict, operations }], " +
-        `orders: [{ better, worse, source, above?, note?, servers, load, difference: { ${INTERVAL} }, verdict }] }`,
-    ],
-  ],
-  bench: [
-    [
-      "",
-      "[{ workload, engine, rate, unit, ratio, ratioSpread: [], baseline, mean, expected, tolerance, spread: [], runs, operations, note? }]",
-    ],
-  ],
 };
 
 /** Notes on the JSON output that the lists of fields cannot express, such as units. */
@@ -230,9 +216,6 @@ const NOTES: Readonly<Record<string, string>> = {
   sweep: 'The field "units" gives the unit of each swept parameter and metric.',
   collect: 'The field "units" gives the unit of each swept parameter and metric.',
   reproduce: `The field "measure" holds the metric's name, followed by its unit in brackets.`,
-  policies: "Times are in multiples of the mean service time.",
-  bench:
-    'The field "spread" holds the lowest and highest rate among the runs, and "ratioSpread" holds the lowest and highest ratio. An engine passes if "mean" differs from "expected" by at most "tolerance".',
   model: 'The field "set" is false for an input that has its default value.',
 };
 

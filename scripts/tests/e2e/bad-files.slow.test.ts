@@ -129,9 +129,6 @@ test("an unwritable output path is rejected before any work starts", async () =>
     ["export", packagePath("data/golden/stored/study"), "--out"],
     ["check", "paxos", "--mutants", "--out"],
     ["reproduce", "--out"],
-    ["policies", "--out"],
-    ["coverage", "--out"],
-    ["bench", "--out"],
   ];
   await refused([
     ...ways.flatMap((words): Case[] => [

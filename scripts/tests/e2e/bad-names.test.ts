@@ -322,6 +322,5 @@ slow("empty or oversized ranges and runs that never end are rejected", async () 
       1,
       "simulate: workers must be an integer >= 1 and <= 256, got 0",
     ],
-    [["bench", "--runs", "0"], 1, "bench: runs must be an integer >= 1 and <= 1000, got 0"],
   ]);
 });

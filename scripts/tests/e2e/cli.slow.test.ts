@@ -36,9 +36,6 @@ const COMMANDS = [
   "kernel",
   "check",
   "reproduce",
-  "policies",
-  "coverage",
-  "bench",
 ];
 
 async function run(...argv: readonly string[]): Promise<{ code: number; out: string; err: string }> {
@@ -300,8 +297,7 @@ test("export regenerates the same files that sweep wrote", async () => {
   assert.match(blocked.err, /^protolab: .*rows\.csv.*: cannot be written \(.*rows\.csv is a file\)/);
   // A bad output path must fail before the long-running work starts.
   for (const words of [
-    ["policies", "--out", join(first, "rows.csv", "x")],
-    ["bench", "--out", folder],
+    ["reproduce", "--out", join(first, "rows.csv", "x")],
     ["check", "--out", folder],
     ["sweep", join(folder, "three.mts"), "--seed", "1", "--out", ""],
   ])

@@ -16,12 +16,13 @@ import { after, test } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
 import { thorough } from "../../../lib/cases.fixture.ts";
 import { findBrowser } from "../../../lib/charts/export/browser.ts";
-import { LOADS, POLICIES, type PolicyCase } from "../../../lib/evidence/policies/cases.ts";
-import { runGrid } from "../../../lib/evidence/policies/run-grid.ts";
 import { failedFile } from "../../../lib/notebook/notebook-run.ts";
 import { runCli } from "../../cli/cli.ts";
 import { type RecordingTerminal, recordingTerminal } from "../../cli/commands/recording-terminal.ts";
 import { Interrupted } from "../../cli/commands/terminal.ts";
+import { runTool } from "../../tools/measuring-tools.ts";
+import { LOADS, POLICIES, type PolicyCase } from "../../tools/policies/cases.ts";
+import { runGrid } from "../../tools/policies/run-grid.ts";
 import { descendantsOf, endOf, leftOf, startCommand, writeCells } from "./command.fixture.ts";
 import { holdJson } from "./json-shapes.fixture.ts";
 
@@ -109,10 +110,9 @@ test("an interrupted policies command evaluates its finished points, which match
   const all = await runGrid({ ...small, signal: new AbortController().signal });
   assert.deepEqual([part.complete, part.points, all.complete, all.rows.length], [false, 2, true, 2]);
   assert.deepEqual([part.rows, part.orders, all.orders.length], [all.rows.slice(0, 1), [], 1]);
-  holdJson("policies", all);
   const early = recordingTerminal();
   early.controller.abort(new Interrupted("SIGTERM"));
-  assert.equal(await runCli(["policies", "random", "--workers", "1"], early), 143);
+  assert.equal(await runTool(["policies", "random", "--workers", "1"], early), 143);
   assert.equal(early.written.out, "stopped: 0 of 12 points are finished\n");
 });
 
@@ -120,11 +120,10 @@ thorough("an interrupted bench command reports its finished workloads", async ()
   const file = join(folder, "bench", "rows.json");
   const words = ["bench", "random", "event-queue", "--quick", "--runs", "1"];
   const stopped = pressedAt("event-queue");
-  assert.equal(await runCli([...words, "--out", file], stopped), 130);
+  assert.equal(await runTool([...words, "--out", file], stopped), 130);
   assert.match(stopped.written.out, /^workload .*\nrandom .*\nstopped: 1 of 2 workloads are finished\n/s);
   assert.ok(stopped.written.out.includes(file), stopped.written.out);
   const rows = JSON.parse(readFileSync(file, "utf8")) as { readonly workload: string }[];
-  holdJson("bench", rows);
   assert.deepEqual([...new Set(rows.map(({ workload }) => workload))], ["random"]);
 });
 

@@ -64,5 +64,5 @@ test("a row gives the reason if the cost more than doubles with the size", () =>
 });
 
 test("the speed page states the settings of a workload next to its command", () => {
-  assert.match(speedTables(), /`npx protolab bench validators`\. .*PBFT has `inFlight=1`/);
+  assert.match(speedTables(), /`npm run bench validators`\. .*PBFT has `inFlight=1`/);
 });

@@ -43,8 +43,6 @@ const LOADED = [
 ];
 /** The compiler's entry points. */
 const ENTRIES = ["lib/index.ts", "scripts/cli/cli.ts", ...BUNDLED, ...LOADED];
-/** The benchmarks, which need C++ and Python sources that the package does not include. */
-const EXCLUDED = ["scripts/tools/bench", "scripts/cli/commands/bench.js", "scripts/cli/commands/bench.d.ts"];
 /** Files and folders that are copied unchanged. */
 const COPIED = [
   "lib/entry.js",
@@ -124,8 +122,7 @@ function compile(folder: string): void {
   });
   if (status !== 0)
     throw new Error(`pack: the sources do not compile\n${(stdout + stderr).split("\n", 5).join("\n")}`);
-  for (const path of ["tsconfig.json", ...EXCLUDED])
-    rmSync(join(folder, path), { recursive: true, force: true });
+  rmSync(join(folder, "tsconfig.json"));
   // TypeScript before 5.7 rejects the type argument of typed arrays, and later versions use its default.
   for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
     if (!name.endsWith(".d.ts")) continue;

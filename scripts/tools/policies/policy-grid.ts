@@ -1,7 +1,7 @@
 /** The public entry point of the load balancing policy grid, used by notebooks and the command line. */
-import { checkKeys, show, UsageError, unknownName } from "../../core/errors.ts";
-import { checkNumber } from "../../core/settings/parameters.ts";
-import { processors } from "../../runs/builtin.ts";
+import { checkKeys, show, UsageError, unknownName } from "../../../lib/core/errors.ts";
+import { checkNumber } from "../../../lib/core/settings/parameters.ts";
+import { processors } from "../../../lib/runs/builtin.ts";
 import { LOADS, POLICIES, SIZES } from "./cases.ts";
 import { type Grid, runGrid } from "./run-grid.ts";
 
@@ -35,7 +35,6 @@ const KEYS = ["policies", "servers", "loads", "effort", "messages", "workers", "
  * are in mean service times.
  *
  * @throws UsageError for a policy, server count, or utilization that is not in the grid
- * @example (await policyGrid({ policies: ["random"], servers: [2], loads: [0.5], effort: 0.2 })).rows[0].theory.time; // => 2
  */
 export function policyGrid(options: PolicyGridOptions = {}): Promise<Grid> {
   checkKeys("policies", "option", options, KEYS);

@@ -2,10 +2,10 @@
  * Measures how often the confidence interval of a difference contains the true value. It runs `difference` once per seed,
  * with default settings, on pairs of queues whose response times are known.
  */
-import { workload } from "../core/spec/workloads.ts";
-import { network } from "../input/rtt/matrix.ts";
-import { station } from "../protocols/builders.ts";
-import { study } from "../study/study.ts";
+import { workload } from "../../../lib/core/spec/workloads.ts";
+import { network } from "../../../lib/input/rtt/matrix.ts";
+import { station } from "../../../lib/protocols/builders.ts";
+import { study } from "../../../lib/study/study.ts";
 import { countCovered, coverageCsv, type SeedOptions, studiesBySeed } from "./coverage-by-seed.ts";
 
 /** A change to an M/M/1 queue with a mean service time of 1. */

@@ -1,12 +1,12 @@
 /** Cross-checks the policy grid's theory, and runs a small part of the grid. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { runCli } from "../../../scripts/cli/cli.ts";
-import { recordingTerminal } from "../../../scripts/cli/commands/recording-terminal.ts";
-import { few } from "../../cases.fixture.ts";
-import { DomainError } from "../../core/errors.ts";
-import { exactTime } from "../../models/balancing/sorted-queues.fixture.ts";
-import { slow } from "../../slow.fixture.ts";
+import { few } from "../../../lib/cases.fixture.ts";
+import { DomainError } from "../../../lib/core/errors.ts";
+import { exactTime } from "../../../lib/models/balancing/sorted-queues.fixture.ts";
+import { slow } from "../../../lib/slow.fixture.ts";
+import { recordingTerminal } from "../../cli/commands/recording-terminal.ts";
+import { runTool } from "../measuring-tools.ts";
 import { LOADS, type Load, ORDERS, POLICIES, type PolicyCase } from "./cases.ts";
 import { type PolicyResult, runPolicy } from "./policy-run.ts";
 import { orderOf, rowOf, tasksOf } from "./run-grid.ts";
@@ -38,7 +38,7 @@ test("the two-queue Markov chain matches an independent solver and the join-idle
 });
 
 slow("the grid includes every balancer policy and has a theory at every utilization", async () => {
-  const { policies } = await import("../../protocols/balancing/policies/index.ts");
+  const { policies } = await import("../../../lib/protocols/balancing/policies/index.ts");
   assert.deepEqual(
     POLICIES.map(({ policy }) => policy),
     policies.map(({ name }) => name),
@@ -116,14 +116,14 @@ slow("message-level and queue-level simulation agree", () => {
 slow("the command prints the grid and rejects values outside it", async () => {
   const terminal = recordingTerminal();
   const words = "policies random --servers 2 --loads 0.5 --effort 0.01 --workers 1 --quiet".split(" ");
-  assert.equal(await runCli(words, terminal), 0);
+  assert.equal(await runTool(words, terminal), 0);
   assert.match(terminal.written.out, /^random +2 +0\.5 .*M\/M\/1/m);
   for (const [more, message] of [
     ["--servers 3", "protolab: policies: servers must be chosen from 2, 10, 100, got 3"],
     ["--loads 1", "protolab: policies: loads must be chosen from 0.5, 0.7, 0.9, 0.95, got 1"],
   ]) {
     const other = recordingTerminal();
-    assert.equal(await runCli(["policies", "random", ...more.split(" ")], other), 2);
+    assert.equal(await runTool(["policies", "random", ...more.split(" ")], other), 2);
     assert.equal(other.written.err.trim(), message);
   }
 });

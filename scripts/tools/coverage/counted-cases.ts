@@ -2,17 +2,17 @@
  * Test cases for checking the confidence intervals of metrics that count events, such as the fraction of
  * rejected requests. The events range from rare to common. In most cases, the true value is known exactly.
  */
-import { fault } from "../core/spec/faults.ts";
-import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
-import { workload } from "../core/spec/workloads.ts";
-import { network } from "../input/rtt/matrix.ts";
+import { fault } from "../../../lib/core/spec/faults.ts";
+import type { SystemSpec, WorkloadSpec } from "../../../lib/core/spec/system.ts";
+import { workload } from "../../../lib/core/spec/workloads.ts";
+import { network } from "../../../lib/input/rtt/matrix.ts";
 import {
   atomicCommit,
   failureDetector,
   quorumStore,
   station,
   transactionStore,
-} from "../protocols/builders.ts";
+} from "../../../lib/protocols/builders.ts";
 
 /** Approximate event frequencies to test: 1 in 20,000, 1 in 1,000, 1 in 100, and 1 in 2. */
 export const LEVELS = ["0.005%", "0.1%", "1%", "50%"] as const;

@@ -2,7 +2,7 @@
  * Measures how often confidence intervals for event fractions and rates contain the true value. For each
  * seed, the experiment runs one study that consists of a few short runs.
  */
-import { study } from "../study/study.ts";
+import { study } from "../../../lib/study/study.ts";
 import { COUNTED_CASES, type CountedCase, type LEVELS } from "./counted-cases.ts";
 import { countCovered, coverageCsv, type SeedOptions, studiesBySeed } from "./coverage-by-seed.ts";
 

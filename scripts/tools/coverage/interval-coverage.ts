@@ -2,10 +2,10 @@
  * Measures how often a study's confidence intervals contain the true value. It runs one study per seed, with
  * default settings, on an M/M/1 queue, whose response time distribution is known.
  */
-import { workload } from "../core/spec/workloads.ts";
-import { network } from "../input/rtt/matrix.ts";
-import { station } from "../protocols/builders.ts";
-import { study } from "../study/study.ts";
+import { workload } from "../../../lib/core/spec/workloads.ts";
+import { network } from "../../../lib/input/rtt/matrix.ts";
+import { station } from "../../../lib/protocols/builders.ts";
+import { study } from "../../../lib/study/study.ts";
 import { countCovered, coverageCsv, type SeedOptions, studiesBySeed } from "./coverage-by-seed.ts";
 
 /** Utilizations at which coverage is measured. */

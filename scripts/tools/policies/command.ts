@@ -1,20 +1,20 @@
 /**
- * `protolab policies [POLICY…]`: compares simulated load-balancing policies with their models and with each
+ * `npm run policies [POLICY…]`: compares simulated load-balancing policies with their models and with each
  * other.
  */
 
 import { UsageError } from "../../../lib/core/errors.ts";
 import { readParameter } from "../../../lib/core/settings/parameters.ts";
 import { columns, paragraph, significant } from "../../../lib/core/terminal-text.ts";
-import { policyGrid } from "../../../lib/evidence/policies/policy-grid.ts";
-import type { Grid, GridRow, OrderRow } from "../../../lib/evidence/policies/run-grid.ts";
 import { saveFile } from "../../../lib/files/output-folder.ts";
 import type { Interval } from "../../../lib/statistics/interval.ts";
-import { fileLines } from "./file-list.ts";
-import { checkOutputFile } from "./output-paths.ts";
-import { progressOf } from "./progress.ts";
-import { readOn, readWorkers } from "./run-flags.ts";
-import type { Terminal } from "./terminal.ts";
+import { fileLines } from "../../cli/commands/file-list.ts";
+import { checkOutputFile } from "../../cli/commands/output-paths.ts";
+import { progressOf } from "../../cli/commands/progress.ts";
+import { readWorkers } from "../../cli/commands/run-flags.ts";
+import type { Terminal } from "../../cli/commands/terminal.ts";
+import { policyGrid } from "./policy-grid.ts";
+import type { Grid, GridRow, OrderRow } from "./run-grid.ts";
 
 export interface PolicyFlags {
   readonly servers: string;
@@ -22,7 +22,6 @@ export interface PolicyFlags {
   readonly effort: string;
   readonly messages?: boolean;
   readonly out?: string;
-  readonly on?: string;
   readonly workers?: string;
   readonly quiet?: boolean;
   readonly json?: boolean;
@@ -45,7 +44,6 @@ export async function policies(
     effort: readParameter("policies", "effort", flags.effort, rule, true) as number,
     messages: flags.messages ?? false,
     ...(workers === undefined ? {} : { workers }),
-    on: readOn("policies", flags.on),
     signal: terminal.signal,
     progress: (fraction, text) => progress.update(fraction, text),
   }).finally(() => progress.end());

@@ -3,11 +3,11 @@
  * confidence intervals contain the true value.
  */
 
-import { runConcurrently } from "../runs/concurrency.ts";
-import type { Executor } from "../runs/executor.ts";
-import { proportionInterval } from "../statistics/interval.ts";
-import type { DataColumn } from "../views/export/columns.ts";
-import { csvText } from "../views/export/table-files.ts";
+import { runConcurrently } from "../../../lib/runs/concurrency.ts";
+import type { Executor } from "../../../lib/runs/executor.ts";
+import { proportionInterval } from "../../../lib/statistics/interval.ts";
+import type { DataColumn } from "../../../lib/views/export/columns.ts";
+import { csvText } from "../../../lib/views/export/table-files.ts";
 
 export interface SeedOptions {
   /** Number of studies per case. Seeds start at 1. */

@@ -1,12 +1,12 @@
-/** `protolab bench`: compares the simulator's speed with other simulation engines on this machine. */
+/** `npm run bench`: compares the simulator's speed with other simulation engines on this machine. */
 import { readParameter } from "../../../lib/core/settings/parameters.ts";
 import { columns, significant } from "../../../lib/core/terminal-text.ts";
-import { type BenchRow, runBench } from "../../tools/bench/run-bench.ts";
-import { workloadsNamed } from "../../tools/bench/workloads.ts";
-import { fileLines } from "./file-list.ts";
-import { checkOutputFile } from "./output-paths.ts";
-import { progressOf } from "./progress.ts";
-import type { Terminal } from "./terminal.ts";
+import { fileLines } from "../../cli/commands/file-list.ts";
+import { checkOutputFile } from "../../cli/commands/output-paths.ts";
+import { progressOf } from "../../cli/commands/progress.ts";
+import type { Terminal } from "../../cli/commands/terminal.ts";
+import { type BenchRow, runBench } from "./run-bench.ts";
+import { workloadsNamed } from "./workloads.ts";
 
 export interface BenchFlags {
   readonly runs?: string;

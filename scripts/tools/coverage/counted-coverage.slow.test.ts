@@ -1,9 +1,9 @@
 /** Tests the confidence intervals of event fractions and rates, using two metrics and a few seeds. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { packagePath } from "../files/package-paths.ts";
-import { readDataFile } from "../input/data-file.ts";
-import { inThisThread } from "../runs/executor.ts";
+import { packagePath } from "../../../lib/files/package-paths.ts";
+import { readDataFile } from "../../../lib/input/data-file.ts";
+import { inThisThread } from "../../../lib/runs/executor.ts";
 import { LEVELS } from "./counted-cases.ts";
 import { measureCountedCoverage } from "./counted-coverage.ts";
 

@@ -3,11 +3,11 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { cases } from "../cases.fixture.ts";
-import { packagePath } from "../files/package-paths.ts";
-import { readDataFile } from "../input/data-file.ts";
-import { inThisThread } from "../runs/executor.ts";
-import { slow } from "../slow.fixture.ts";
+import { cases } from "../../../lib/cases.fixture.ts";
+import { packagePath } from "../../../lib/files/package-paths.ts";
+import { readDataFile } from "../../../lib/input/data-file.ts";
+import { inThisThread } from "../../../lib/runs/executor.ts";
+import { slow } from "../../../lib/slow.fixture.ts";
 import { LOADS, measureCoverage } from "./interval-coverage.ts";
 
 slow("at load 0.9, the intervals of a few studies contain the true mean and quantiles", async () => {

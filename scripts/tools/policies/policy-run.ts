@@ -1,16 +1,16 @@
 /** One run of one policy in the grid, as executed by a worker thread. */
-import { exponential } from "../../core/distributions.ts";
-import { networks } from "../../core/spec/networks.ts";
-import type { SystemSpec } from "../../core/spec/system.ts";
-import { workload } from "../../core/spec/workloads.ts";
-import { seconds } from "../../core/units.ts";
-import type { BalancerSettings } from "../../protocols/balancing/balancer-settings.ts";
-import { queueRun } from "../../protocols/balancing/queue-run.ts";
-import { balancer } from "../../protocols/builders.ts";
-import { protocolNamed } from "../../protocols/index.ts";
-import { asCallWorker, type CallTask } from "../../runs/call-task.ts";
-import type { Work } from "../../runs/task.ts";
-import { simulateRun } from "../../simulation/timed/run.ts";
+import { exponential } from "../../../lib/core/distributions.ts";
+import { networks } from "../../../lib/core/spec/networks.ts";
+import type { SystemSpec } from "../../../lib/core/spec/system.ts";
+import { workload } from "../../../lib/core/spec/workloads.ts";
+import { seconds } from "../../../lib/core/units.ts";
+import type { BalancerSettings } from "../../../lib/protocols/balancing/balancer-settings.ts";
+import { queueRun } from "../../../lib/protocols/balancing/queue-run.ts";
+import { balancer } from "../../../lib/protocols/builders.ts";
+import { protocolNamed } from "../../../lib/protocols/index.ts";
+import { asCallWorker, type CallTask } from "../../../lib/runs/call-task.ts";
+import type { Work } from "../../../lib/runs/task.ts";
+import { simulateRun } from "../../../lib/simulation/timed/run.ts";
 
 import type { PolicyCase } from "./cases.ts";
 import { setupOf } from "./setups.ts";
@@ -53,7 +53,7 @@ export const runPolicyPiece = asCallWorker(runPolicy);
 
 /** The job definition that workers use to run the grid. */
 export const policyRuns: Work<CallTask<PolicyRun>, PolicyResult> = {
-  module: "lib/evidence/policies/policy-run",
+  module: "scripts/tools/policies/policy-run",
   name: "runPolicyPiece",
   where: "policies",
   run: runPolicyPiece,

@@ -1,11 +1,11 @@
 /** Tests the coverage of differences: a few seeds here, and hundreds in the committed table. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { cases } from "../cases.fixture.ts";
-import { packagePath } from "../files/package-paths.ts";
-import { readDataFile } from "../input/data-file.ts";
-import { inThisThread } from "../runs/executor.ts";
-import { slow } from "../slow.fixture.ts";
+import { cases } from "../../../lib/cases.fixture.ts";
+import { packagePath } from "../../../lib/files/package-paths.ts";
+import { readDataFile } from "../../../lib/input/data-file.ts";
+import { inThisThread } from "../../../lib/runs/executor.ts";
+import { slow } from "../../../lib/slow.fixture.ts";
 import { CHANGES, measureDifferenceCoverage } from "./difference-coverage.ts";
 
 slow("the intervals of a few differences contain the exact value", async () => {

@@ -3,11 +3,11 @@
  * theory. The runs execute on workers.
  */
 
-import { callTask } from "../../runs/call-task.ts";
-import { runCalls } from "../../runs/run-calls.ts";
-import { type Interval, replicationInterval } from "../../statistics/interval.ts";
-import { type Verdict, verdict } from "../../statistics/verdict.ts";
-import { controlledInterval } from "../published/supermarket-simulation.ts";
+import { controlledInterval } from "../../../lib/evidence/published/supermarket-simulation.ts";
+import { callTask } from "../../../lib/runs/call-task.ts";
+import { runCalls } from "../../../lib/runs/run-calls.ts";
+import { type Interval, replicationInterval } from "../../../lib/statistics/interval.ts";
+import { type Verdict, verdict } from "../../../lib/statistics/verdict.ts";
 import { type Load, ORDERS, type Order, type PolicyCase, type Theory } from "./cases.ts";
 import { type PolicyResult, type PolicyRun, policyRuns } from "./policy-run.ts";
 

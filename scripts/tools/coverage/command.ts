@@ -1,33 +1,26 @@
-/** `protolab coverage`: measures how often confidence intervals contain a known true value. */
+/** `npm run coverage`: measures how often confidence intervals contain a known true value. */
 
 import { UsageError } from "../../../lib/core/errors.ts";
 import { readParameter } from "../../../lib/core/settings/parameters.ts";
 import { columns, significant } from "../../../lib/core/terminal-text.ts";
-import {
-  type CountedCoverage,
-  countedCoverageTable,
-  measureCountedCoverage,
-} from "../../../lib/evidence/counted-coverage.ts";
-import {
-  differenceCoverageTable,
-  measureDifferenceCoverage,
-} from "../../../lib/evidence/difference-coverage.ts";
+import { saveFile } from "../../../lib/files/output-folder.ts";
+import { studyRuns } from "../../../lib/measure/estimation/single-run.ts";
+import { openBackend } from "../../../lib/runs/backends.ts";
+import { processors } from "../../../lib/runs/builtin.ts";
+import { fileLines } from "../../cli/commands/file-list.ts";
+import { checkOutputFile } from "../../cli/commands/output-paths.ts";
+import { progressOf } from "../../cli/commands/progress.ts";
+import { readOn, readWorkers } from "../../cli/commands/run-flags.ts";
+import type { Terminal } from "../../cli/commands/terminal.ts";
+import { type CountedCoverage, countedCoverageTable, measureCountedCoverage } from "./counted-coverage.ts";
+import { differenceCoverageTable, measureDifferenceCoverage } from "./difference-coverage.ts";
 import {
   type Coverage,
   type CoverageOptions,
   coverageTable,
   LOADS,
   measureCoverage,
-} from "../../../lib/evidence/interval-coverage.ts";
-import { saveFile } from "../../../lib/files/output-folder.ts";
-import { studyRuns } from "../../../lib/measure/estimation/single-run.ts";
-import { openBackend } from "../../../lib/runs/backends.ts";
-import { processors } from "../../../lib/runs/builtin.ts";
-import { fileLines } from "./file-list.ts";
-import { checkOutputFile } from "./output-paths.ts";
-import { progressOf } from "./progress.ts";
-import { readOn, readWorkers } from "./run-flags.ts";
-import type { Terminal } from "./terminal.ts";
+} from "./interval-coverage.ts";
 
 export interface CoverageFlags {
   readonly seeds: string;

@@ -8,7 +8,7 @@
  * times more slowly than the rest, so after each sweep, the states of each total are rescaled to balance the
  * flow between adjacent totals (Koury, McAllister, and Stewart, SIAM J. Alg. Disc. Meth. 5(2), 1984).
  */
-import { DomainError } from "../../core/errors.ts";
+import { DomainError } from "../../../lib/core/errors.ts";
 
 /**
  * `shortest` joins the shorter queue. `idle` joins an idle server if there is one, and otherwise picks at

@@ -6,8 +6,8 @@
  * The setup matches the theorems' assumptions: one dispatcher, identical servers with exponential service
  * times of mean 1, Poisson arrivals, and no network delay. Times are in mean service times.
  */
-import { models } from "../../models/index.ts";
-import { placements } from "../../protocols/sharding/placements.ts";
+import { models } from "../../../lib/models/index.ts";
+import { placements } from "../../../lib/protocols/sharding/placements.ts";
 import { controlInterval, KEYS, type Settings } from "./setups.ts";
 import { idleQueueTime, twoQueueTime } from "./two-queues.ts";
 

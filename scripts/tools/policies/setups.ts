@@ -1,5 +1,5 @@
 /** The settings of each policy in the grid. They are apart from its theory, so that workers need not load the models. */
-import type { balancer } from "../../protocols/builders.ts";
+import type { balancer } from "../../../lib/protocols/builders.ts";
 
 export type Settings = Omit<Parameters<typeof balancer>[0], "network">;
 
