@@ -64,10 +64,8 @@ export { type SpaceTimeDiagram, spaceTime } from "../charts/space-time/space-tim
 export { staticSvg } from "../charts/svg/svg.ts";
 export { displayBundle, displayFigure, inNotebook } from "../notebook/display.ts";
 export { installKernel, uninstallKernel } from "../notebook/kernel/spec.ts";
-export type { EquationSource, ModelEquation, WrittenEquation } from "../notebook/main-equation.ts";
 export type { MimeBundle, PlotlyFigure, RichValue } from "../notebook/mime.ts";
 export { displayModel, type ShownModel, symbolTable } from "../notebook/model-display.ts";
 export { type NotebookRun, runNotebook } from "../notebook/notebook-run.ts";
 export { type Provenance, provenance } from "../notebook/report/provenance.ts";
 export { notebookReport, type ReportOptions } from "../notebook/report/report.ts";
-export { type Summary, type SummaryDisplay, summaryDisplay } from "../notebook/summary.ts";

@@ -209,8 +209,7 @@ export function mergeResults(a: CampaignResult, b: CampaignResult): CampaignResu
     violations: x.violations + y.violations,
     first: x.first ?? y.first,
     violation: x.violation ?? y.violation,
-    // Journals written by earlier versions lack this field.
-    undecided: (x.undecided ?? 0) + (y.undecided ?? 0),
+    undecided: x.undecided + y.undecided,
     sometimes: Object.fromEntries(
       Object.entries(x.sometimes).map(([name, count]) => [name, count + (y.sometimes[name] ?? 0)]),
     ),

@@ -324,10 +324,3 @@ function recordValues(held: Map<string, readonly number[]>, { names, version, is
   if (isImport) for (const name of names.defines) held.delete(name);
   else recordWrites(held, { ...names, changes }, version);
 }
-
-/** Returns true for the cell that holds a notebook's summary, which a later cell fills in. */
-export const holdsSummary = ({ source }: WrittenCode): boolean => /\bsummaryDisplay\(/.test(source);
-
-/** Adds the summary's cell to the outdated cells, if there are any, because it shows their results. */
-export const withSummary = (cells: readonly WrittenCode[], old: ReadonlySet<string>): ReadonlySet<string> =>
-  old.size === 0 ? old : new Set([...old, ...cells.filter(holdsSummary).map(({ id }) => id)]);

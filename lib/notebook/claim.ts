@@ -1,27 +1,7 @@
 /** Assertions that let a notebook check each conclusion where it states it. */
 import { DomainError, show } from "../core/errors.ts";
-import { cellSignal, inNotebook } from "./display.ts";
+import { inNotebook } from "./display.ts";
 import { FALSE_CLAIM, TRUE_CLAIM } from "./summary-outputs.ts";
-
-/** The false claims. Each has the signal of its cell, which identifies one execution of that cell. */
-const refuted = new Map<string, AbortSignal | undefined>();
-let onChange = (_claims: readonly string[]): void => {};
-
-/** Forgets earlier claims, and from then on reports the false ones whenever they change. */
-export function watchClaims(listener: typeof onChange): void {
-  refuted.clear();
-  onChange = listener;
-}
-
-/** Records a verdict. It replaces that of an earlier execution, whose text may quote other numbers. */
-function remember(text: string, holds: boolean): void {
-  const wording = (one: string): string => one.replace(/[\d.,]+/g, "");
-  const hadAny = refuted.size > 0;
-  for (const [old, cell] of refuted)
-    if ((cell === undefined || cell !== cellSignal()) && wording(old) === wording(text)) refuted.delete(old);
-  if (!holds) refuted.set(text, cellSignal());
-  if (hadAny || !holds) onChange([...refuted.keys()]);
-}
 
 /**
  * Checks a conclusion, and prints `holds: …` or `does not hold: …`. A notebook continues after a false claim and
@@ -40,5 +20,4 @@ export function claim(text: string, holds: boolean): void {
     throw new DomainError(`claim: ${show(text)} must be true or false, got ${show(holds)}`);
   if (!holds && !inNotebook()) throw new DomainError(`claim: ${show(text)} must hold, got false`);
   console.log(`${holds ? TRUE_CLAIM : FALSE_CLAIM}${text}`);
-  remember(text, holds);
 }

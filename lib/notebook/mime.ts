@@ -12,7 +12,7 @@ import { orElse, REJECTIONS } from "../core/errors.ts";
 import { escapeHtml } from "../core/html-text.ts";
 import { isRows, type Row } from "../views/rows/columns.ts";
 import { rowTable } from "../views/rows/row-table.ts";
-import { derivativeBundle, isModel, modelBundle } from "./main-equation.ts";
+import { derivativeBundle, isModel, modelBundle } from "./model-text.ts";
 import { NARROW_MIME } from "./summary-outputs.ts";
 
 /** One output in several formats, keyed by MIME type. A viewer shows the richest format that it supports. */
@@ -146,9 +146,7 @@ export function figureBundle(
 }
 
 /** Returns the function that redraws a chart, unless it is Plotly JSON that was written or edited. */
-export function redrawOf(
-  chart: PlotlyFigure,
-): ((text: { title?: string; width?: number }) => Figure) | undefined {
+function redrawOf(chart: PlotlyFigure): ((text: { title?: string; width?: number }) => Figure) | undefined {
   return REDRAW in chart && isAsBuilt(chart as unknown as Figure) ? (chart[REDRAW] as never) : undefined;
 }
 

@@ -17,10 +17,9 @@ const typedPackage = codePath("lib/notebook/fixtures/typed-package");
 symlinkSync(typedPackage, join(project, "node_modules", "typed-package"), "junction");
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-/**
- * Writes a notebook of code cells. A cell that starts with `#p` is tagged `parameters`, and one with `#r` is
- * tagged `results`.
- */
+const TAGS: Readonly<Record<string, string>> = { p: "parameters", r: "results", k: "key-chart" };
+
+/** Writes a notebook of code cells. A cell that starts with `#` and a key of `TAGS` gets that tag. */
 export function write(path: string, ...cells: readonly string[]): string {
   const stale = { output_type: "stream", name: "stdout", text: "stale" } as const;
   const notebook: Notebook = {
@@ -32,12 +31,8 @@ export function write(path: string, ...cells: readonly string[]): string {
     cells: cells.map((source, i) => ({
       cell_type: "code",
       id: `c${i + 1}`,
-      metadata: source.startsWith("#p")
-        ? { tags: ["parameters"] }
-        : source.startsWith("#r")
-          ? { tags: ["results"] }
-          : {},
-      source: source.replace(/^#[pr]/, ""),
+      metadata: source.startsWith("#") ? { tags: [TAGS[source[1]]] } : {},
+      source: source.replace(/^#[prk]/, ""),
       execution_count: 99,
       outputs: [stale],
     })),

@@ -58,15 +58,15 @@ test("after a false claim, a notebook draws its figures, lists the claim, and th
   const { notebook, failedCell } = await runNotebook(
     write(
       join(topic, "claims.ipynb"),
-      'import { claim, summaryDisplay } from "protolab"; const summary = summaryDisplay();',
+      'import { claim } from "protolab";',
       'claim("1 is even", false); claim("2 is even", true);',
-      'summary.show({ chart: { data: [{ type: "bar", x: ["Raft", "PBFT"], y: [10, 15] }], layout: {} }, findings: ["Raft wins."] });',
+      '#k({ data: [{ type: "bar", x: ["Raft", "PBFT"], y: [10, 15] }], layout: {} })',
       '({ data: [{ type: "pie", values: [1, 2] }], layout: {} })',
     ),
   );
   assert.deepEqual([failedCell?.ename, failedCell?.index], ["FalseClaim", 2]);
   assert.match(texts(notebook)[1], /^does not hold: 1 is even/);
-  assert.deepEqual(findingsOf(notebook), ["No longer holds: 1 is even.", "Raft wins."]);
+  assert.deepEqual(findingsOf(notebook), ["No longer holds: 1 is even.", "2 is even."]);
   assert.match(keyChartOf(notebook) ?? "", /Raft.*PBFT/s);
   assert.ok(JSON.stringify(notebook.cells[3]).includes("<iframe sandbox"));
 });

@@ -1,4 +1,4 @@
-/** Reads a notebook's summary from its stored outputs: those of `summaryDisplay`, or those of a tagged cell. */
+/** Reads a notebook's summary from its stored outputs: those that are marked as its parts, or those of a tagged cell. */
 
 import { escapeHtml } from "../core/html-text.ts";
 import { type Cell, joined, type MultilineText, type Notebook, type Output } from "./notebook-file.ts";

@@ -32,7 +32,7 @@ const COUNT_KEYS = [
   "acks",
 ];
 
-/** The flags of a user's setting that states none. Released protocols rely on these rules, so never change them. */
+/** The flags of a user's setting that states none. The manual states these rules. */
 const INFERRED: Readonly<Record<keyof SettingFlags, (table: ParameterTable, key: string) => boolean>> = {
   zeroIsAutomatic: (table, key) =>
     /\b0 (uses|derives|selects|means(?! instant| none| no (?!limit|timeout)))\b/.test(table[key].meaning),

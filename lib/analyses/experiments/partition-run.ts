@@ -42,8 +42,8 @@ export interface SideRun {
   readonly conflictingWrites: number;
   readonly lostWrites: number;
   readonly agreedAfter: number;
-  /** Numerator and denominator of each ratio. Absent in results read from older journals. */
-  readonly counted?: Readonly<Record<CountedMeasure, CountedRun>>;
+  /** Numerator and denominator of each ratio. */
+  readonly counted: Readonly<Record<CountedMeasure, CountedRun>>;
 }
 
 /** Names of the metrics that are ratios of two counts. */

@@ -131,7 +131,7 @@ export class PartitionResult extends BaseResult implements Result<PartitionRow> 
     const rows = this.rows.filter((row) => row.system === system && row.side === side);
     const values = rows.map((row) => row[measure]).filter((value) => !Number.isNaN(value));
     if (values.length < 2) return null;
-    const runs = rows.flatMap((row) => row.counted?.[measure as CountedMeasure] ?? []);
+    const runs = rows.flatMap((row) => row.counted[measure as CountedMeasure] ?? []);
     return runs.length === rows.length
       ? (countedInterval(runs, { isShare: isShare(measure) }, level) ?? null)
       : meanInterval(values, level);

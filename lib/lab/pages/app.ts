@@ -5,7 +5,7 @@
 
 import { messageOf } from "../../core/errors.ts";
 import { declaredIn, withValue } from "../cell-parameters.ts";
-import { Freshness, holdsSummary, withSummary } from "../freshness.ts";
+import { Freshness } from "../freshness.ts";
 import type { AppCell, AppData, RanCode } from "../messages.ts";
 import { EXAMPLE_PARAMETER } from "./cell-roles.ts";
 import { kernelRunner, type RunnerListener, workerRunner } from "./cell-runners.ts";
@@ -81,7 +81,7 @@ const runner = isPublished ? workerRunner(changedValues, listener) : kernelRunne
 
 /** Marks the results that are out of date. */
 function markOutOfDate(): void {
-  const old = withSummary(cells, freshness.outOfDate(cells));
+  const old = freshness.outOfDate(cells);
   for (const { id } of cells) {
     const section = sectionOf(id);
     const note = section?.querySelector<HTMLElement>(".old-note");
@@ -99,31 +99,16 @@ function refresh(): void {
   if (unrun.size > 0 || freshness.outOfDate(cells).size > 0) recompute.schedule();
 }
 
-/**
- * Replaces the summary's chart and findings once both have arrived. A saved equation stays, because a published
- * page cannot typeset a new one.
- */
-function showSummary(id: string): void {
-  const outputs = sectionOf(id)?.querySelector(".outputs");
-  const fresh = element("div");
-  fresh.innerHTML = latest.get(id) ?? "";
-  if (outputs == null || fresh.querySelector("li") === null) return;
-  const [chart, findings, ...equation] = fresh.children;
-  const saved = [...outputs.children].slice(2);
-  outputs.replaceChildren(chart, findings, ...(saved.length > 0 ? saved : equation));
-}
-
 function showRun(ran: RanCode): void {
   const code = sectionOf(ran.id)?.querySelector("pre.code code");
   if (code && code.textContent !== ran.source) code.textContent = ran.source;
   unrun.delete(ran.id);
   freshness.ran(cells, ran);
   const outputs = sectionOf(ran.id)?.querySelector(".outputs");
-  if (outputs != null && !holdsSummary(ran)) {
+  if (outputs != null) {
     outputs.innerHTML = latest.get(ran.id) ?? "";
     if (!isPublished) void drawPlotlyFigures(outputs);
   }
-  for (const { id } of cells.filter(holdsSummary)) showSummary(id);
   offerDownloads(article, complain);
   markOutOfDate();
 }

@@ -5,7 +5,7 @@
 
 import { messageOf } from "../../core/errors.ts";
 import { listed } from "../../core/words.ts";
-import { Freshness, withSummary } from "../freshness.ts";
+import { Freshness } from "../freshness.ts";
 import type { CellView, NotebookEvent, OpenedNotebook, RunOutcome, WrittenCode } from "../messages.ts";
 import { roleButtons } from "./cell-roles.ts";
 import { Connection } from "./connection.ts";
@@ -105,7 +105,7 @@ function outOfDate(state: Freshness = freshness): Set<string> {
 
 /** Marks the cells that are out of date, and offers to run them. */
 function markCells(): void {
-  const old = withSummary(codeOf(list.cells), outOfDate());
+  const old = outOfDate();
   for (const cell of list.cells) cell.outOfDate = old.has(cell.id) && cell.result !== undefined;
   update.hidden = !list.cells.some((cell) => cell.outOfDate);
 }

@@ -37,7 +37,7 @@ export const isGathering = (
   system: SystemSpec,
 ): boolean =>
   (load?.resources ?? []).some(
-    ({ name, utilization, initial = 0, backlog: [middle, late, end] }) =>
+    ({ name, utilization, initial, backlog: [middle, late, end] }) =>
       utilization > 0.99 &&
       middle > initial &&
       (Math.min(late, end) - initial) * jobsPerUnit(name, system, throughput) > FEW_USERS * users,

@@ -116,9 +116,23 @@ export function run(parts: RunParts = {}): RunSummary {
   const latency = sample(values);
   return {
     latencies: { clientLatency: latency, commitLatency: latency },
-    load: { from: 10, to: 110, byArrival: { latency: trend, lost }, resources, open: {}, ...parts.profile },
+    load: {
+      from: 10,
+      to: 110,
+      byArrival: { latency: trend, lost },
+      resources,
+      busiest: 0,
+      open: {},
+      ...parts.profile,
+    },
     own: {},
     halves: [0.2, 0.2],
+    eighths: null,
+    unfinished: {},
+    postponedTimeouts: 0,
+    orderDelay: 0,
+    successRate: 1,
+    open: 0,
     seconds: 110,
     cut: false,
     ok: 10_000 - (parts.failed ?? 0) - (parts.unknown ?? 0),
@@ -178,7 +192,7 @@ export const withFaults = (...faults: NonNullable<SystemSpec["faults"]>): { syst
 
 /** Builds one run's sample of a resource. */
 export function use(name: string, utilization: number, more: Partial<ResourceUse> = {}): ResourceUse {
-  return { name, role: null, node: 0, utilization, backlog: [0, 0, 0], batches: false, ...more };
+  return { name, role: null, node: 0, utilization, initial: 0, backlog: [0, 0, 0], batches: false, ...more };
 }
 
 /** Builds a pool as measured by two runs. */

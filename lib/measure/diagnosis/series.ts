@@ -87,7 +87,7 @@ export function observedIn(runs: Runs): Observed[] {
         partsIn(runs, (run) => run.load?.open[name]),
         level,
       ),
-      pending: average(summaries.map((run) => run.unfinished?.[name] ?? 0)),
+      pending: average(summaries.map((run) => run.unfinished[name] ?? 0)),
     }));
 }
 

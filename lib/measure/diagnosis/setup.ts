@@ -87,7 +87,7 @@ export const sparedBacklog = warning(
   ({ summaries, wholes = summaries, regime, precision }) => {
     const share = CLIENTS.includes(regime) ? NEGLIGIBLE * precision : 0;
     return (
-      wholes.some(({ sparedSeconds = 0, seconds = 0 }) => sparedSeconds > share * seconds) &&
+      wholes.some(({ sparedSeconds = 0, seconds }) => sparedSeconds > share * seconds) &&
       advising(
         "messages that were queued before a bandwidth fault chose its node kept their speed, so they arrived too early",
         "give the fault a node's number, such as node=0",
@@ -115,7 +115,7 @@ export const restartedVariables = warning("restarted-state", ANY, ({ summaries: 
 });
 
 export const inflatedDelays = warning("inflated-delays", ANY, ({ system, summaries }) => {
-  const fraction = average(summaries.map(({ orderDelay = 0 }) => orderDelay));
+  const fraction = average(summaries.map(({ orderDelay }) => orderDelay));
   // Faults that delay or reorder messages hold up later ones too, as the user intends.
   if (!(fraction > NOTABLE) || !hasJitter(system) || system.faults?.length) return null;
   const remedy =

@@ -88,7 +88,7 @@ export class ControlVariates {
 
   /** Refits the regression to all runs so far, and enables the controls if they explain enough variance. */
   update(summaries: readonly RunSummary[]): void {
-    // The regression needs batch means, which very short runs and runs from older journals lack.
+    // The regression needs batch means, which very short runs lack.
     if (!summaries.every(({ eighths }) => eighths)) return;
     this.reference ??= {
       queue: referenceQueue(this.plan, summaries),

@@ -33,7 +33,7 @@ import {
   type ShareName,
 } from "../metrics/metrics.ts";
 import { columnInterval } from "./column-values.ts";
-import { type EndedRequests, openIn, requestsIn } from "./requests.ts";
+import { type EndedRequests, requestsIn } from "./requests.ts";
 import { latencyValues, ownValues, scalarValues } from "./run-values.ts";
 import type { LatencySample, RunSummary } from "./task.ts";
 
@@ -138,7 +138,7 @@ export const estimateShares = (
   );
 
 const eventsOf = (run: EndedRequests, name: ShareName): number =>
-  SHARES[name].events({ ok: run.ok, failed: run.failed, unanswered: run.unknown + openIn(run) });
+  SHARES[name].events({ ok: run.ok, failed: run.failed, unanswered: run.unknown + run.open });
 
 function requestShare(
   summaries: readonly EndedRequests[],

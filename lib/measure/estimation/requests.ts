@@ -33,11 +33,8 @@ export interface RequestCounts {
 /** Fraction of unserved requests above which a latency no longer reflects the clients' experience. */
 const MAX_UNSERVED_FRACTION = 0.01;
 
-/** Returns the number of requests that were still pending when a run ended. */
-export const openIn = ({ open = 0 }: EndedRequests): number => open;
-
 /** Returns the number of requests that a run measured. */
-export const requestsIn = (r: EndedRequests): number => r.ok + r.failed + r.unknown + openIn(r);
+export const requestsIn = (r: EndedRequests): number => r.ok + r.failed + r.unknown + r.open;
 
 /** Sums the request outcomes of several runs. */
 export function countRequests(runs: readonly EndedRequests[]): RequestCounts {
@@ -49,7 +46,7 @@ export function countRequests(runs: readonly EndedRequests[]): RequestCounts {
     requests: sum(requestsIn) + fromWarmUp,
     answers: sum((r) => r.ok),
     refused: sum((r) => r.failed),
-    unanswered: sum((r) => r.unknown + openIn(r)) + fromWarmUp,
+    unanswered: sum((r) => r.unknown + r.open) + fromWarmUp,
     ...(starved.flat().length > 0 && { starved: Math.min(1, perRun(starved, "fraction")) }),
   };
 }

@@ -75,7 +75,7 @@ export interface RunSummary
   readonly scalars: Readonly<Record<ScalarName, number>>;
   /** Protocol-specific metrics. A value is NaN if there was nothing to measure. */
   readonly own: Readonly<Record<string, number>>;
-  /** Event counts behind the protocol-specific metrics that count events. Absent from older journals. */
+  /** Event counts behind the protocol-specific metrics that count events. */
   readonly tallies?: Readonly<Record<string, Tally>>;
   /** Distributions of the metrics that the protocol observes per event. Absent if there are none. */
   readonly observed?: Readonly<Record<string, LatencySample>>;
@@ -86,11 +86,11 @@ export interface RunSummary
   readonly halves: readonly [number, number] | null;
   /**
    * Mean client latency of eight equal, consecutive batches of successful operations. Null with fewer than 8
-   * operations. Absent from older journals.
+   * operations.
    */
-  readonly eighths?: readonly number[] | null;
-  /** Backlogs and resource utilization. This and the next four fields are absent from older journals. */
-  readonly load?: LoadProfile | null;
+  readonly eighths: readonly number[] | null;
+  /** Backlogs and resource utilization. */
+  readonly load: LoadProfile | null;
   /**
    * For each observed metric, the means of the four consecutive quarters of its values, in completion order.
    * Omits metrics with fewer than 40 values.
@@ -105,11 +105,11 @@ export interface RunSummary
   /** The number of samples that are only lower bounds, by metric. Absent if there are none. */
   readonly censored?: Readonly<Record<string, number>>;
   /** Number of measurements still in progress when the run ended, by observed metric. */
-  readonly unfinished?: Readonly<Record<string, number>>;
+  readonly unfinished: Readonly<Record<string, number>>;
   /** Number of times that a timeout was extended because messages queued at links or disks. */
-  readonly postponedTimeouts?: number;
+  readonly postponedTimeouts: number;
   /** See `RunResult.orderDelay`. */
-  readonly orderDelay?: number;
+  readonly orderDelay: number;
   /** See `RunResult.bypassedLoad`. */
   readonly bypassedLoad?: number;
   /** See `RunResult.sparedSeconds`. */
@@ -117,7 +117,7 @@ export interface RunSummary
   /** See `RunResult.draws`. */
   readonly draws?: number;
   /** Duration of the run in virtual seconds. */
-  readonly seconds?: number;
+  readonly seconds: number;
   /** Whether the run stopped before all measured operations had completed. */
   readonly cut: boolean;
   /** Describes a request that a user's protocol dropped. */
@@ -129,11 +129,11 @@ export interface RunSummary
   readonly ok: number;
   readonly failed: number;
   readonly unknown: number;
-  /** Fraction of all requests of the whole run that succeeded, including the warm-up. Absent from older journals. */
-  readonly successRate?: number;
-  /** Number of measured requests still in flight when the run ended. Absent from older journals. */
-  readonly open?: number;
-  /** See `RunResult.unserved`. Also absent from older journals. */
+  /** Fraction of all requests of the whole run that succeeded, including the warm-up. */
+  readonly successRate: number;
+  /** Number of measured requests still in flight when the run ended. */
+  readonly open: number;
+  /** See `RunResult.unserved`. */
   readonly unserved?: readonly Unserved[];
   /**
    * Latency breakdown: mean seconds per component, in the order of the tracer's `PARTS`. Null without
@@ -148,7 +148,7 @@ export interface RunSummary
   /** Whether any disk, egress link, or ingress link was used. */
   readonly used: { readonly disk: boolean; readonly egress: boolean; readonly ingress: boolean };
   readonly events: number;
-  /** See `runDigest`. Absent from a batch, and from older journals. */
+  /** See `runDigest`. Absent from a batch. */
   readonly digest?: string;
   /** Present if this summarizes only a batch of a run. */
   readonly isBatch?: true;

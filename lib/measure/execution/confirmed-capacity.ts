@@ -112,7 +112,7 @@ function* probe(
   const uneven = isUneven(summaries, e.counts.requests);
   const drifts = (level?: number): boolean => uneven || lossesDrift(e) || driftingIn(e, level).length > 0;
   if (drifts(SUSPICION) && 4 * summaries[0].events <= MAX_EVENTS) {
-    const lower = rate * Math.max(1 / 16, 2 * average(summaries.map(({ successRate = 1 }) => successRate)));
+    const lower = rate * Math.max(1 / 16, 2 * average(summaries.map(({ successRate }) => successRate)));
     if (uneven && lower < REACHED * rate && lower > MIN_RATE) return yield* probe(task, run, lower);
     const long = { ...longer(run, 4), warmUp: 4 * run.operations + run.warmUp };
     if (long.operations <= MAX_OPERATIONS) return yield* probe(task, long, rate, undefined, leastServed);

@@ -160,7 +160,8 @@ export interface RunOptions {
    * Whether to use control variates, which remove the sampling noise of arrivals, service times, and disk
    * writes from mean latencies. They apply to Poisson workloads without faults, and are used only at points
    * where they reduce the number of operations needed. Tables note the adjustment, and rows also keep the
-   * unadjusted means. Defaults to false, so that seeded results match earlier versions.
+   * unadjusted means. Defaults to false, because a queue's control is its own formula, so their agreement would
+   * prove nothing.
    */
   readonly controlVariate?: boolean;
   /** Maximum number of points in the grid, before filtering. Defaults to 10^6. */

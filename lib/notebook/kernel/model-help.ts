@@ -2,7 +2,7 @@
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import { BUILT_IN } from "../../formula/expression.ts";
 import { GENERAL_NAMES } from "../../measure/metrics/metrics.ts";
-import { isModel, modelText } from "../main-equation.ts";
+import { isModel, modelText } from "../model-text.ts";
 
 /** Matches code that ends inside the equations of `formula` or `compareWith`, and captures the word being typed. */
 const IN_EQUATIONS =

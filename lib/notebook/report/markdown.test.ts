@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { formula } from "../../scenario/formula.ts";
-import { modelBundle } from "../main-equation.ts";
+import { modelBundle } from "../model-text.ts";
 import { MarkdownRenderer } from "./markdown.ts";
 
 const rendered = (markdown: string): string => new MarkdownRenderer().renderText(markdown);

@@ -47,8 +47,8 @@ export interface ResourceUse {
   /** Fraction of the second half of the run during which the resource was busy. */
   readonly utilization: number;
   readonly backlog: Backlog;
-  /** The backlog when the first measured request was sent. Absent from older journals. */
-  readonly initial?: number;
+  /** The backlog when the first measured request was sent. */
+  readonly initial: number;
   /** Number of jobs that arrived during the measured time. Absent unless the resource counts them. */
   readonly arrived?: number;
   /** See `ResourceState.isBounded`. */
@@ -84,8 +84,8 @@ export interface LoadProfile {
   readonly byArrival: ArrivalParts;
   /** The most heavily used resources, busiest first. */
   readonly resources: readonly ResourceUse[];
-  /** The utilization of the busiest resource from `from` to `to`. Absent from older journals. */
-  readonly busiest?: number;
+  /** The utilization of the busiest resource from `from` to `to`. */
+  readonly busiest: number;
   /** Its rivals. A study keeps them apart from the profile. */
   readonly peers?: Peers | undefined;
   /** That resource. Present only in a run with faults, where it may be idle in the second half. */

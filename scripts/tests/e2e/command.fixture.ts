@@ -71,8 +71,10 @@ export function writeCells(file: string, ...cells: readonly string[]): string {
     cells: cells.map((source, i) => ({
       cell_type: "code",
       id: `c${i + 1}`,
-      metadata: { tags: source.startsWith("#p") ? ["parameters"] : [] },
-      source: source.replace("#p", ""),
+      metadata: {
+        tags: source.startsWith("#p") ? ["parameters"] : source.startsWith("#k") ? ["key-chart"] : [],
+      },
+      source: source.replace(/^#[pk]/, ""),
       execution_count: null,
       outputs: [],
     })),

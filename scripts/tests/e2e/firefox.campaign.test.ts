@@ -21,7 +21,7 @@ const LONG = 180_000;
 const LOOKS = {
   "explore.html#system=raft&nodes=3": [".verdict", "Model and simulation agree at"],
   "explore.html#system=balancer&policy=random": [".points tbody", "agrees"],
-  "notebooks/start-here.html#rate=3000": ['[data-cell="c02"] .outputs', "At 3000 writes per second"],
+  "notebooks/start-here.html#rate=3000": ['[data-cell="c12"] .outputs', "At 3000 writes per second"],
 };
 
 const HARNESS = `<!doctype html><title>Test</title><body><script>

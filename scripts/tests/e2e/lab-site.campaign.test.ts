@@ -286,7 +286,7 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     assert.equal(await page.locator("section.old").count(), 2, "results are marked immediately");
     await page.waitForSelector('.verdict:text-is("All results are up to date.")');
     assert.match((await page.textContent('[data-cell="c08"] table')) ?? "", /3000/);
-    assert.match((await page.textContent('[data-cell="c02"]')) ?? "", /At 3000 writes per second/);
+    assert.match((await page.textContent('[data-cell="c12"]')) ?? "", /At 3000 writes per second/);
     assert.match((await page.textContent(".written-for")) ?? "", /results for rate = 2000/);
     assert.equal(await page.locator("section.old").count(), 0);
     assert.deepEqual(await complaints(page), []);

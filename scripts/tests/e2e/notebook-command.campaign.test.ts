@@ -102,8 +102,8 @@ test("notebook: a shipped notebook is found by its name, and a false claim is no
   assert.match(named.err, /applications.near-or-far\.ipynb: unknown parameter "site"/);
   const refuted = writeCells(
     join(folder, "refuted.ipynb"),
-    'import { claim, summaryDisplay } from "protolab";\nconst summary = summaryDisplay();',
-    'claim("one exceeds two", 1 > 2);\nsummary.show({ chart: { data: [], layout: {} }, findings: ["One wins."] });',
+    'import { claim } from "protolab";',
+    '#kclaim("one exceeds two", 1 > 2); claim("one wins", true);\n({ data: [{ type: "bar", x: ["a"], y: [1] }], layout: {} });',
   );
   const { code, out, err } = await run("notebook", refuted, "--report", join(folder, "refuted"));
   assert.notEqual(code, 0);

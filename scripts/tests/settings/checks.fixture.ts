@@ -1,8 +1,3 @@
-/**
- * Three checks for each setting: it has an effect in some scenario, a warning explains when it has none, and
- * those warnings are true.
- */
-import { readFileSync } from "node:fs";
 import { randomStreams } from "../../../lib/core/random/random.ts";
 import { productIndex } from "../../../lib/products/index.ts";
 import { idleSettings } from "../../../lib/protocols/idle-settings.ts";
@@ -12,16 +7,6 @@ import { plain, randomScenario, scenariosFor, valuesFor } from "./scenarios.fixt
 import { commandOf, inputOf, type Scenario, type Trial, trialOf, withSettings } from "./trial.fixture.ts";
 
 export const SYSTEMS: readonly string[] = [...protocolIndex.keys(), ...productIndex.keys()];
-
-const released = new Map(
-  readFileSync("data/golden/released-settings.txt", "utf8")
-    .split("\n")
-    .map((line) => line.split(/:? /))
-    .map(([name, ...settings]) => [name, settings]),
-);
-
-export const isReleased = (name: string, setting: string): boolean =>
-  released.get(name)?.includes(setting) ?? false;
 
 const claimsNoEffect = ({ idle }: Pick<Trial, "idle">, setting: string): boolean =>
   idle.some((one) => one.name === setting && one.isExact);
@@ -39,7 +24,7 @@ export function missingEffect(name: string, setting: string): string[] {
     });
   });
   const isExcused = setting in PERMISSIONS || LIBRARY_ONLY[name] === setting;
-  if (hasEffect || (isExcused && isReleased(name, setting))) return [];
+  if (hasEffect || isExcused) return [];
   return [`${name} ${setting}: no scenario shows an effect; fix the setting, or add one to HINTS`];
 }
 

@@ -1,46 +1,21 @@
-/**
- * Varies all unreleased settings, and all settings of a few systems. `every-setting.campaign.test.ts` covers
- * the rest.
- */
+/** Varies a sample of the settings, and all settings of a few systems. `every-setting.campaign.test.ts` covers the rest. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sized } from "../../../lib/cases.fixture.ts";
-import { conditionsOf } from "../../../lib/protocols/conditions/index.ts";
+import { sampled, sized } from "../../../lib/cases.fixture.ts";
 import { idleSettings } from "../../../lib/protocols/idle-settings.ts";
-import { protocolIndex } from "../../../lib/protocols/index.ts";
-import {
-  compared,
-  falseWarnings,
-  isReleased,
-  missingEffect,
-  SYSTEMS,
-  silentlyIdle,
-} from "./checks.fixture.ts";
+import { compared, falseWarnings, missingEffect, SYSTEMS, silentlyIdle } from "./checks.fixture.ts";
 import { HINTS, THRESHOLDS } from "./hints.fixture.ts";
 import { plain, settingsOf } from "./scenarios.fixture.ts";
 import { inputOf, trialOf, withSettings } from "./trial.fixture.ts";
 
-const unreleased = SYSTEMS.flatMap((name) =>
-  settingsOf(name)
-    .filter((setting) => !isReleased(name, setting))
-    .map((setting) => [name, setting] as const),
-);
-
-test("every unreleased setting has an effect, and a warning where it has none", () => {
-  const problems = unreleased.flatMap(([name, setting]) => [
+test("a sample of the settings has an effect, and a warning where it has none", () => {
+  const all = SYSTEMS.flatMap((name) => settingsOf(name).map((setting) => [name, setting] as const));
+  const problems = sampled(all, 12).flatMap(([name, setting]) => [
     ...missingEffect(name, setting),
     ...silentlyIdle(name, setting),
     ...falseWarnings(name, [setting], sized(1, 2)),
   ]);
   assert.deepEqual(problems, []);
-});
-
-test("an ineffective setting is an error if it is unreleased, and a warning if it is released", () => {
-  for (const [name, protocol] of protocolIndex)
-    for (const setting of settingsOf(name))
-      for (const condition of conditionsOf(protocol)[setting] ?? [])
-        if ("unless" in condition)
-          assert.equal(condition.rejects ?? false, !isReleased(name, setting), `${name} ${setting}: rejects`);
 });
 
 test("all settings of a small protocol and a product pass the three checks", () => {

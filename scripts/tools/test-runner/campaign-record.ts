@@ -26,7 +26,7 @@ export interface Entry {
   readonly commit: string;
   /** The hash of the files that the part depends on. */
   readonly source: string;
-  /** The CPU time of its tests. Entries from before 0.6.0 lack it. */
+  /** The CPU time of its tests. */
   readonly cpuSeconds?: number;
 }
 

@@ -1,19 +1,17 @@
-/** Tests that a summary that is shown late ends up in the first cell, and that the report opens on it. */
+/** Tests that a report opens on the summary in a notebook's outputs, and that progress lines disappear. */
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { test } from "node:test";
 import { cdfFigure } from "../charts/figures/cdf.ts";
 import { defineModel } from "../formula/model.ts";
 import { OutputCollector } from "./cell-outputs.ts";
-import { claim } from "./claim.ts";
-import { studyProgress } from "./display.ts";
+import { displayBundle, studyProgress } from "./display.ts";
 import type { WireMessage } from "./kernel/jupyter-wire.ts";
-import { mainEquation } from "./main-equation.ts";
+import { figureBundle, type MimeBundle, narrowSvg } from "./mime.ts";
 import { symbolTable } from "./model-display.ts";
 import type { Cell, Notebook } from "./notebook-file.ts";
 import { notebookReport } from "./report/report.ts";
-import { type SummaryDisplay, summaryDisplay } from "./summary.ts";
-import { findingsOf, keyChartOf, summaryPartOf } from "./summary-outputs.ts";
+import { findingsBundle, findingsOf, keyChartOf, SUMMARY_MIME, type SummaryPart } from "./summary-outputs.ts";
 
 const chart = cdfFigure({ title: "Key", x: { name: "latency" }, series: [{ name: "a", samples: [1, 2] }] });
 
@@ -46,20 +44,17 @@ function notebookOf(...cells: readonly (() => void)[]): Notebook {
   return { nbformat: 4, nbformat_minor: 5, metadata: {}, cells: [title, ...code] };
 }
 
-test("the report opens on the latest summary, without progress lines", () => {
-  let summary: SummaryDisplay;
+test("the report opens on the outputs that are marked as a summary, without progress lines", () => {
+  const findings = ["`a` < b.", "Second."];
+  const show = (part: SummaryPart, data: MimeBundle): unknown =>
+    displayBundle({ ...data, [SUMMARY_MIME]: part });
   const notebook = notebookOf(
-    () => {
-      summary = summaryDisplay();
-    },
     () => studyProgress().done("study: 4 of 4 points"),
-    () => summary.show({ chart, findings: ["Old."] }),
-    () =>
-      summary.show({
-        chart,
-        findings: ["`a` < b.", "Second."],
-        equation: { latex: "x=1", symbols: { x: "load" } },
-      }),
+    () => {
+      show({ part: "chart", narrow: narrowSvg(chart) ?? "" }, figureBundle(chart));
+      show({ part: "findings", findings }, findingsBundle(findings));
+      show({ part: "equation" }, { "text/markdown": "$$x=1$$\n\n- $x$: load", "text/plain": "x=1" });
+    },
   );
   assert.deepEqual(findingsOf(notebook), ["`a` < b.", "Second."]);
   assert.match(keyChartOf(notebook) ?? "", /^<svg [^>]*width="400"/);
@@ -69,10 +64,10 @@ test("the report opens on the latest summary, without progress lines", () => {
     opening,
     /Why\?[\s\S]*class="plot[\s\S]*<li><code>a<\/code> &lt; b\.<\/li>[\s\S]*katex[\s\S]*: load/,
   );
-  assert.doesNotMatch(html, /4 of 4 points|Old\.<|appears here/);
+  assert.doesNotMatch(html, /4 of 4 points/);
 });
 
-test("a model's equation lists the symbols and functions that it uses, and no others", () => {
+test("a model's table of symbols lists its functions", () => {
   const time = { dimension: "time", min: 0 } as const;
   const model = defineModel({
     id: "twice",
@@ -89,44 +84,7 @@ test("a model's equation lists the symbols and functions that it uses, and no ot
     },
     equations: ["y = g(a)", "z = y + b"],
   });
-  const text = String(mainEquation({ model, output: "y" })["text/markdown"]);
-  assert.equal(text.split("\n\n")[1], "- $Y$: result\n- $G$: doubles\n- $A$: first");
   assert.match(symbolTable(model), /\| \$G\$ \| {2}\| g \| doubles \|$/);
-});
-
-test("an incomplete summary is rejected with the cause", () => {
-  const { show } = summaryDisplay();
-  assert.throws(() => show({ chart: {} as never, findings: ["a"] }), /chart must be a figure/);
-  assert.throws(() => show({ chart, findings: [] }), /findings must be a list of at least one sentence/);
-  assert.throws(() => show({ chart, findings: ["a", " "] }), /finding 2 must be a sentence/);
-  assert.throws(
-    () => show({ chart, findings: ["a"], equation: { latex: "x" } as never }),
-    /equation must be/,
-  );
-});
-
-test("a plain Plotly chart is also redrawn for phones, and marked after a false claim", (t) => {
-  t.mock.method(console, "log", () => {});
-  const { cells } = notebookOf(() => {
-    const summary = summaryDisplay();
-    claim("bars are round", false);
-    const bars = { data: [{ type: "bar", x: ["a", "b"], y: [1, 2] }], layout: { title: "Round bars" } };
-    summary.show({ chart: bars, findings: ["Round."] });
-  });
-  const { narrow = "" } = (cells[1].cell_type === "code" && summaryPartOf(cells[1].outputs[0])) || {};
-  assert.match(narrow, /^<svg[^>]* width="400".*Unconfirmed: Round bars/s);
-});
-
-test("a chart to be saved is marked once, and only after a false claim", (t) => {
-  t.mock.method(console, "log", () => {});
-  notebookOf(() => {
-    const summary = summaryDisplay();
-    assert.equal(summary.mark(chart), chart);
-    claim("two is odd", false);
-    const marked = summary.mark(summary.mark(chart));
-    assert.match(JSON.stringify(marked.layout.title), /"(?:<b>)?Unconfirmed: Key/);
-    assert.equal(typeof marked.save, "function");
-  });
 });
 
 test("a study's progress line and its notice disappear when it ends", () => {
