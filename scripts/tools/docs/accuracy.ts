@@ -64,6 +64,10 @@ export function accuracySummary(): string {
   ].join(" ");
 }
 
+/** States the one figure of accuracy that the README has. */
+export const medianError = (): string =>
+  `Half of ${tally(predictions()).counted} published values are simulated within ${percent(skillOf(predictions()).error)}, but many inputs were fitted or chosen in hindsight.`;
+
 /** States how the headline changes without the values that rest on a fitted window, and with all scored values. */
 export function headlineVariants(): string {
   const others = predictions().filter((one) => !TUSK.test(one.table));

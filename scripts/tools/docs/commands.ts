@@ -4,6 +4,7 @@ import { buildProgram } from "../../cli/cli.ts";
 import { jsonHelp } from "../../cli/commands/json-shapes.ts";
 import { recordingTerminal } from "../../cli/commands/recording-terminal.ts";
 import { code, plain, table } from "./markdown.ts";
+import { StatedOnce } from "./stated-once.ts";
 
 /** Returns every command, with each command group replaced by its subcommands. */
 function commands(): Command[] {
@@ -18,19 +19,21 @@ const nameOf = (command: Command): string =>
 
 /** Generates a summary table with one row per command. */
 export function commandList(): string {
-  const rows = commands().map((command) => {
-    const name = nameOf(command);
-    return [`[${code(name)}](#${name.replaceAll(" ", "-")})`, plain(command.description())];
-  });
+  const rows = commands().map((command) => [linkTo(nameOf(command)), plain(command.description())]);
   return table(["command", "description"], rows);
 }
 
 /** Generates a section for each command, with its arguments, flags, defaults, and JSON fields. */
 export function commandSections(): string {
-  return commands().map(section).join("\n\n");
+  const once = new StatedOnce();
+  return commands()
+    .map((command) => section(command, once))
+    .join("\n\n");
 }
 
-function section(command: Command): string {
+const linkTo = (name: string): string => `[${code(name)}](#${name.replaceAll(" ", "-")})`;
+
+function section(command: Command, once: StatedOnce): string {
   const name = nameOf(command);
   const words = command.registeredArguments.map((argument) => {
     const shown = argument.name() + (argument.variadic ? "..." : "");
@@ -44,10 +47,15 @@ function section(command: Command): string {
       plain(description),
     ]);
   const json = jsonHelp(name).trim();
+  const [first = name] = commands()
+    .map(nameOf)
+    .filter((other) => jsonHelp(other).trim() === json);
+  const shape =
+    first === name ? `\`\`\`text\n${json}\n\`\`\`` : `The JSON output is that of ${linkTo(first)}.`;
   return [
     `### ${name}`,
     `${code(["protolab", name, ...words].join(" "))}: ${plain(command.description())}.`,
-    ...(flags.length === 0 ? [] : [table(["flag", "default", "meaning"], flags)]),
-    ...(json === "" ? [] : [`\`\`\`text\n${json}\n\`\`\``]),
+    ...once.blocks(linkTo(name), "Flags", ["flag", "default", "meaning"], flags),
+    ...(json === "" ? [] : [shape]),
   ].join("\n\n");
 }

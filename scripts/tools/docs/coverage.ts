@@ -46,11 +46,11 @@ const differenceCoverageTable = (): string =>
     ]),
   );
 
-/** Tabulates the scores of the diagnosis by regime, with those of the last release in parentheses. */
+/** Tabulates the scores of the diagnosis by regime. */
 export function yardstickTable(): string {
   const cells = readCells("data/golden/yardstick.csv");
-  const scoresOf = (version: string, regime: string): string[] => {
-    const rows = cells.filter((row) => row.version === version && [row.regime, "all"].includes(regime));
+  const scoresOf = (regime: string): string[] => {
+    const rows = cells.filter((row) => [row.regime, "all"].includes(regime));
     const total = (name: string): number => rows.reduce((sum, row) => sum + Number(row[name]), 0);
     const share = (part: number, whole: string): string => `${((100 * part) / total(whole)).toFixed(1)}%`;
     const count = (part: string, whole: string): string => `${total(part)}/${total(whole)}`;
@@ -64,13 +64,10 @@ export function yardstickTable(): string {
       (total("events") / (total("stable") + total("overloaded")) / 1000).toFixed(0),
     ];
   };
-  const rows = [...new Set(cells.map((row) => row.regime)), "all"].map((regime) => {
-    const before = scoresOf("0.3.0", regime);
-    return [
-      regime,
-      ...scoresOf("current", regime).map((now, i) => (now === "0/0" ? "" : `${now} (${before[i]})`)),
-    ];
-  });
+  const rows = [...new Set(cells.map((row) => row.regime)), "all"].map((regime) => [
+    regime,
+    ...scoresOf(regime).map((score) => (score === "0/0" ? "" : score)),
+  ]);
   const head = [
     "intervals",
     "warned",

@@ -6,6 +6,7 @@ import type { AnyModel, SymbolRow } from "../../../lib/formula/model.ts";
 import { models } from "../../../lib/models/index.ts";
 import { equationLines } from "../../../lib/scenario/model-text.ts";
 import { code, plain, table } from "./markdown.ts";
+import { type Repeat, StatedOnce } from "./stated-once.ts";
 
 /** The title for each folder of `lib/models`, in the order used by the manual. */
 const TOPICS: Readonly<Record<string, string>> = {
@@ -88,12 +89,29 @@ export function questionTable(): string {
   return table(["question", "models", "simulated by"], rows);
 }
 
-/** Generates the full reference section for each model in a topic. */
+/** Generates the reference section for each model in a topic. It links to earlier topics for the rows that they have. */
 export function modelSections(topic: string): string {
-  return modelsOf(topic).map(section).join("\n\n");
+  const once = new StatedOnce();
+  const all = formulaTopics();
+  const pages = all
+    .slice(0, all.indexOf(topic) + 1)
+    .map((page) => modelsOf(page).map((model) => section(model, page, once)));
+  return pages[pages.length - 1].join("\n\n");
 }
 
-function section(model: AnyModel): string {
+function itemText(entry: string | Repeat): string {
+  if (typeof entry === "string") return plain(entry);
+  const start = entry.items[0].split(" ").slice(0, 4).join(" ");
+  return `the ${entry.items.length} assumptions of ${entry.link} from "${plain(start)}" on`;
+}
+
+function equationText(entry: string | Repeat): string {
+  if (typeof entry === "string") return entry;
+  return `# the ${entry.items.length} lines of ${entry.link} from ${entry.items[0].split(" ")[0]} on`;
+}
+
+function section(model: AnyModel, page: string, once: StatedOnce): string {
+  const link = `[${model.id}](${page}.md#${model.id.toLowerCase()})`;
   const symbols = model.symbols();
   const of = (role: SymbolRow["role"]): SymbolRow[] => symbols.filter((symbol) => symbol.role === role);
   const inputs = of("input").map(({ name, unit, domain, meaning, default: fallback }) => [
@@ -105,17 +123,16 @@ function section(model: AnyModel): string {
   ]);
   const outputs = of("output").map(({ name, unit, meaning }) => [
     code(name),
-    code(unit === "1" ? "" : unit),
-    plain(meaning),
+    `${plain(meaning)}${unit === "1" || unit === "" ? "" : ` [${unit}]`}`,
   ]);
   const functions = Object.entries(model.functions ?? {}).map(([name, { meaning }]) => [
     code(name),
     plain(meaning),
   ]);
   const facts: readonly (readonly [string, readonly string[]])[] = [
-    ["Source", model.cites],
-    ["Assumes", model.assumes],
-    ["Covers", model.covers ?? []],
+    ["Source", model.cites.map(plain)],
+    ["Assumes", once.list(link, model.assumes).map(itemText)],
+    ["Covers", (model.covers ?? []).map(plain)],
     ["Applies to protocols", model.reads ?? []],
   ];
   return [
@@ -123,11 +140,11 @@ function section(model: AnyModel): string {
     `${plain(model.title)}.`,
     facts
       .filter(([, texts]) => texts.length > 0)
-      .map(([label, texts]) => `- ${label}: ${texts.map(plain).join("; ")}.`)
+      .map(([label, texts]) => `- ${label}: ${texts.join("; ")}.`)
       .join("\n"),
-    table(["input", "unit", "default", "values", "meaning"], inputs),
-    table(["output", "unit", "meaning"], outputs),
-    `\`\`\`text\n${equationLines(model, "").join("\n")}\n\`\`\``,
-    ...(functions.length === 0 ? [] : [table(["function", "meaning"], functions)]),
+    ...once.blocks(link, "Inputs", ["input", "unit", "default", "values", "meaning"], inputs),
+    ...once.blocks(link, "Outputs", ["output", "meaning"], outputs),
+    `\`\`\`text\n${once.list(model.id, equationLines(model, "")).map(equationText).join("\n")}\n\`\`\``,
+    ...once.blocks(link, "Functions", ["function", "meaning"], functions),
   ].join("\n\n");
 }

@@ -14,6 +14,7 @@ import { protocolIndex } from "../../../lib/protocols/index.ts";
 import { settingText } from "../../../lib/scenario/value-text.ts";
 import type { AnyProtocol } from "../../../lib/simulation/protocol.ts";
 import { code, plain, table } from "./markdown.ts";
+import { StatedOnce } from "./stated-once.ts";
 
 /** Generates a summary table with one row per protocol, linked to its section. */
 export function protocolList(): string {
@@ -27,7 +28,8 @@ export function protocolList(): string {
 
 /** Generates a section for each protocol, with its guarantees, settings, and metrics. */
 export function protocolSettings(): string {
-  return [...protocolIndex.values()].map(section).join("\n\n");
+  const once = new StatedOnce();
+  return [...protocolIndex.values()].map((protocol) => section(protocol, once)).join("\n\n");
 }
 
 /** Tabulates the settings that `simulate` accepts for every protocol. */
@@ -51,8 +53,9 @@ export function simulateSettings(): string {
   ].join("\n\n");
 }
 
-function section(protocol: AnyProtocol): string {
+function section(protocol: AnyProtocol, once: StatedOnce): string {
   const { name, title, promises, assumes, leavesOut, entry, parameters, measures = {} } = protocol;
+  const link = `[${name}](#${name})`;
   const operatorCommands = Object.keys(protocol.commands ?? {});
   const applicableModels = [...modelIndex.values()]
     .filter(({ reads }) => reads?.includes(name))
@@ -77,8 +80,8 @@ function section(protocol: AnyProtocol): string {
         : [`- Operator commands (\`fault.command\`): ${operatorCommands.map(code).join(", ")}.`]),
       `- Analytical models that apply: ${applicableModels.map(code).join(", ") || "none"}.`,
     ].join("\n"),
-    table(["setting", "default", "values", "meaning"], settings),
-    ...(own.length === 0 ? [] : [table(["protocol-specific metric", "meaning"], own)]),
+    ...once.blocks(link, "Settings", ["setting", "default", "values", "meaning"], settings),
+    ...once.blocks(link, "Metrics", ["protocol-specific metric", "meaning"], own),
   ].join("\n\n");
 }
 

@@ -70,7 +70,7 @@ export function speedTables(): string {
       const head = ["engine", `>${unit}`, `>ratio to ${baseline}`, ">range of ratios", "notes"];
       return [
         `## ${plain(workload.title[0].toUpperCase() + workload.title.slice(1))}`,
-        `Measured with \`npx protolab bench ${name}\`. ${workload.settings}`,
+        `Measured with \`npm run bench ${name}\`. ${workload.settings}`,
         table(head, cells),
         ...missing(workload).map(
           ({ engine }) => `**${code(engine)} misses the target** of ${targetText(workload)}.`,
