@@ -275,7 +275,7 @@ export const CODES = Object.fromEntries(
   ),
 ) as Readonly<Record<WarningCode, Declared>>;
 
-/** Returns what is declared about a warning. One from an older result or a user's program may have only a kind. */
+/** Returns what is declared about a warning. One from a stored result or a user's program may have only a kind. */
 export const declared = ({ kind, code }: Warning): Partial<Declared> => ({
   ...DEFAULTS[kind],
   ...CODES[code as WarningCode],

@@ -31,7 +31,7 @@ export interface Warning {
   readonly message: string;
   /** The message without its advice, for a caption. Absent if the `code` alone decides that wording. */
   readonly finding?: string;
-  /** The cause, such as `lost-requests`. Absent in some warnings of older results and of users' programs. */
+  /** The cause, such as `lost-requests`. Absent in some warnings of stored results and of users' programs. */
   readonly code?: string;
   /** The metrics concerned, without a statistic. Absent if the warning may concern any metric. */
   readonly metrics?: readonly string[];

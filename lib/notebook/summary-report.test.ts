@@ -49,12 +49,12 @@ test("the report opens on the outputs that are marked as a summary, without prog
   const show = (part: SummaryPart, data: MimeBundle): unknown =>
     displayBundle({ ...data, [SUMMARY_MIME]: part });
   const notebook = notebookOf(
-    () => studyProgress().done("study: 4 of 4 points"),
     () => {
       show({ part: "chart", narrow: narrowSvg(chart) ?? "" }, figureBundle(chart));
       show({ part: "findings", findings }, findingsBundle(findings));
       show({ part: "equation" }, { "text/markdown": "$$x=1$$\n\n- $x$: load", "text/plain": "x=1" });
     },
+    () => studyProgress().done("study: 4 of 4 points"),
   );
   assert.deepEqual(findingsOf(notebook), ["`a` < b.", "Second."]);
   assert.match(keyChartOf(notebook) ?? "", /^<svg [^>]*width="400"/);

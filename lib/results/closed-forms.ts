@@ -22,7 +22,7 @@ export interface ClosedForm {
   /** The equations as an `aligned` environment that fits one column of a paper. */
   readonly latex: string;
   readonly symbols: readonly ClosedSymbol[];
-  /** The equations with a count that has no exact form. They are written with ≈. Results of 0.5.0 lack this and `fitted`. */
+  /** The equations with a count that has no exact form. They are written with ≈. */
   readonly approximate?: readonly string[];
   /** The constants that were fitted to probes, with their values. */
   readonly fitted?: Readonly<Record<string, number>>;

@@ -130,7 +130,7 @@ export interface StudyRow<P = PointShape> extends RequestCounts {
   readonly seen: readonly string[];
   /** Describes the metrics that processes reported. Absent for a protocol. */
   readonly quantities?: QuantityInfos;
-  /** The facts about the runs that later views need. Absent in files from before version 0.4.0. */
+  /** The facts about the runs that later views need. Absent if a stored result did not keep them. */
   readonly kept?: KeptRuns;
   /** Present if the row shows only one group of requests, or one value of a label. */
   readonly partOf?: PartOf;

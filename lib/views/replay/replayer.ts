@@ -30,7 +30,7 @@ const MAX_COMPARED = 20;
 const UNCONFIRMED =
   "The runs were simulated again, and the stored result is too old to confirm that they are the same";
 
-/** Infers the lengths of the runs behind a row of an older file. */
+/** Infers the lengths of the runs behind a row that did not keep them. */
 function inferredLengths(
   { facts: { settings } }: ResultData,
   row: StudyRow,
