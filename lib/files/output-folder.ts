@@ -29,6 +29,8 @@ export const FIGURES = "figures";
 /** The origin of some files. The source defaults to the running script, notebook, or command. */
 export interface Author extends Contents {
   readonly source?: FileSource;
+  /** The folder that gets the `protolab-backups`, if it must not be that of the files. */
+  readonly copiesIn?: string;
 }
 
 /** A complete file that waits to be put into the folder. */
@@ -91,7 +93,7 @@ function spareOf(path: string): string | undefined {
   return spare;
 }
 
-/** Returns the path of a backup with a name that has the bytes of a file, if there is one. */
+/** Returns the path of a backup in `folder` with a name that has the bytes of a file, if there is one. */
 function equalBackup(folder: string, name: string, original: string): string | undefined {
   const sizeOf = (path: string): number | undefined => attempt(() => fs.lstatSync(path).size);
   const size = sizeOf(original);
@@ -110,10 +112,12 @@ export class OutputFolder {
   /** The names that a failed `put` could not return to their earlier state. */
   readonly unrestored: string[] = [];
   readonly #author: Contents & { readonly source: string };
+  readonly #copiesIn: string;
   #backups: string | undefined;
 
-  constructor(path: string, author: Author = {}) {
+  constructor(path: string, { copiesIn = path, ...author }: Author = {}) {
     this.path = path;
+    this.#copiesIn = copiesIn;
     this.#author = { ...author, source: sourceIn(path, author.source) };
   }
 
@@ -248,14 +252,14 @@ export class OutputFolder {
    * @param original the version to copy, if it is kept elsewhere
    */
   keepCopy(name: string, original: string = join(this.path, name)): string {
-    const copy = equalBackup(this.path, name, original) ?? this.#newCopy(name, original);
+    const copy = equalBackup(this.#copiesIn, name, original) ?? this.#newCopy(name, original);
     this.copies.set(name, copy);
     return copy;
   }
 
   #newCopy(name: string, original: string): string {
     for (let number = 1; this.#backups === undefined; number++) {
-      const free = join(this.path, BACKUPS, String(number));
+      const free = join(this.#copiesIn, BACKUPS, String(number));
       // The call returns undefined if another process has just created the folder.
       if (!isTaken(free) && fs.mkdirSync(free, { recursive: true }) !== undefined) this.#backups = free;
     }

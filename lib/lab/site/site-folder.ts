@@ -19,10 +19,13 @@ export interface Leftovers {
 const SITE = "site";
 const NOTEBOOKS = "notebooks";
 
-/** @param files the contents, by their paths in the folder */
-export function putSite(folder: string, files: ReadonlyMap<string, string>): Leftovers {
+/**
+ * @param files the contents, by their paths in the folder
+ * @param copiesIn the folder for copies of replaced pages. Within the site, they would be published.
+ */
+export function putSite(folder: string, files: ReadonlyMap<string, string>, copiesIn = "."): Leftovers {
   // Every site replaces the one before it, whichever command line or script wrote that.
-  const author = { fullExport: SITE, source: { path: folder, detail: SITE } };
+  const author = { fullExport: SITE, source: { path: folder, detail: SITE }, copiesIn };
   const saver = new FileSaver(author);
   for (const [name, content] of files) saver.write(join(folder, name), content);
   saver.report();
