@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { contrastRatio, hexOf, inkOn, type LinearRgb, linearRgb, luminance, oklab, oklch } from "./color.ts";
+import { lrgb, wcagContrast, wcagLuminance } from "culori";
+import { inkOn, oklch, oklchOf, paler, withOpacity } from "./color.ts";
 import { colourAt, DIVERGING, SEQUENTIAL, SERIES_COLOURS, seriesStyles, VERDICT_STYLE } from "./palette.ts";
 
+type LinearRgb = readonly [number, number, number];
 type Lab = readonly [number, number, number];
 
 /**
@@ -33,7 +35,9 @@ const VISIONS: Readonly<Record<string, readonly LinearRgb[]>> = {
 };
 
 function seen(hex: string, vision: string): LinearRgb {
-  const rgb = linearRgb(hex);
+  const color = lrgb(hex);
+  assert.ok(color, hex);
+  const rgb = [color.r, color.g, color.b];
   const [r, g, b] = VISIONS[vision].map((row) =>
     Math.min(1, Math.max(0, row[0] * rgb[0] + row[1] * rgb[1] + row[2] * rgb[2])),
   );
@@ -113,10 +117,10 @@ test("any two series colors differ by a CIEDE2000 of at least 13, with normal or
 });
 
 test("series colors are legible on white, and no two have a similar hue", () => {
-  for (const hex of SERIES_COLOURS) assert.ok(contrastRatio(hex, "#ffffff") >= 3, hex);
-  const hues = SERIES_COLOURS.map(oklab)
-    .filter(([, a, b]) => Math.hypot(a, b) > 0.03)
-    .map(([, a, b]) => (Math.atan2(b, a) * 180) / Math.PI)
+  for (const hex of SERIES_COLOURS) assert.ok(wcagContrast(hex, "#ffffff") >= 3, hex);
+  const hues = SERIES_COLOURS.map(oklchOf)
+    .filter(([, chroma]) => chroma > 0.03)
+    .map(([, , hue]) => hue)
     .sort((a, b) => a - b);
   for (let i = 1; i < hues.length; i++) assert.ok(hues[i] - hues[i - 1] >= 20, `${hues}`);
 });
@@ -142,11 +146,11 @@ test("verdicts differ in symbol, and in color for every kind of color vision", (
     for (const [i, a] of labs.entries())
       for (const b of labs.slice(0, i)) assert.ok(ciede2000(a, b) >= 13, vision);
   }
-  for (const style of styles) assert.ok(contrastRatio(style.color, "#ffffff") >= 3);
+  for (const style of styles) assert.ok(wcagContrast(style.color, "#ffffff") >= 3);
 });
 
 test("the sequential scale has even lightness steps and stays monotonic with color blindness", () => {
-  const lightness = SEQUENTIAL.map(([, hex]) => oklab(hex)[0]);
+  const lightness = SEQUENTIAL.map(([, hex]) => oklchOf(hex)[0]);
   const steps = lightness.slice(1).map((l, i) => lightness[i] - l);
   for (const step of steps) assert.ok(Math.abs(step - 0.7 / 16) < 0.006, `${steps}`);
   for (const vision of Object.keys(VISIONS)) {
@@ -157,11 +161,11 @@ test("the sequential scale has even lightness steps and stays monotonic with col
 
 test("the diverging scale is symmetric around near-white, and its signs differ for every kind of color vision", () => {
   const last = DIVERGING.length - 1;
-  assert.ok(luminance(DIVERGING[last / 2][1]) > 0.85);
+  assert.ok(wcagLuminance(DIVERGING[last / 2][1]) > 0.85);
   for (let i = 0; i < last / 2; i++) {
     const low = DIVERGING[i][1];
     const high = DIVERGING[last - i][1];
-    assert.ok(Math.abs(oklab(low)[0] - oklab(high)[0]) < 0.01, `${low} ${high}`);
+    assert.ok(Math.abs(oklchOf(low)[0] - oklchOf(high)[0]) < 0.01, `${low} ${high}`);
     for (const vision of Object.keys(VISIONS)) {
       const d = ciede2000(cielab(seen(low, vision)), cielab(seen(high, vision)));
       assert.ok(d > (i < 6 ? 14 : 4), `${vision} ${i}: ${d}`);
@@ -173,18 +177,20 @@ test("text is legible on every heatmap color", () => {
   for (const scale of [SEQUENTIAL, DIVERGING])
     for (let i = 0; i <= 100; i++) {
       const cell = colourAt(scale, i / 100);
-      assert.ok(contrastRatio(cell, inkOn(cell)) >= 4.5, cell);
+      assert.ok(wcagContrast(cell, inkOn(cell)) >= 4.5, cell);
     }
 });
 
 test("color conversions round-trip and match reference values", () => {
   for (const hex of [...SERIES_COLOURS, "#000000", "#ffffff"]) {
-    assert.equal(hexOf(linearRgb(hex)), hex);
-    const [l, a, b] = oklab(hex);
-    assert.equal(oklch(l, Math.hypot(a, b), (Math.atan2(b, a) * 180) / Math.PI), hex);
+    assert.equal(paler(hex, 0), hex);
+    assert.equal(oklch(...oklchOf(hex)), hex);
   }
   // Ottosson 2020: white is (1, 0, 0).
-  assert.ok(Math.abs(oklab("#ffffff")[0] - 1) < 1e-6);
-  assert.ok(Math.abs(contrastRatio("#767676", "#ffffff") - 4.54) < 0.01); // the gray that just passes WCAG AA
-  assert.throws(() => linearRgb("red"), /color: hex must be written as #rrggbb, got "red"/);
+  assert.ok(Math.abs(oklchOf("#ffffff")[0] - 1) < 1e-6);
+  assert.ok(Math.abs(wcagContrast("#767676", "#ffffff") - 4.54) < 0.01); // the gray that just passes WCAG AA
+  assert.deepEqual(
+    [paler("#000000", 0.5), withOpacity("#0072b2", 0.125)],
+    ["#bcbcbc", "rgba(0,114,178,0.125)"],
+  );
 });

@@ -9,7 +9,7 @@
  * Color is never the only cue. Each series also has its own symbol.
  */
 import { DomainError, show } from "../core/errors.ts";
-import { oklab, oklch } from "./color.ts";
+import { oklch, oklchOf } from "./color.ts";
 
 /** The visual style of one series. */
 export interface SeriesStyle {
@@ -78,12 +78,9 @@ export const MAX_SHADES: number = SHADES.length;
 
 /** Returns a color, followed by the other shades of its hue. The most different shade comes first. */
 export function shadesOf(color: string): string[] {
-  const [lightness, a, b] = oklab(color);
+  const [lightness, chroma, hue] = oklchOf(color);
   const others = [...SHADES].sort((x, y) => Math.abs(y - lightness) - Math.abs(x - lightness)).slice(0, -1);
-  return [
-    color,
-    ...others.map((shade) => oklch(shade, Math.hypot(a, b), (Math.atan2(b, a) * 180) / Math.PI)),
-  ];
+  return [color, ...others.map((shade) => oklch(shade, chroma, hue))];
 }
 
 /** Colors of text, axes, and other non-data elements. */

@@ -7,6 +7,7 @@
  * and with code 2 on `UsageError`.
  */
 
+import damerauLevenshtein from "damerau-levenshtein";
 import { belongsTo, synonym } from "./name-hints.ts";
 
 /** Removes floating-point noise from a message, so that 3 · 0.05 prints as 0.15, not 0.15000000000000002. */
@@ -165,31 +166,12 @@ export function show(value: unknown): string {
   return json.length > 60 ? `${json.slice(0, 57)}...` : json;
 }
 
-/**
- * Returns the edit distance, counting a swap of adjacent characters as one edit (optimal string alignment).
- */
-function editDistance(a: string, b: string): number {
-  const rows = a.length + 1;
-  const cols = b.length + 1;
-  const d = new Int32Array(rows * cols);
-  for (let i = 0; i < rows; i++) d[i * cols] = i;
-  for (let j = 0; j < cols; j++) d[j] = j;
-  for (let i = 1; i < rows; i++) {
-    for (let j = 1; j < cols; j++) {
-      const same = a[i - 1] === b[j - 1];
-      let best = Math.min(
-        d[(i - 1) * cols + j] + 1,
-        d[i * cols + j - 1] + 1,
-        d[(i - 1) * cols + j - 1] + (same ? 0 : 1),
-      );
-      if (i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]) {
-        best = Math.min(best, d[(i - 2) * cols + j - 2] + 1);
-      }
-      d[i * cols + j] = best;
-    }
-  }
-  return d[rows * cols - 1];
-}
+/** Most characters of a name that are compared. The memory for a distance grows with the square of the length. */
+const MAX_COMPARED = 100;
+
+/** Returns the edit distance, counting a swap of adjacent characters as one edit. */
+const editDistance = (a: string, b: string): number =>
+  damerauLevenshtein(a.slice(0, MAX_COMPARED), b.slice(0, MAX_COMPARED)).steps;
 
 /** Returns the known name that is closest to a misspelled one, or `undefined` if none is close. */
 export function nearest(name: string, known: readonly string[]): string | undefined {
@@ -202,7 +184,7 @@ export function nearest(name: string, known: readonly string[]): string | undefi
       best = candidate;
     }
   }
-  return least <= Math.max(2, Math.floor(name.length / 3)) ? best : undefined;
+  return least <= Math.max(2, Math.floor(Math.min(name.length, MAX_COMPARED) / 3)) ? best : undefined;
 }
 
 /**

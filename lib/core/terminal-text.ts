@@ -1,4 +1,11 @@
 /** Formats plain text for terminals: aligned columns, wrapped paragraphs, and rounded numbers. */
+import width from "fast-string-width";
+
+/** Fills a text with spaces until it takes `size` columns of a terminal. */
+export function padded(text: string, size: number, isRight = false): string {
+  const space = " ".repeat(Math.max(0, size - width(text)));
+  return isRight ? space + text : text + space;
+}
 
 /**
  * Formats rows as aligned columns, two spaces apart.
@@ -14,18 +21,10 @@ export function columns(rows: readonly (readonly string[])[], right: readonly nu
   }
   return rows.map((row) =>
     row
-      .map((cell, i) => {
-        const space = " ".repeat(widths[i] - width(cell));
-        return right.includes(i) ? space + cell : cell + space;
-      })
+      .map((cell, i) => padded(cell, widths[i], right.includes(i)))
       .join("  ")
       .trimEnd(),
   );
-}
-
-/** Returns the display width of a string. Combining marks have zero width. */
-function width(text: string): number {
-  return [...text.replace(/\p{M}/gu, "")].length;
 }
 
 /**
@@ -36,7 +35,7 @@ export function paragraph(label: string, text: string, indent: number, screenWid
   const textWidth = Math.max(30, screenWidth - indent);
   const lines: string[] = [];
   for (const part of text.split("\n")) lines.push(...wrap(part, textWidth));
-  return lines.map((line, i) => (i === 0 ? label : "").padEnd(indent) + line);
+  return lines.map((line, i) => padded(i === 0 ? label : "", indent) + line);
 }
 
 function wrap(text: string, textWidth: number): string[] {

@@ -1,6 +1,6 @@
 /** Reads a product's configuration files from disk. `products/config/` parses them. */
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { choicesIn, EncodingError, readFileText } from "./file-text.ts";
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { choicesIn, readFileText } from "./file-text.ts";
 import { projectFile } from "./project-file.ts";
 
 const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
@@ -9,12 +9,7 @@ const isFile = (path: string): boolean => existsSync(path) && statSync(path).isF
 function configText(path: string): string {
   const file = projectFile(path);
   if (isFile(file) && statSync(file).size === 0) return "";
-  try {
-    return readFileText(path);
-  } catch (error) {
-    if (error instanceof EncodingError) return readFileSync(file, "latin1");
-    throw error;
-  }
+  return readFileText(path, { fatal: false });
 }
 
 /** File access for include directives. */

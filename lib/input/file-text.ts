@@ -1,13 +1,12 @@
-/** Reads a user's file as text, detecting its encoding. */
+/** Reads a user's file as text. */
+
 import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from "node:fs";
+import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
 import { DataError, show } from "../core/errors.ts";
 import { HOW_TO_LIFT, LIMITS, rejectDeepJson } from "../core/limits.ts";
 import { reasonOf } from "../runs/file-error.ts";
 import { projectFile } from "./project-file.ts";
 import { tidy } from "./tables/column-names.ts";
-
-/** Thrown if a text file is in a legacy encoding. */
-export class EncodingError extends DataError {}
 
 /** Magic numbers of binary formats, each with a description and advice for the user. */
 const BINARY_FORMATS: readonly (readonly [start: readonly number[], kind: string, help: string])[] = [
@@ -37,22 +36,29 @@ const binaryFormatOf = (bytes: Uint8Array) =>
 export const kindOfFile = (bytes: Uint8Array): string | undefined => binaryFormatOf(bytes)?.[1];
 
 /**
- * Reads a file in UTF-8, with or without a byte order mark, or in UTF-16 of either byte order.
+ * Returns the decoder of a file that starts with these bytes. A file is UTF-8 unless its byte order mark says otherwise.
  *
- * @throws DataError if the file is missing, empty, larger than 64 MB, binary, in a legacy encoding, or JSON
+ * @param fatal whether invalid bytes are an error. Otherwise, they become U+FFFD.
+ */
+export const decoderFor = (start: Uint8Array, fatal = false): InstanceType<typeof TextDecoder> =>
+  new TextDecoder(getBOMEncoding(start) ?? "utf-8", { fatal });
+
+/**
+ * Reads a file in UTF-8, or in UTF-16 with a byte order mark.
+ *
+ * @param fatal whether invalid bytes are an error
+ * @throws DataError if the file is missing, empty, larger than 64 MB, binary, in another encoding, or JSON
  *   that is nested too deeply
  */
-export function readFileText(path: string): string {
+export function readFileText(path: string, { fatal = true } = {}): string {
   const bytes = readBytes(path);
   if (bytes.length === 0) throw new DataError(`${path}:1: file must not be empty, got 0 bytes`);
-  const other = binaryFormatOf(bytes);
-  if (other !== undefined) throw new DataError(`${path}: file must be text, got ${other[1]}: ${other[2]}`);
-  const encoding = encodingOf(bytes);
+  rejectBinary(path, bytes);
   let text: string;
   try {
-    text = stripPasteArtifacts(new TextDecoder(encoding, { fatal: true }).decode(bytes));
+    text = stripPasteArtifacts(decoderFor(bytes, fatal).decode(bytes));
   } catch {
-    throw new EncodingError(encodingErrorMessage(path, encoding, bytes));
+    throw encodingError(path, decoderFor(bytes).decode(bytes));
   }
   rejectDeepJson(path, text);
   return text;
@@ -73,21 +79,32 @@ export function stripPasteArtifacts(text: string): string {
   return plain.includes("```") ? plain.replace(/^[ \t]*```.*$/gm, "") : plain;
 }
 
-/** Returns true if the bytes look like the start of a UTF-8 text file. */
-export const isPlainText = (bytes: Uint8Array): boolean =>
-  binaryFormatOf(bytes) === undefined && encodingOf(bytes) === "utf-8";
+/** Throws a `DataError` unless a file starts as text does. */
+export function rejectBinary(path: string, bytes: Uint8Array): void {
+  const other = binaryFormatOf(bytes);
+  if (other !== undefined) throw new DataError(`${path}: file must be text, got ${other[1]}: ${other[2]}`);
+  if (decoderFor(bytes).decode(bytes.subarray(0, 4)).includes("\0"))
+    throw new DataError(`${path}:1: file must be UTF-8, got a NUL character; save it as "CSV UTF-8"`);
+}
 
-/** Returns the error for a chunk of a file that is not valid UTF-8. */
-export const encodingError = (path: string, bytes: Uint8Array, linesBefore: number): DataError =>
-  new DataError(encodingErrorMessage(path, "utf-8", bytes, linesBefore));
+/** Returns the error for the first line of a text that has an undecodable byte. */
+export function encodingError(path: string, text: string, linesBefore = 0): DataError {
+  const lines = text.split(/\r\n|\r|\n/);
+  const line = Math.max(
+    0,
+    lines.findIndex((one) => one.includes("\ufffd")),
+  );
+  return new DataError(
+    `${path}:${linesBefore + line + 1}: file must be UTF-8, got ${show(lines[line])}; save it as "CSV UTF-8"`,
+  );
+}
 
 function readBytes(path: string): Uint8Array {
   const file = projectFile(path);
   try {
     const { size } = statSync(file);
     if (size <= LIMITS.fileBytes) return readFileSync(file);
-    const start = binaryFormatOf(startOf(file, 16));
-    if (start !== undefined) throw new DataError(`${path}: file must be text, got ${start[1]}: ${start[2]}`);
+    rejectBinary(path, startOf(file, 16));
     throw new DataError(
       `${path}: file must be <= ${LIMITS.fileBytes / 1e6} MB, got ${Math.ceil(size / 1e6)} MB; keep only the rows and columns that you need${HOW_TO_LIFT}`,
     );
@@ -95,26 +112,6 @@ function readBytes(path: string): Uint8Array {
     if (error instanceof DataError) throw error;
     throw new DataError(`${path}: cannot be read (${reasonOf(error)})`);
   }
-}
-
-/** Detects the encoding from the byte order mark or, failing that, from the positions of zero bytes. */
-function encodingOf(bytes: Uint8Array): string {
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return "utf-16le";
-  if (bytes[0] === 0xfe && bytes[1] === 0xff) return "utf-16be";
-  const zeros = [0, 0];
-  const start = bytes.subarray(0, 1000);
-  for (const [i, byte] of start.entries()) if (byte === 0) zeros[i % 2]++;
-  if (zeros[1] > start.length / 4) return "utf-16le";
-  return zeros[0] > start.length / 4 ? "utf-16be" : "utf-8";
-}
-
-/**
- * Builds an error message that names the first undecodable line. The actual encoding cannot be determined.
- */
-function encodingErrorMessage(path: string, encoding: string, bytes: Uint8Array, linesBefore = 0): string {
-  const lines = new TextDecoder(encoding).decode(bytes).split(/\r\n|\r|\n/);
-  const line = lines.findIndex((text) => text.includes("\ufffd"));
-  return `${path}:${linesBefore + line + 1}: file must be UTF-8, got ${show(lines[line])}; save it as "CSV UTF-8"`;
 }
 
 /** The selector that accepts a benchmark regardless of its failed requests. */

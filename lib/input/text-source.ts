@@ -2,7 +2,14 @@
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { DataError } from "../core/errors.ts";
 import { HOW_TO_LIFT, rejectDeepJson, scanJson } from "../core/limits.ts";
-import { encodingError, isPlainText, readFileText, startOf, stripPasteArtifacts } from "./file-text.ts";
+import {
+  decoderFor,
+  encodingError,
+  readFileText,
+  rejectBinary,
+  startOf,
+  stripPasteArtifacts,
+} from "./file-text.ts";
 import { projectFile } from "./project-file.ts";
 
 /** Files with fewer bytes than this are read whole. */
@@ -53,7 +60,7 @@ export function chunkedText(path: string, text: string): TextSource {
 export function openText(path: string): TextSource {
   const file = projectFile(path);
   const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
-  const first = size < STREAMING_THRESHOLD ? "" : decodePrefix(startOf(file, CHUNK_BYTES));
+  const first = size < STREAMING_THRESHOLD ? "" : firstText(path, startOf(file, CHUNK_BYTES));
   rejectDeepJson(path, first);
   // JSON arrays and JSON Lines can be streamed, but a single JSON object must be read whole.
   const end = first.lastIndexOf("\n") + 1;
@@ -95,9 +102,11 @@ export function rejectLongFile({ path, start, pieces }: TextSource, limit: numbe
   }
 }
 
-/** Decodes a UTF-8 prefix that may end mid-character. Returns "" for other encodings and binary data. */
-const decodePrefix = (bytes: Uint8Array): string =>
-  isPlainText(bytes) ? new TextDecoder().decode(bytes, { stream: true }) : "";
+/** Decodes the start of a file, which may end within a character. */
+function firstText(path: string, bytes: Uint8Array): string {
+  rejectBinary(path, bytes);
+  return decoderFor(bytes).decode(bytes, { stream: true });
+}
 
 /** Returns a sample for format detection: the whole lines within the first 50,000 characters. */
 export function startOfText(text: string): string {
@@ -111,7 +120,8 @@ export const isJsonLines = (text: string): boolean => /^\s*\{.*\}[ \t]*\r?\n\s*\
 function* piecesOf(path: string, file: string): Generator<string> {
   const handle = openSync(file, "r");
   try {
-    const decoder = new TextDecoder("utf-8", { fatal: true });
+    const start = startOf(file, 4);
+    const decoder = decoderFor(start, true);
     const bytes = new Uint8Array(CHUNK_BYTES);
     let lines = 0;
     for (;;) {
@@ -121,7 +131,7 @@ function* piecesOf(path: string, file: string): Generator<string> {
       try {
         text = decoder.decode(part, { stream: read > 0 });
       } catch {
-        throw encodingError(path, part, lines);
+        throw encodingError(path, decoderFor(start).decode(part), lines);
       }
       if (read === 0) return;
       yield stripPasteArtifacts(text);

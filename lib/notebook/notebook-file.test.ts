@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { jsonLines } from "../core/json-lines.ts";
+import { sampleFiles } from "../input/sample-files.fixture.ts";
 import {
   asLines,
   joined,
@@ -34,17 +35,17 @@ const MALFORMED: readonly (readonly [name: string, text: string, message: string
     '{\n "cells": [\n  {"a":',
     "n.ipynb:3: must be JSON: expected a value, got the end of the file",
   ],
-  [
-    "missing comma",
-    '{\n "a": 1\n "b": 2\n}',
-    'n.ipynb:3: must be JSON: expected a comma or }, got "\\"b\\": 2"',
-  ],
+  ["missing comma", '{\n "a": 1\n "b": 2\n}', 'n.ipynb:3: must be JSON: expected a comma, got "\\"b\\": 2"'],
   ["trailing comma", '{\n "a": 1,\n}', 'n.ipynb:3: must be JSON: expected a quoted property name, got "}"'],
-  ["open quote", '{\n "a": "b,\n "c": 1}', 'n.ipynb:2: must be JSON: expected a string, got "\\"b,"'],
+  [
+    "open quote",
+    '{\n "a": "b,\n "c": 1}',
+    'n.ipynb:2: must be JSON: expected a string that ends on its line, got "\\"b,"',
+  ],
   [
     "merge conflict markers",
     '{\n<<<<<<< HEAD\n "a": 1}',
-    'n.ipynb:2: must be JSON: expected a quoted property name, got "<<<<<<< HEAD"',
+    'n.ipynb:2: must be JSON: expected a value or a quoted property name, got "<<<<<<< HEAD"',
   ],
   ["two values", '{}\n{"a": 1}', 'n.ipynb:2: must be JSON: expected the end of the file, got "{\\"a\\": 1}"'],
   ["a list", "[1]", "n.ipynb:1: the notebook must be an object, got [1]"],
@@ -185,7 +186,8 @@ test("reports a missing file or a folder", () => {
 });
 
 test("accepts a byte order mark, older minor versions without IDs, and tslab's kernel", () => {
-  const old = `\ufeff${book(code().replace('"id": "a", ', ""), '{"kernelspec": {"name": "tslab"}}').replace('minor": 5', 'minor": 2')}`;
+  const old = `${book(code().replace('"id": "a", ', ""), '{"kernelspec": {"name": "tslab"}}').replace('minor": 5', 'minor": 2')}`;
+  assert.equal(readNotebook(sampleFiles()(`\ufeff${old}`, "n.ipynb")).cells.length, 1);
   const read = parseNotebook(old, "n.ipynb");
   assert.equal(read.nbformat_minor, 5);
   assert.match(read.cells[0]!.id, /^[0-9a-f]{8}$/);

@@ -9,7 +9,7 @@ import { DataError, show } from "../core/errors.ts";
 import { readFormat } from "../core/file-format.ts";
 import { type JsonPath, jsonLines } from "../core/json-lines.ts";
 import type { FileSource } from "../files/file-source.ts";
-import { kindOfFile } from "../input/file-text.ts";
+import { decoderFor, kindOfFile } from "../input/file-text.ts";
 import { upgradeNotebook } from "../upgrade/notebook.ts";
 import { parseJson, sortedJson } from "./json-numbers.ts";
 import type { MimeBundle } from "./mime.ts";
@@ -90,12 +90,11 @@ export function readNotebook(path: string): Notebook {
   const kind = kindOfFile(bytes);
   if (kind !== undefined)
     throw new DataError(`must be a notebook (JSON), got ${kind}`, { where: path, line: 1 });
-  return parseNotebook(bytes.toString("utf8"), path);
+  return parseNotebook(decoderFor(bytes).decode(bytes), path);
 }
 
 /** Parses and validates a notebook's JSON text. `path` is used only in error messages. */
-export function parseNotebook(text: string, path: string): Notebook {
-  const json = text.startsWith("\ufeff") ? text.slice(1) : text;
+export function parseNotebook(json: string, path: string): Notebook {
   if (json.trim() === "")
     throw new DataError("must be a notebook (JSON), got an empty file", { where: path, line: 1 });
   let value: unknown;

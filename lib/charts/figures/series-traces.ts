@@ -2,7 +2,7 @@
 
 import type { Dash, Data, Shape } from "plotly.js";
 import { type Axis, coordinate, fractionAt, valueText } from "../axis.ts";
-import { hexOf, linearRgb, withOpacity } from "../color.ts";
+import { paler, withOpacity } from "../color.ts";
 import type { TopLabel } from "../figure.ts";
 import type { LineLabel } from "../line-labels.ts";
 import { INK, type SeriesStyle } from "../palette.ts";
@@ -222,8 +222,7 @@ export function markerOf(symbol: string, color: string, size = 6): object {
  */
 export function measuredMarker(styling: Styling, style: SeriesStyle, fill = ""): object {
   const symbol = MEASURED_SYMBOLS[[...styling.colours.values()].indexOf(style) % MEASURED_SYMBOLS.length];
-  const color =
-    fill === "" ? hexOf(linearRgb(style.color).map((part) => 0.45 + 0.55 * part) as never) : style.color;
+  const color = fill === "" ? paler(style.color, 0.45) : style.color;
   // A fitted point lies on the simulation's dot, so its hollow star must be larger than that.
   return {
     ...markerOf(`${symbol}${fill}`, color, fill === "-open" ? 17 : 12),

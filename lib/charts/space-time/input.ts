@@ -1,6 +1,7 @@
 /**
  * Validates a trace for a space-time diagram and builds the view shared by its static and interactive forms.
  */
+import { median } from "simple-statistics";
 import { checkNames, DomainError, show } from "../../core/errors.ts";
 import type { SpaceTime, TraceCut, TraceMark, TraceMessage, TraceSpan } from "../../core/trace.ts";
 import { shortened } from "../axis.ts";
@@ -313,9 +314,4 @@ function flightEnds(trace: SpaceTime): (message: TraceMessage) => number {
     const guess = message.left + (usual.get(link(message)) ?? otherwise);
     return isLost(message) ? guess : Math.max(guess, trace.to + 0.02 * span);
   };
-}
-
-function median(values: number[]): number {
-  values.sort((a, b) => a - b);
-  return values[Math.floor(values.length / 2)];
 }

@@ -1,7 +1,7 @@
 /** Tests the visual encoding of a space-time diagram: arrow width, color, arrowhead, and partition side. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { contrastRatio, luminance } from "../color.ts";
+import { wcagContrast, wcagLuminance } from "culori";
 import { sidesOf } from "./backdrop.ts";
 import { kindStyles, QUORUM, widthScale } from "./style.ts";
 
@@ -40,8 +40,8 @@ test("width grows with size, kinds differ in color and arrowhead, and rare kinds
   assert.equal(nine.styles.length, 8);
   assert.equal(nine.styles[nine.indexOf("k8")].name, "other kinds");
   // Every arrow color contrasts with the halo behind it, even in grayscale.
-  for (const { color } of eight) assert.ok(luminance(QUORUM.halo) > luminance(color) + 0.1, color);
-  assert.ok(contrastRatio(QUORUM.ring, QUORUM.halo) > 4.5);
+  for (const { color } of eight) assert.ok(wcagLuminance(QUORUM.halo) > wcagLuminance(color) + 0.1, color);
+  assert.ok(wcagContrast(QUORUM.ring, QUORUM.halo) > 4.5);
 });
 
 test("the minority side of a partition is the one that lost the most links", () => {

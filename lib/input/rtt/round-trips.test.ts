@@ -58,7 +58,6 @@ const FILES: readonly (readonly [what: string, content: string | Uint8Array, rig
   ["a byte order mark", `\ufeff${TABLE}`],
   ["UTF-16 as a spreadsheet saves it", Buffer.from(`\ufeff${TABLE.replaceAll(",", "\t")}`, "utf16le")],
   ["big-endian UTF-16", bigEndian(TABLE)],
-  ["UTF-16 without a byte order mark", Buffer.from(TABLE, "utf16le")],
   ["no newline at the end", TABLE.trimEnd()],
   ["tabs", TABLE.replaceAll(",", "\t")],
   ["semicolons and decimal commas", `\ufeff${GERMAN}`, [190.5, 310.25, 260.75]],

@@ -1,5 +1,6 @@
 /** Finds the fire-and-forget calls, including those that happened to end before the request that made them. */
 
+import { median } from "simple-statistics";
 import { groupBy } from "../../core/collections/records.ts";
 import type { Span } from "./spans.ts";
 import { answersOf, blurOf, endOf, isVisit } from "./trees.ts";
@@ -27,7 +28,6 @@ interface Round {
 const endOfCall = ({ span, start }: Call): number => start + span.duration;
 const isLate = (call: Call, visit: Span): boolean => endOfCall(call) > endOf(visit) + OVERRUN;
 const endpointOf = ({ service, request }: Span): string => `${service}\n${request}`;
-const median = (values: number[]): number => values.sort((a, b) => a - b)[values.length >> 1];
 
 function callsBelow(parent: Span, calls: Call[] = []): Call[] {
   for (const span of parent.children ?? [])

@@ -11,7 +11,7 @@ import { createGunzip } from "node:zlib";
 import { DataError, show } from "../../core/errors.ts";
 import { LIMITS } from "../../core/limits.ts";
 import { reasonOf } from "../../runs/file-error.ts";
-import { kindOfFile, startOf } from "../file-text.ts";
+import { decoderFor, kindOfFile, startOf } from "../file-text.ts";
 import { projectFile } from "../project-file.ts";
 
 /** Keys of the lists that wrap records in OTLP, Tempo, and Jaeger. */
@@ -168,14 +168,10 @@ async function* piecesOf(path: string): AsyncGenerator<Buffer> {
   if (other !== undefined) throw new DataError(`${path}: file must be JSON, got ${other}`);
   const file = createReadStream(projectFile(path), { highWaterMark: CHUNK_BYTES });
   const stream = isGzip ? pipeline(file, createGunzip({ chunkSize: CHUNK_BYTES }), () => {}) : file;
-  let decoder: InstanceType<typeof TextDecoder> | null | undefined;
+  let decoder: ReturnType<typeof decoderFor> | undefined;
   for await (const piece of stream as AsyncIterable<Buffer>) {
-    const mark = decoder === undefined ? piece.toString("hex", 0, 3) : "";
-    decoder ??= /^fffe|^feff/.test(mark)
-      ? new TextDecoder(mark.startsWith("ff") ? "utf-16le" : "utf-16be")
-      : null;
-    if (decoder !== null) yield Buffer.from(decoder.decode(piece, { stream: true }));
-    else yield mark === "efbbbf" ? piece.subarray(3) : piece;
+    decoder ??= decoderFor(piece);
+    yield Buffer.from(decoder.decode(piece, { stream: true }));
   }
 }
 

@@ -6,14 +6,8 @@
  * inclusion–exclusion. For more, the probabilities of the individual permutations are multiplied and
  * corrected for the absence of repeats. If every possible set is in use, any R failures lose data.
  */
+import { binomial } from "../binomial.ts";
 import { integratePieces } from "../consensus/quorums/gauss-legendre.ts";
-
-/** Returns the binomial coefficient C(n, k), or 0 if k > n. */
-export function binomial(n: number, k: number): number {
-  let ways = 1;
-  for (let i = 0; i < k; i++) ways *= Math.max(0, n - i) / (k - i);
-  return ways;
-}
 
 /**
  * Counts the replica sets on a ring that consist of one node plus others chosen from the next `width` nodes.

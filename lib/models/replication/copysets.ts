@@ -6,8 +6,10 @@
  * text gives 275,000 sets, but their formula N·C(S, R − 1) gives 225,000. This model follows the formula,
  * which is exact as long as S is less than half of the nodes.
  */
+
 import { defineModel, type ModelFunction, type NumberInput } from "../../formula/model.ts";
-import { binomial, lossChance, windowSets } from "./copyset-chance.ts";
+import { binomial } from "../binomial.ts";
+import { lossChance, windowSets } from "./copyset-chance.ts";
 
 const CHOOSE = {
   tex: "\\mathrm{C}",

@@ -13,6 +13,7 @@
 
 import type { Distribution } from "../../core/distributions.ts";
 import { bisect } from "../../core/math/bisect.ts";
+import { binomial } from "../binomial.ts";
 import { FirstReplies } from "./first-replies.ts";
 import { staleShareOf } from "./stale-share.ts";
 
@@ -86,17 +87,10 @@ function sumOf(one: Atoms, other: Atoms): Sums {
   };
 }
 
-/** Returns the binomial coefficient C(n, k). */
-function choose(n: number, k: number): number {
-  let product = 1;
-  for (let i = 1; i <= k; i++) product *= (n - k + i) / i;
-  return product;
-}
-
 /** Returns the probability that at least k of n independent events occur, each with probability p. */
 function atLeast(k: number, n: number, p: number): number {
   let sum = 0;
-  for (let i = k; i <= n; i++) sum += choose(n, i) * p ** i * (1 - p) ** (n - i);
+  for (let i = k; i <= n; i++) sum += binomial(n, i) * p ** i * (1 - p) ** (n - i);
   return sum;
 }
 
@@ -163,7 +157,7 @@ export class StalenessDistribution {
       );
       chance += (r === 1 ? this.firstMissing(missing) : this.allMissing(missing)) / ENDS;
     }
-    return Math.min(1, (n - w) * choose(n - w - 1, r - 1) * chance);
+    return Math.min(1, (n - w) * binomial(n - w - 1, r - 1) * chance);
   }
 
   /** Returns the probability that a given replica replies first and is stale. */

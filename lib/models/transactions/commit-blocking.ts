@@ -7,14 +7,9 @@
  * tolerate F failures; Trivedi, "Probability and Statistics", 2002, §8.2, for the frequency and duration of
  * outages with independent nodes.
  */
-import { defineModel } from "../../formula/model.ts";
 
-/** Returns the binomial coefficient C(n, k). */
-function choose(n: number, k: number): number {
-  let ways = 1;
-  for (let i = 1; i <= k; i++) ways *= (n - k + i) / i;
-  return ways;
-}
+import { defineModel } from "../../formula/model.ts";
+import { binomial } from "../binomial.ts";
 
 /**
  * Returns the probability that more than F of 2F + 1 nodes are down, if each is down independently with
@@ -23,7 +18,7 @@ function choose(n: number, k: number): number {
 function tooManyDown(f: number, u: number): number {
   const n = 2 * f + 1;
   let sum = 0;
-  for (let down = f + 1; down <= n; down++) sum += choose(n, down) * u ** down * (1 - u) ** (n - down);
+  for (let down = f + 1; down <= n; down++) sum += binomial(n, down) * u ** down * (1 - u) ** (n - down);
   return sum;
 }
 

@@ -107,6 +107,8 @@ async function bundle(root, entry, formulas) {
     metafile: true,
     write: false,
     logLevel: "silent",
+    // The default entry point of this package hides its imports from a bundler.
+    alias: { "jsonc-parser": "jsonc-parser/lib/esm/main.js" },
     external: LEFT_OUT.flatMap((name) => [name, `${name}/*`]),
     plugins: [
       { name: "formulas", setup: (build) => formulas && withFormulas(build, formulas) },

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { sized } from "../../cases.fixture.ts";
 import { captionParts, sentences } from "../../charts/caption.ts";
-import { oklab } from "../../charts/color.ts";
+import { oklchOf } from "../../charts/color.ts";
 import { figureHtml } from "../../charts/export/html.ts";
 import { printed } from "../../charts/export/save-figure.ts";
 import type { Figure } from "../../charts/figure.ts";
@@ -84,10 +84,7 @@ test("the setup and method are folded in HTML and saved in their own file, and w
 
 test("variants of a protocol share its hue, the title lists no systems, and the load is on a linear axis", () => {
   const chart = results.variants.plot({ x: "rate" });
-  const hues = keysOf(chart).map(({ marker }) => {
-    const [, a, b] = oklab(String(marker.color));
-    return (Math.atan2(b, a) * 180) / Math.PI;
-  });
+  const hues = keysOf(chart).map(({ marker }) => oklchOf(String(marker.color))[2]);
   assert.ok(Math.abs(hues[0] - hues[1]) < 3 && Math.abs(hues[2] - hues[3]) < 3, `${hues}`);
   assert.ok(Math.abs(hues[0] - hues[2]) > 90);
   assert.equal(new Set(keysOf(chart).map(({ marker }) => marker.symbol)).size, 4);

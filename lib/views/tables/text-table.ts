@@ -1,9 +1,11 @@
 /** Renders tables as aligned text, HTML, LaTeX, Markdown, CSV, or JSON, and formats the numbers in them. */
+import stringWidth from "fast-string-width";
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { type FigureWidth, pixelsOf } from "../../charts/page-width.ts";
 import { checkNames, show, UsageError } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { ceiling } from "../../core/math/ceiling.ts";
+import { padded } from "../../core/terminal-text.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { saveTable } from "../export/save-table.ts";
@@ -153,12 +155,9 @@ export class TextTable {
     const { warnings, shown } = this.screenNotes;
     const head = headingRows(columns);
     const widths = columns.map((_, i) =>
-      [...head, ...cells].reduce((widest, row) => Math.max(widest, [...row[i]].length), 0),
+      [...head, ...cells].reduce((widest, row) => Math.max(widest, stringWidth(row[i])), 0),
     );
-    const pad = (text: string, i: number): string => {
-      const space = " ".repeat(widths[i] - [...text].length);
-      return columns[i].align === "left" ? text + space : space + text;
-    };
+    const pad = (text: string, i: number): string => padded(text, widths[i], columns[i].align !== "left");
     const line = (texts: readonly string[]): string => texts.map(pad).join("  ").trimEnd();
     const rule = widths.map((width) => "-".repeat(width)).join("  ");
     const body = [...head.map(line), rule, ...cells.map(line)];

@@ -151,7 +151,7 @@ const NOTEBOOKS: readonly (readonly [name: string, content: string, message: str
   [
     "truncated.ipynb",
     '{"cells": [], "metad',
-    ":1: must be JSON: expected a quoted property name, got an unterminated string",
+    ':1: must be JSON: expected a string that ends on its line, got "\\"metad"',
   ],
   ["three.ipynb", '{"nbformat": 3, "worksheets": []}', ":1: nbformat must be 4, got 3"],
   [
