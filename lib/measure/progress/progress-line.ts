@@ -40,13 +40,20 @@ export function throttledLine(show: (text: string, last: boolean) => void): Prog
   };
 }
 
+/**
+ * Returns the output that replaces the cursor's line in a terminal. The text is cut so that it does not wrap. Lines that
+ * a user's code has printed in the meantime stay.
+ */
+export const redrawn = (text = "", columns = Number.POSITIVE_INFINITY): string =>
+  `\r${text.slice(0, Math.max(1, columns - 1))}\x1b[K`;
+
 /** Creates a progress line on standard error. A pipe or a log file gets only the notices. */
 export function terminalLine(): ProgressLine {
   return {
     ...throttledLine(onTerminal),
     note(text) {
       const stderr = globalThis.process?.stderr;
-      stderr?.write(`${stderr.isTTY ? "\r\x1b[K" : ""}${text}\n`);
+      stderr?.write(`${stderr.isTTY ? redrawn() : ""}${text}\n`);
     },
   };
 }
@@ -54,8 +61,5 @@ export function terminalLine(): ProgressLine {
 /** Renders a progress line on standard error. Does nothing unless standard error is a terminal. */
 function onTerminal(text: string, last: boolean): void {
   const stderr = globalThis.process?.stderr;
-  if (!stderr?.isTTY) return;
-  const width = Math.max(1, (stderr.columns ?? 80) - 1);
-  // Return to the start of the line, write the truncated text, and erase the rest of the previous text.
-  stderr.write(`\r${text.slice(0, width)}\x1b[K${last ? "\n" : ""}`);
+  if (stderr?.isTTY) stderr.write(redrawn(text, stderr.columns ?? 80) + (last ? "\n" : ""));
 }

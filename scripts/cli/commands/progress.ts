@@ -27,14 +27,14 @@ const PARTIAL_DELAY_MS = 3000;
 /** Returns a progress reporter for the terminal, or a silent one with `--quiet`. */
 export function progressOf(terminal: Terminal, quiet: boolean): Progress {
   if (quiet) return SILENT;
-  return terminal.interactive ? interactiveProgress(terminal) : loggedProgress(terminal);
+  return terminal.status ? interactiveProgress(terminal, terminal.status) : loggedProgress(terminal);
 }
 
-function interactiveProgress(terminal: Terminal): Progress {
+function interactiveProgress(terminal: Terminal, status: (text: string) => void): Progress {
   let drawn = Number.NEGATIVE_INFINITY;
   let shown = false;
   const clear = (): void => {
-    if (shown) terminal.err("\r\x1b[2K");
+    if (shown) status("");
     shown = false;
   };
   const begun = performance.now();
@@ -46,8 +46,7 @@ function interactiveProgress(terminal: Terminal): Progress {
       if (now - begun >= PARTIAL_DELAY_MS) for (const line of waiting.splice(0)) this.note(line);
       if (fraction < 1 && now - drawn < REDRAW_INTERVAL_MS) return;
       drawn = now;
-      const line = `${percent(fraction)} ${text}`;
-      terminal.err(`\r\x1b[2K${line.slice(0, Math.max(20, terminal.width - 1))}`);
+      status(`${percent(fraction)} ${text}`);
       shown = true;
     },
     note(text) {

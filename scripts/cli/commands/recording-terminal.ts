@@ -22,7 +22,6 @@ export function recordingTerminal(): RecordingTerminal {
     err: (text) => {
       written.err += text;
     },
-    interactive: false,
     width: 100,
     signal: controller.signal,
     debug: false,

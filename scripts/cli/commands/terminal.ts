@@ -6,6 +6,7 @@
 
 import { setMaxListeners } from "node:events";
 import { setImmediate as yieldToEventLoop } from "node:timers/promises";
+import { redrawn } from "../../../lib/measure/progress/progress-line.ts";
 
 /** The output streams and abort signal of a command. */
 export interface Terminal {
@@ -13,8 +14,8 @@ export interface Terminal {
   out(text: string): void;
   /** Writes errors, notes, and progress to standard error. Adds no newline. */
   err(text: string): void;
-  /** Whether standard error is a TTY, on which a line can be redrawn. */
-  readonly interactive: boolean;
+  /** Replaces the line of progress, or removes it if the text is empty. Absent if standard error is a pipe or a file. */
+  readonly status?: ((text: string) => void) | undefined;
   /** Screen width in columns. */
   readonly width: number;
   /** Aborts on Ctrl-C or SIGTERM, with an `Interrupted` error as the reason. */
@@ -68,7 +69,9 @@ export function processTerminal(): Terminal {
   return {
     out: (text) => void process.stdout.write(text),
     err: (text) => void process.stderr.write(text),
-    interactive: process.stderr.isTTY === true,
+    status: process.stderr.isTTY
+      ? (text) => void process.stderr.write(redrawn(text, process.stderr.columns || 100))
+      : undefined,
     width: process.stdout.columns || process.stderr.columns || 100,
     signal: controller.signal,
     endingAtOnce: async (work) => {

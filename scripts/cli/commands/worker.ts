@@ -21,8 +21,11 @@ export async function worker(terminal: Terminal, flags: WorkerFlags): Promise<nu
   if (!isRedis(flags.redis))
     throw new UsageError(`worker: redis must be an address such as redis://HOST:PORT, got ${flags.redis}`);
   const threads = readWorkers("worker", flags.workers) ?? processors();
-  const { interactive } = terminal;
-  const say = (text: string): void => terminal.err(`${interactive ? "\r\x1b[2K" : ""}worker: ${text}`);
+  const { status } = terminal;
+  const say = (text: string): void => {
+    status?.("");
+    terminal.err(`worker: ${text}`);
+  };
   let done = 0;
   let lastLogged = performance.now();
   await serveRedis(flags.redis, {
@@ -32,9 +35,10 @@ export async function worker(terminal: Terminal, flags: WorkerFlags): Promise<nu
     say: (line) => say(`${line}\n`),
     finished: (tasks) => {
       done = tasks;
-      if (flags.quiet || (!interactive && performance.now() - lastLogged < MINUTE)) return;
+      if (flags.quiet || (!status && performance.now() - lastLogged < MINUTE)) return;
       lastLogged = performance.now();
-      say(`tasks done: ${done}${interactive ? "" : "\n"}`);
+      if (status) status(`worker: tasks done: ${done}`);
+      else say(`tasks done: ${done}\n`);
     },
   });
   say(`stopped (tasks done: ${done})\n`);

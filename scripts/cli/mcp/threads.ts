@@ -20,9 +20,6 @@ export interface CommandOutput {
 /** A thread sends its progress lines as strings, and then the output. */
 type ThreadMessage = string | CommandOutput;
 
-/** The escape sequence with which `progress.ts` starts each progress line on an interactive terminal. */
-const CLEAR_LINE = "\r\x1b[2K";
-
 /** Whether `CommandThreads` started this thread. */
 export const isCommandThread = (): boolean => workerData?.mcpCommands === true;
 
@@ -32,13 +29,11 @@ export async function serveCommands(paths: readonly string[]): Promise<number> {
   await loadAllowed(paths);
   port.on("message", async (words: readonly string[]) => {
     const recording = recordingTerminal();
-    const err = (text: string): void => {
-      if (!text.startsWith(CLEAR_LINE)) recording.err(text);
+    const status = (text: string): void => {
       // The `size` command does not know its total amount of work and always reports 0% progress.
-      else if (text !== CLEAR_LINE)
-        port.postMessage(text.slice(CLEAR_LINE.length).replace(/^ *0%/, "").trim());
+      if (text !== "") port.postMessage(text.replace(/^ *0%/, "").trim());
     };
-    const code = await withOnlyFiles(paths, () => runCli(words, { ...recording, interactive: true, err }));
+    const code = await withOnlyFiles(paths, () => runCli(words, { ...recording, status }));
     port.postMessage({ code, ...recording.written } satisfies ThreadMessage);
   });
   return 0;

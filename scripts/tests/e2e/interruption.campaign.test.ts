@@ -36,12 +36,15 @@ process.env["PROTOLAB_BROWSER"] = "none";
 /** Returns a terminal that sends Ctrl-C as soon as the progress line contains `word`. */
 function pressedAt(word: string): RecordingTerminal {
   const terminal = recordingTerminal();
+  const watch = (text: string): void => {
+    if (text.includes(word)) terminal.controller.abort(new Interrupted("SIGINT"));
+  };
   return {
     ...terminal,
-    interactive: true,
+    status: watch,
     err(text) {
       terminal.err(text);
-      if (text.includes(word)) terminal.controller.abort(new Interrupted("SIGINT"));
+      watch(text);
     },
   };
 }
