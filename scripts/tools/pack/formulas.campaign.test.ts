@@ -34,7 +34,7 @@ before(() => {
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
   // Provide only the packages that the precompiled models need.
   mkdirSync(join(folder, "lib", "node_modules"));
-  for (const name of ["yalps", "simple-statistics", "damerau-levenshtein"])
+  for (const name of ["yalps", "simple-statistics", "damerau-levenshtein", "@noble"])
     symlinkSync(resolve("node_modules", name), join(folder, "lib", "node_modules", name), "junction");
   writeFormulas(folder);
 });
