@@ -46,6 +46,8 @@ test("a heading states a factor and a period, together or apart", () => {
   const headings = {
     "throughput (req/min)": ["throughput", 1, 60],
     tput_per_min: ["tput", 1, 60],
+    tput_kops_per_s: ["tput", 1000, 1],
+    "tput M req/h": ["tput", 1e6, 3600],
     jobsPerHour: ["jobs", 1, 3600],
     "rps (x1000)": ["", 1000, 1],
     "throughput (×10³)": ["throughput", 1000, undefined],

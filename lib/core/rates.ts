@@ -178,6 +178,7 @@ export function rateHeading(heading: string): RateHeading {
   const amount = all.find(
     (word, i) =>
       (UNCOUNTED.test(word) || hidesFactor(word)) &&
+      rateUnit(word) === undefined &&
       (PER.test(all[i + 1] ?? "") || headOf(all[i + 1] ?? "", isRequest) !== undefined),
   );
   // A slash may also be part of a path, as in `GET /api/users`.
