@@ -46,7 +46,7 @@ const LEFT_OUT = [
 ];
 
 /** The parameters of the function that wraps a bundle. */
-const GIVEN = "exports, require, module, __address, __import";
+const GIVEN = "exports, require, module, __address, __import, __filename";
 
 /**
  * Bundles the CLI and the library.
@@ -239,7 +239,7 @@ function callWrapper(code, file) {
   const module = { exports: {} };
   const addressOf = (place) => pathToFileURL(join(ROOT, place)).href;
   const importNow = (specifier) => import(specifier);
-  code(module.exports, createRequire(file), module, addressOf, importNow);
+  code(module.exports, createRequire(file), module, addressOf, importNow, file);
   return module.exports;
 }
 

@@ -80,6 +80,16 @@ test("the bundle and its code cache are kept, and rebuilt when a source changes"
   assert.equal(kept().length, 3);
 });
 
+test("a bundled package can use the variables of a CommonJS module", () => {
+  const before = readFileSync(join(folder, "scripts/cli/cli.ts"), "utf8");
+  const main =
+    'import { sync } from "write-file-atomic";\nexport const main = () => sync("note.txt", "kept");\n';
+  write("scripts/cli/cli.ts", main);
+  use();
+  write("scripts/cli/cli.ts", before);
+  assert.equal(readFileSync(join(folder, "note.txt"), "utf8"), "kept");
+});
+
 test("a truncated cache file is replaced by the next start", () => {
   assert.equal(use(), "20 lib/index.ts");
   const place = join(folder, ".protolab", "program");
