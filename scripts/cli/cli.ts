@@ -67,7 +67,9 @@ export async function runCli(
   let chosen: Action | undefined;
   const program = build(terminal, (action) => {
     chosen = action;
-  });
+  }).hook("preAction", ({ args: [name] }, { args: [subject = ""] }) =>
+    useFileSource({ path: subject, detail: name }),
+  );
   try {
     if (argv.length === 0) {
       terminal.err(program.helpInformation());
@@ -79,8 +81,6 @@ export async function runCli(
       return 0;
     // With --help, Commander would print the general help instead of rejecting an unknown topic.
     program.parse(topic === undefined ? words : [topic], { from: "user" });
-    const [command = "", subject = ""] = program.args;
-    useFileSource({ path: subject, detail: command });
     const run = async (): Promise<number> => (await chosen?.(terminal)) ?? 0;
     const code = await (mayBlock(program.args) ? killable(terminal, run) : run());
     return terminal.signal.aborted ? interruptionCode(terminal.signal) : code;

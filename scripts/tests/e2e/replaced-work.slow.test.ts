@@ -54,11 +54,11 @@ test("a sweep replaces its own export, and keeps a copy of every file of another
   const folder = scratchFolder(t);
   const short = ["runs=5", "operations=50", "warmUp=5", "--seed", "1", "--workers", "1", "--out", folder];
   await succeeds("sweep", "raft", "--over", "nodes=3,5", ...short);
-  await succeeds("sweep", "raft", "--over", "nodes=3,7", ...short);
+  await succeeds("sweep", ...short.slice(3), "raft", "--over", "nodes=3,7", ...short.slice(0, 3));
   assert.equal(existsSync(join(folder, BACKUPS)), false);
   const result = readFileSync(join(folder, "result.json"), "utf8");
   const figures = readdirSync(join(folder, "figures"));
-  await succeeds("sweep", "chain", "--over", "nodes=3,4", ...short);
+  await succeeds("sweep", ...short.slice(3), "chain", "--over", "nodes=3,4", ...short.slice(0, 3));
   assert.equal(readFileSync(join(folder, BACKUPS, "1", "result.json"), "utf8"), result);
   assert.deepEqual(readdirSync(join(folder, BACKUPS, "1", "figures")), figures);
 });
