@@ -32,6 +32,8 @@ export interface SiteOptions {
   /** The paths of the notebooks to publish, with their saved outputs. */
   readonly notebooks?: readonly string[];
   readonly pages: Pages;
+  /** If it aborts, nothing is written. */
+  readonly signal?: AbortSignal;
 }
 
 const POLICY = [
@@ -54,12 +56,15 @@ const POLICY = [
  */
 export async function writeSite(
   folder: string,
-  { notebooks = [], pages }: SiteOptions,
+  { notebooks = [], pages, signal }: SiteOptions,
 ): Promise<WrittenSite> {
   if (existsSync(folder) && !statSync(folder).isDirectory())
     throw new DataError(`site: ${folder} must be a folder, got a file`);
   const reports: Report[] = [];
-  for (const file of notebooks) reports.push(await reportOf(file, pages));
+  for (const file of notebooks) {
+    reports.push(await reportOf(file, pages));
+    signal?.throwIfAborted();
+  }
   const twice = reports.find(({ name }, i) => reports.findIndex((other) => other.name === name) !== i);
   if (twice !== undefined)
     throw new UsageError(`site: two notebooks would be written to ${twice.name}; rename one of them`);

@@ -51,11 +51,13 @@ export async function site(terminal: Terminal, folder: string, flags: SiteFlags)
   const { files, notebooks, removed, edited, unknown } = await writeSite(folder, {
     notebooks: flags.notebook,
     pages: await build(),
+    signal: terminal.signal,
   });
   const warn = (line: string): void => terminal.err(`protolab: ${line}\n`);
   for (const { notebook, files, doubts, whyFixed } of notebooks) {
     if (whyFixed !== undefined) warn(`${notebook} needs Node, so its page has no sliders: ${whyFixed}`);
-    for (const doubt of doubts) warn(`${doubt}, so its page may lack a file; write the path as a string`);
+    for (const doubt of doubts)
+      warn(`${doubt}, so its page may lack a file; to publish one, read it by its name in every run`);
     terminal.out(`Published ${notebook}${files.length === 0 ? "" : ", with these files:"}\n`);
     for (const file of files) terminal.out(`  ${file}\n`);
   }
