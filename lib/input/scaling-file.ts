@@ -134,7 +134,7 @@ function pointsIn(given: NumberTable, options: ScalingOptions): UslPoint[] {
   const throughput = numbersIn(table, rate);
   checkRange(table, size, nodes, (value) => value >= 1, ">= 1");
   checkRange(table, rate, throughput, (value) => value > 0, "> 0");
-  const name = nameOf(table, rate);
+  const name = table.rateNameOf(rate);
   const isRate = isPerTime(name) || wordsOf(name).some((word) => RATES.test(word));
   if (!isRate && timeColumns([name]).length > 0)
     throw new DataError(

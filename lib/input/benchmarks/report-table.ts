@@ -77,8 +77,8 @@ function cellsOf(path: string, { tool, text }: RunText, { failed, total }: Failu
     clients: clientsIn(text) ?? numberIn(text, STEADY_USERS),
     "rate (req/s)": numberIn(text, OFFERED_RATE),
     "throughput (req/s)": printed * successes,
-    ...latencies,
-    ...(mean !== undefined && { "client latency (ms)": mean }),
+    // A run in which nothing completed prints latencies of 0.
+    ...(printed !== 0 && { ...latencies, ...(mean !== undefined && { "client latency (ms)": mean }) }),
     requests: total > 0 ? total : requests,
     failed: total > 0 ? failed : undefined,
   };

@@ -92,3 +92,16 @@ test("a column of averages gets a note on its tail", () => {
   assert.match(notes("avg_latency_ms"), /the tail of single requests is unknown/);
   assert.doesNotMatch(notes("latency_ms"), /tail/);
 });
+
+test("a run in which nothing completed has no latency", () => {
+  const stalled = `Running 10s test @ http://app.example/
+  2 threads and 80 connections
+  Thread Stats   Avg      Stdev     Max   +/- Stdev
+    Latency     0.00us    0.00us   0.00us    -nan%
+  0 requests in 10.00s, 0.00B read
+Requests/sec:      0.00
+`;
+  const { header, rows } = readHeadedTable(write(WRK + stalled), () => false);
+  const latencies = [...rows()].map(({ cells }) => cells[header.cells.indexOf("client latency (ms)")]);
+  assert.deepEqual(latencies, ["22", ""]);
+});

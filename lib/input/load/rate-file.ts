@@ -180,7 +180,7 @@ function labelsOf(table: NumberTable, column: number): string[] {
     (text, i) => /^\p{L}/u.test(text) && i !== column && body.every(({ cells }) => cells[i] === text),
   );
   const titles = [...sheet.comments, ...sheet.rows.flatMap((row) => (row.line < line ? row.cells : []))];
-  return [nameOf(table, column), ...shared, ...titles.filter((text) => text.length <= MAX_TITLE_LENGTH)];
+  return [table.rateNameOf(column), ...shared, ...titles.filter((text) => text.length <= MAX_TITLE_LENGTH)];
 }
 
 /**

@@ -79,7 +79,7 @@ export function loadColumn(table: NumberTable, rows: readonly SheetRow[], column
   });
   const periods = [...new Set(amounts.flatMap((amount) => amount?.period ?? []))];
   const areRates = periods.length > 0;
-  const { scale } = unitInName(name);
+  const { scale } = unitInName(table.rateNameOf(column));
   const values = amounts.map((amount, i) => {
     const text = rows[i].cells[column] ?? "";
     if (amount === undefined && isGap(text)) return Number.NaN;

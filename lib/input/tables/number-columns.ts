@@ -1,12 +1,13 @@
 /** Locates the header and the numeric columns of a table, and reads their values. */
 
 import { DataError, show, unknownName } from "../../core/errors.ts";
+import { rateHeading } from "../../core/rates.ts";
 import { quoted } from "../../core/shell-word.ts";
 import { statisticOf } from "../latency/statistics-by-name.ts";
 import { bareName, cellsText, timeColumns, unitIn, wordsOf } from "./column-names.ts";
 import { isGap, Numerals, numberAndUnit } from "./numerals.ts";
 import { type Sheet, type SheetRow, tooWide } from "./sheet.ts";
-import { type TimeKind, unitStated } from "./stated-units.ts";
+import { rateWritten, type TimeKind, unitStated } from "./stated-units.ts";
 
 /** A table of numbers, with an optional header. */
 export interface NumberTable {
@@ -22,6 +23,8 @@ export interface NumberTable {
   readonly every: () => Iterable<SheetRow>;
   /** Returns the time unit that a title or comment states for a column, as units per second (1000 for ms). */
   readonly unitOf: (column: number, kind?: TimeKind) => number | undefined;
+  /** Returns the name of a column of rates. If it has no unit, the one that a title or comment states is added. */
+  readonly rateNameOf: (column: number) => string;
 }
 
 const isNumeral = (text: string): boolean =>
@@ -138,6 +141,13 @@ export function numberTable(
     // The upper row of a two-row header may hold the unit, as with `latency_us` above `mean`.
     unitOf: (column, kind) =>
       unitStated(preamble, names, column, kind) ?? unitIn(preamble.filter(isTimeName).flatMap(wordsOf)),
+    rateNameOf(column) {
+      const name = nameOf(this, column);
+      const { unit, unknown } = rateHeading(name);
+      const others = names.filter((_, i) => i !== column);
+      const stated = (unit ?? unknown) === undefined ? rateWritten(preamble, [name], others) : undefined;
+      return stated === undefined ? name : `${name} (${stated})`;
+    },
     width: names.length > 0 ? Math.max(names.length, ...widths) : (modeOf(widths) ?? 1),
     *every() {
       let i = 0;

@@ -1,4 +1,5 @@
 /** Finds the units that a table's titles and comments state, and the columns that they describe. */
+import { rateUnit } from "../../core/rates.ts";
 import { unitIn, wordsOf } from "./column-names.ts";
 
 /** A unit and the words before it, as in `mean latency in us`. */
@@ -82,6 +83,38 @@ export function unitWritten(
     .find((units) => units.length > 0);
   const distinct = new Set(best?.map((unit) => perSecond(unit) ?? unit));
   return distinct.size === 1 ? best?.[0] : undefined;
+}
+
+/** Whether a text is a unit of rate with a period or a factor. */
+function isRate(text: string): boolean {
+  const unit = rateUnit(text);
+  return unit !== undefined && (unit.period !== undefined || unit.scale !== 1);
+}
+
+/**
+ * Returns the unit that the texts state for a column of rates, as in `throughput: krps` or `requests per minute`. If they
+ * name the column, it may be a unit that the grammar lacks, which the reader must then refuse.
+ */
+export function rateWritten(
+  texts: readonly string[],
+  names: readonly string[],
+  others: readonly string[],
+): string | undefined {
+  const own = names.map(stemsOf).filter((words) => words.length > 0);
+  const isOwn = (subject: readonly string[]): boolean =>
+    own.some((words) => words.every((word) => subject.includes(word)));
+  const endsName = (text: string): boolean => own.some((words) => words.at(-1) === stemsOf(text).at(-1));
+  const isRateLike = (text: string): boolean => isRate(text) || /^(?:\S+ ){0,2}(?:\S*\/|per )\S+$/.test(text);
+  const spelled = texts.map((text) =>
+    text.replace(/ ?[:=] ?(?=\p{L}|1?\/)| (?=per )/giu, (gap, at: number) => {
+      const before = text.slice(0, at);
+      return endsName(before) && !/(?:\bin |[:=])[^,;]*$/.test(before) ? " in " : gap;
+    }),
+  );
+  const named = spelled
+    .flatMap((text) => statementsIn(text, isRateLike))
+    .find(({ subject }) => isOwn(subject));
+  return named?.unit ?? unitWritten(texts, isRate, names, others);
 }
 
 /** Converts a time unit, such as `ms` or `us/op`, to units per second. */

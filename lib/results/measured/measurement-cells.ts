@@ -9,12 +9,12 @@ import { type Failures, failuresText, MOSTLY_FAILED } from "../../input/benchmar
 import type { HeadedTable } from "../../input/tables/headed-table.ts";
 import { isGap, Numerals } from "../../input/tables/numerals.ts";
 import type { SheetRow } from "../../input/tables/sheet.ts";
-import { unitWritten } from "../../input/tables/stated-units.ts";
+import { rateWritten, unitWritten } from "../../input/tables/stated-units.ts";
 import { metricInfo, readMetric } from "../../measure/metrics/metrics.ts";
 import type { PointShape, PointValue } from "../../measure/planning/points.ts";
 import { studentInterval } from "../../statistics/interval.ts";
 import type { MeasuredScope, MetricColumns, Source } from "./measurement-columns.ts";
-import { countsClients, nameAndUnit, unitSize, unitSpelled, words } from "./measurement-names.ts";
+import { countsClients, nameAndUnit, unitSize, unitSpelled } from "./measurement-names.ts";
 import { remedy } from "./measurement-options.ts";
 import type { Row } from "./measurement-rows.ts";
 
@@ -150,13 +150,9 @@ function unitOfColumn(
   if (given !== undefined || dimension === "one") return given;
   const headers = table.header.cells.map((header) => nameAndUnit(String(header))[0]);
   const others = [...headers.filter((_, i) => i !== source.index), "duration elapsed throughput"];
-  const isUnit = (word: string): boolean => unitSize(word, dimension) > 0;
   const names = [source.header, subject];
-  const known = unitWritten(table.preamble, isUnit, names, others);
-  if (known !== undefined || dimension !== "rate") return known;
-  // A rate would default to 1/s, so an unknown unit in a comment on its column must reach the check of the cells.
-  const about = table.preamble.filter((text) => names.some((name) => words(text).includes(words(name))));
-  return unitWritten(about, (text) => /^\S+(?:\/| per )\S+$/.test(text), names, others);
+  if (dimension === "rate") return rateWritten(table.preamble, names, others);
+  return unitWritten(table.preamble, (word) => unitSize(word, dimension) > 0, names, others);
 }
 
 function cellOf(row: Row, { index, header }: Source): PointValue {

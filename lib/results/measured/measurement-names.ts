@@ -231,6 +231,9 @@ export const countsClients = (scope: MeasuredScope, parameter: string): boolean 
 /** Returns the index of the header that is another name for a parameter, or -1. */
 export function synonymOf(scope: MeasuredScope, parameter: string, headers: readonly string[]): number {
   const own = countsClients(scope, parameter) ? "clients" : key(parameter);
+  const isFraction = parameter === "load" && scope.cases.values().next().value?.workload.load !== undefined;
+  const group = isFraction ? ["offeredload"] : SYNONYMS.find((synonyms) => synonyms.includes(own));
+  if (group === undefined) return -1;
   const names = headers.map((header) =>
     words(nameAndUnit(header)[0])
       .replace(
@@ -239,7 +242,5 @@ export function synonymOf(scope: MeasuredScope, parameter: string, headers: read
       )
       .replaceAll(" ", ""),
   );
-  const isFraction = parameter === "load" && scope.cases.values().next().value?.workload.load !== undefined;
-  const group = isFraction ? ["offeredload"] : (SYNONYMS.find((synonyms) => synonyms.includes(own)) ?? []);
   return group.map((synonym) => names.indexOf(synonym)).find((index) => index >= 0) ?? -1;
 }

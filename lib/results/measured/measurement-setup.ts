@@ -68,10 +68,11 @@ export function setupCheck(
   const { clients: _, ...shared } = { ...MACHINE_SETTINGS, ...LOAD_SETTINGS };
   const names = [...own, ...Object.keys(shared), "system"];
   const ignoresLoad = metrics.every(({ metric }) => metric === "capacity");
+  const keys = names.map(key);
+  const synonyms = unread.length === 0 ? [] : names.map((one) => synonymOf(scope, one, headers));
   const checked = unread.flatMap((source) => {
-    const name =
-      names.find((one) => key(one) === key(nameAndUnit(source.header)[0])) ??
-      names.find((one) => synonymOf(scope, one, headers) === source.index);
+    const name: string | undefined =
+      names[keys.indexOf(key(nameAndUnit(source.header)[0]))] ?? names[synonyms.indexOf(source.index)];
     const isFixed = name !== undefined && !parameters.has(name) && !(ignoresLoad && LOADS.includes(name));
     return isFixed ? [{ name, source }] : [];
   });

@@ -109,6 +109,14 @@ function rateEntrances(
     write(`nodes,${name}\n3,${cell}\n3,${cell}\n`);
   const load = (name: string, cell: string | number = value): number =>
     scheduled(write(`time_s,${name}\n0,${cell}\n60,${cell}\n`)).rate;
+  const commented = (head: string, ...rows: readonly number[]): string => {
+    const comment = pick.of([
+      `throughput in ${unit}`,
+      `Throughput: ${unit}`,
+      `time in s, throughput in ${unit}`,
+    ]);
+    return write(`# ${comment}\n${head},throughput\n${rows.map((row) => `${row},${value}\n`).join("")}`);
+  };
   const own = heading("result");
   const drawn = heading("served");
   return {
@@ -119,6 +127,9 @@ function rateEntrances(
     "heading of a measurement": () => measured(table(heading("throughput")), "throughput", {}),
     "renamed measurement": () => measured(table(own), "throughput", { [own]: "throughput" }),
     "cell of a measurement": () => measured(table("throughput", `${value} ${unit}`), "throughput"),
+    "comment of a schedule": () => scheduled(commented("time_s", 0, 60)).rate,
+    "comment of a measurement": () => measured(commented("nodes", 3, 3), "throughput"),
+    "comment of a table of scalability": () => scalingPoints(commented("nodes", 3, 3))[0].throughput,
     "table of scalability": () => scalingPoints(table(heading("throughput")))[0].throughput,
     rows: () =>
       linesIn(plot(readRows(write(`n,${drawn}\n1,${value}\n2,${value}\n`)), { yUnit: "1/s" }))[0][0][1],
@@ -130,6 +141,18 @@ law("a rate has one value at every entrance", 300, (pick, write) => {
   const value = 1 + pick.below(900);
   for (const [name, read] of Object.entries(rateEntrances(pick, write, value, unit)))
     assertAlike(read(), value * size, `${value} ${unit} as ${name}`);
+});
+
+law("a comment may state only a period, or only a factor", 20, (pick, write) => {
+  const [comment, rate] = pick.of([
+    ["throughput per minute", 100],
+    ["throughput in thousands", 6e6],
+  ] as const);
+  const file = (head: string, second: number): string =>
+    write(`# ${comment}\n${head},throughput\n3,6000\n${second},6000\n`);
+  assertAlike(scheduled(file("time_s", 63)).rate, rate, comment);
+  assertAlike(measured(file("nodes", 3), "throughput"), rate, comment);
+  assertAlike(scalingPoints(file("nodes", 3))[0].throughput, rate, comment);
 });
 
 law("every entrance rejects a rate with an unknown unit, and names it", 100, (pick, write) => {
