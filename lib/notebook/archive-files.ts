@@ -9,7 +9,7 @@ import { DataError } from "../core/errors.ts";
 import { isFile } from "../files/is-file.ts";
 import { type CodeInputs, cellInputs, scriptInputs } from "./inputs/code-inputs.ts";
 import { joined, readNotebook } from "./notebook-file.ts";
-import { filesOf } from "./out-of-date.ts";
+import { filesOf, isOutOfDate } from "./out-of-date.ts";
 
 export interface Needed {
   /** Absolute paths, sorted. */
@@ -29,7 +29,14 @@ const byCodeUnit = (a: string, b: string): number => (a < b ? -1 : 1);
 function inputsOf(file: string): Promise<CodeInputs> {
   if (extname(file) !== ".ipynb") return scriptInputs(file);
   const cells = readNotebook(file).cells.flatMap((cell) =>
-    cell.cell_type === "code" ? { source: joined(cell.source), files: filesOf(cell) } : [],
+    cell.cell_type === "code"
+      ? {
+          source: joined(cell.source),
+          files: filesOf(cell),
+          hasRun: cell.execution_count !== null,
+          outOfDate: isOutOfDate(cell),
+        }
+      : [],
   );
   return cellInputs(cells, file);
 }

@@ -104,6 +104,12 @@ test("a call that cannot run in a browser is named", async () => {
     await assert.rejects(bundle(`import { readRows, study } from "protolab";\n${source}`), { message });
 });
 
+test("code that would get another answer in a page is named", async () => {
+  const looking = 'import { existsSync } from "node:fs";\nexistsSync("large.csv")';
+  await assert.rejects(bundle(looking), /a cell looks for large\.csv with existsSync, and does not read it/);
+  await assert.rejects(bundle('Buffer.from("a")'), /a cell uses Buffer/);
+});
+
 test("a scenario has its protocol, its testbed's round trips, and its default model", async () => {
   const lines = [
     'import { scenario, study } from "protolab";',

@@ -4,8 +4,7 @@ import type { BuildFailure } from "esbuild";
 import type { AnyDefinition } from "../../formula/model-program.ts";
 import { preparedSource } from "../../formula/prepared-source.ts";
 import { modelIndex } from "../../models/index.ts";
-import { cellInputs } from "../../notebook/inputs/code-inputs.ts";
-import type { FileUse } from "../../notebook/out-of-date.ts";
+import { cellInputs, type InputCell } from "../../notebook/inputs/code-inputs.ts";
 import { projectRoot } from "../../notebook/project-root.ts";
 import { declaredIn, withValue } from "../cell-parameters.ts";
 import type { WrittenCode } from "../messages.ts";
@@ -43,7 +42,7 @@ export interface PageNotebook {
  * @throws Error with a one-line reason if the cells require Node
  */
 export async function bundleNotebook(
-  cells: readonly (WrittenCode & FileUse)[],
+  cells: readonly (WrittenCode & InputCell)[],
   parameters: string | undefined,
   notebook: string,
 ): Promise<PageNotebook> {
@@ -51,7 +50,7 @@ export async function bundleNotebook(
   const given = cells.map((cell) => (cell.id === parameters ? withParameterOverrides(cell) : cell));
   const { functions, imports } = pageCells(given);
   const inputs = await cellInputs(cells, notebook);
-  rejectNodeOnly(imports, inputs);
+  rejectNodeOnly(imports, inputs, folder);
   const own = ownFiles(inputs, folder);
   const paths = new Map(inputs.parts.flatMap((part) => [...part.imports]));
   const modules = [...imports].map(([name, names], i) => {

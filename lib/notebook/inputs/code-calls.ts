@@ -13,11 +13,15 @@ import {
   Closure,
   Collection,
   combined,
+  copyMembers,
   elementsOf,
   entriesOf,
   Foreign,
   leavesOf,
+  onlyValue,
+  pairsOf,
   type Scope,
+  stringMethod,
   type Text,
   textOf,
   UNKNOWN,
@@ -44,11 +48,15 @@ export interface Call {
 /** The most times that the body of one function or loop is followed. */
 const MAX_VISITS = 2000;
 /** Globals whose members are known by the global's name. */
-const NAMESPACES = ["Array", "JSON", "Math", "Object", "Promise", "console", "process"];
+const NAMESPACES = ["Array", "Buffer", "JSON", "Math", "Object", "Promise", "console", "process"];
 /** The methods of lists whose result has the same elements, or some of them. */
 const SELECTING = ["concat", "filter", "reverse", "slice", "sort", "toReversed", "toSorted", "values"];
 /** The methods of lists that return one element. */
 const PICKING = ["at", "find", "findLast", "pop", "shift"];
+/** The methods of lists that leave out the elements for which a function returns false. */
+const TESTING = ["filter", "find", "findLast"];
+/** The methods that change the positions in a list. */
+const REORDERING = ["pop", "push", "reverse", "shift", "sort", "splice", "unshift"];
 /** The scope's entries for the value of `this`, and for what a function returns. No variable can have these names. */
 const THIS = "this";
 const RETURNED = "return";
@@ -56,6 +64,9 @@ const RETURNED = "return";
 const scopeWith = (scope: Scope | undefined, name: string): Scope | undefined =>
   scope === undefined || scope.names.has(name) ? scope : scopeWith(scope.outer, name);
 const inside = (outer: Scope): Scope => ({ names: new Map(), outer });
+
+/** Whether an expression is one known string. A number may be a counter, whose later values are not followed. */
+const isWord = (values: Values): boolean => typeof onlyValue(values) === "string";
 
 function memberOf(values: Values, keys: Values): Values {
   const one = (value: Value, key: string): Values => {
@@ -68,8 +79,23 @@ function memberOf(values: Values, keys: Values): Values {
   return union(...values.flatMap((value) => keys.map((key) => one(value, textOf(key)))));
 }
 
+/** Returns the elements that `at` or `slice` selects if its positions are known, and otherwise all of them. */
+function positioned(list: Collection, name: string, args: readonly Values[]): Values {
+  const positions = args.map(onlyValue);
+  if (
+    !["at", "slice"].includes(name) ||
+    !positions.every((one) => typeof one === "number") ||
+    !list.isOrdered
+  )
+    return list.all();
+  const elements = [...list.members.values()];
+  return name === "at" ? (elements.at(positions[0]) ?? []) : union(...elements.slice(...positions));
+}
+
 export class CallFinder {
   readonly calls: Call[] = [];
+  /** The strings that the code evaluates, whether or not they reach a call. */
+  readonly literals = new Set<string>();
   readonly #ts = loadCompiler();
   readonly #modules: ReadonlyMap<string, UserModule>;
   readonly #exports = new Map<string, Collection>();
@@ -96,7 +122,10 @@ export class CallFinder {
       this.#during = part;
       const exports = this.#run(part, scope);
       hasExports ||= exports.members.size > 0;
-      const objects = exports.all().filter((value) => typeof value === "object");
+      // A study file exports its question, and other names may be for other scripts.
+      const objects = (exports.members.get("default") ?? exports.all()).filter(
+        (value) => typeof value === "object",
+      );
       this.#callOut(new Foreign("protolab"), [objects], part.file, "export");
     }
     return hasExports;
@@ -159,17 +188,23 @@ export class CallFinder {
     }
   }
 
-  #block(statements: readonly ts.Statement[], scope: Scope): void {
+  /** Returns whether the block certainly returns. */
+  #block(statements: readonly ts.Statement[], scope: Scope): boolean {
     const isHoisted = (node: ts.Node): boolean =>
       this.#ts.isFunctionDeclaration(node) || this.#ts.isImportDeclaration(node);
     for (const statement of statements.filter(isHoisted)) this.#statement(statement, scope);
-    for (const statement of statements) if (!isHoisted(statement)) this.#statement(statement, scope);
+    return statements.some((statement) => !isHoisted(statement) && this.#statement(statement, scope));
   }
 
-  #statement(node: ts.Node, scope: Scope): void {
+  /** Returns whether the statement certainly returns, so that nothing after it runs. */
+  #statement(node: ts.Node, scope: Scope): boolean {
     const is = this.#ts;
-    if (is.isBlock(node)) this.#block(node.statements, inside(scope));
-    else if (is.isImportDeclaration(node)) {
+    if (is.isBlock(node)) return this.#block(node.statements, inside(scope));
+    if (is.isIfStatement(node))
+      return this.#branches(node.expression, node.thenStatement, node.elseStatement, scope)
+        .map((branch) => branch !== undefined && this.#statement(branch, scope))
+        .every(Boolean);
+    if (is.isImportDeclaration(node)) {
       const from = this.#import(this.#value(node.moduleSpecifier, scope), node);
       const { name, namedBindings: named } = node.importClause ?? {};
       if (name !== undefined) scope.names.set(name.text, memberOf(from, ["default"]));
@@ -181,16 +216,14 @@ export class CallFinder {
       const values = node.initializer ? this.#value(node.initializer, scope) : [];
       // A slider or a later assignment may flip a flag that is not a constant.
       const isFixed = is.getCombinedNodeFlags(node) & is.NodeFlags.Const;
-      this.#bind(
-        node.name,
-        isFixed ? values : values.map((v) => (typeof v === "boolean" ? UNKNOWN : v)),
-        scope,
+      const isSlider = this.#during?.hasSliders === true && values.some((v) => typeof v !== "object");
+      const variable = union(
+        values.map((v) => (typeof v === "boolean" ? UNKNOWN : v)),
+        isSlider ? [UNKNOWN] : [],
       );
+      this.#bind(node.name, isFixed ? values : variable, scope);
     } else if (is.isFunctionDeclaration(node) || is.isClassDeclaration(node) || is.isEnumDeclaration(node))
       scope.names.set(node.name?.text ?? UNKNOWN, this.#value(node, scope));
-    else if (is.isIfStatement(node))
-      for (const branch of this.#branches(node.expression, node.thenStatement, node.elseStatement, scope))
-        this.#statement(branch, scope);
     else if (is.isForOfStatement(node) || is.isForInStatement(node)) this.#loop(node, scope);
     else if (is.isForStatement(node)) {
       const own = inside(scope);
@@ -199,14 +232,14 @@ export class CallFinder {
     } else if (is.isReturnStatement(node) && node.expression !== undefined)
       this.#assign(RETURNED, this.#value(node.expression, scope), scope);
     else if (is.isExpression(node)) this.#value(node, scope);
-    else if (!is.isExportAssignment(node)) node.forEachChild((child) => this.#statement(child, scope));
+    else if (!is.isExportAssignment(node)) node.forEachChild((child) => void this.#statement(child, scope));
+    return is.isReturnStatement(node);
   }
 
   /** Returns the branches that a condition may select. */
-  #branches(condition: ts.Node, yes: ts.Node, no: ts.Node | undefined, scope: Scope): ts.Node[] {
-    const values = this.#value(condition, scope);
-    const isAlways = (flag: boolean): boolean => values.length > 0 && values.every((value) => value === flag);
-    return [isAlways(false) ? undefined : yes, isAlways(true) ? undefined : no].flatMap((one) => one ?? []);
+  #branches<Branch>(condition: ts.Node, yes: Branch, no: Branch, scope: Scope): Branch[] {
+    const only = onlyValue(this.#value(condition, scope));
+    return typeof only === "boolean" ? [only ? yes : no] : [yes, no];
   }
 
   #loop(node: ts.ForInOrOfStatement, scope: Scope): void {
@@ -233,11 +266,16 @@ export class CallFinder {
   #bind(name: ts.BindingName, values: Values, scope: Scope): void {
     const is = this.#ts;
     if (is.isIdentifier(name)) return void scope.names.set(name.text, values);
+    const rest = new Collection();
+    for (const entry of entriesOf(values)) rest.add(...entry);
     for (const [i, element] of name.elements.entries()) {
       if (is.isOmittedExpression(element)) continue;
       const { propertyName = element.name, dotDotDotToken, initializer } = element;
       const key = is.isArrayBindingPattern(name) ? [i] : this.#key(propertyName, scope);
-      const given = dotDotDotToken ? values : memberOf(values, key);
+      const isPlain = values.every((value) => value instanceof Collection);
+      const others = is.isArrayBindingPattern(name) ? Collection.of(rest.all()) : rest;
+      const given = dotDotDotToken ? (isPlain ? [others] : values) : memberOf(values, key);
+      if (!dotDotDotToken && key.length === 1) rest.members.delete(textOf(key[0]));
       this.#bind(element.name, this.#orDefault(given, initializer, scope), scope);
     }
   }
@@ -270,7 +308,10 @@ export class CallFinder {
   #value(node: ts.Node, scope: Scope): Values {
     const is = this.#ts;
     const of = (inner: ts.Node): Values => this.#value(inner, scope);
-    if (is.isStringLiteralLike(node)) return [node.text];
+    if (is.isStringLiteralLike(node)) {
+      this.literals.add(node.text);
+      return [node.text];
+    }
     if (is.isNumericLiteral(node)) return [Number(node.text)];
     if (node.kind === is.SyntaxKind.TrueKeyword) return [true];
     if (node.kind === is.SyntaxKind.FalseKeyword) return [false];
@@ -306,6 +347,7 @@ export class CallFinder {
     if (is.isArrayLiteralExpression(node)) {
       const list = new Collection();
       for (const values of this.#spread(node.elements, scope)) list.push(values);
+      list.isOrdered = !node.elements.some(is.isSpreadElement);
       return [list];
     }
     if (is.isObjectLiteralExpression(node)) return [this.#object(node.properties, scope)];
@@ -318,7 +360,7 @@ export class CallFinder {
       is.isNonNullExpression(node)
     )
       return of(node.expression);
-    node.forEachChild((child) => this.#statement(child, scope));
+    node.forEachChild((child) => void this.#statement(child, scope));
     return [UNKNOWN];
   }
 
@@ -338,7 +380,7 @@ export class CallFinder {
     const own: Scope = { names: new Map([[THIS, [object]]]), outer: scope };
     for (const member of members) {
       if (is.isSpreadAssignment(member)) {
-        for (const entry of entriesOf(this.#value(member.expression, scope))) object.add(...entry);
+        copyMembers(object, this.#value(member.expression, scope));
         continue;
       }
       const { initializer = member.name } = member as ts.PropertyAssignment;
@@ -366,6 +408,8 @@ export class CallFinder {
     let values: Values = [UNKNOWN];
     if (["=", "??=", "||=", ","].includes(operator)) values = right;
     else if (operator === "&&") values = union([false], right);
+    else if (["===", "!=="].includes(operator) && [left, right].every(isWord))
+      values = [(left[0] === right[0]) === (operator === "===")];
     else if (["+", "+="].includes(operator) && isText) values = combined([left, right], (a, b) => a + b);
     const { FirstAssignment, LastAssignment } = this.#ts.SyntaxKind;
     const { kind } = node.operatorToken;
@@ -378,7 +422,10 @@ export class CallFinder {
     if (this.#ts.isIdentifier(target)) this.#assign(target.text, values, scope, isCertain);
     const [owners, keys] = this.#access(target, scope) ?? [[], []];
     for (const owner of owners)
-      if (owner instanceof Collection) for (const key of keys) owner.add(textOf(key), values);
+      if (!(owner instanceof Collection)) continue;
+      else if (isCertain && owners.length === 1 && onlyValue(keys) !== undefined)
+        owner.members.set(textOf(keys[0]), values);
+      else for (const key of keys) owner.add(textOf(key), values);
   }
 
   #call(node: ts.CallExpression | ts.NewExpression, scope: Scope): Values {
@@ -408,22 +455,30 @@ export class CallFinder {
 
   /** Returns the result of a built-in method of a list or a string, or undefined for any other method. */
   #method(owner: Value, name: string, args: readonly Values[]): Values | undefined {
-    if (typeof owner === "string" && name === "toString") return [owner];
+    if (typeof owner === "string") return stringMethod(owner, name, args);
     if (!(owner instanceof Collection) || owner.members.has(name) || !(name in Array.prototype))
       return undefined;
     if (name === "push" || name === "unshift") for (const values of args) owner.push(values);
-    const items = name === "concat" ? union(owner.all(), elementsOf(args.flat())) : owner.all();
+    if (REORDERING.includes(name)) owner.isOrdered = false;
+    if (name === "entries") return [pairsOf([owner])];
+    const all =
+      name === "concat" ? union(owner.all(), elementsOf(args.flat())) : positioned(owner, name, args);
+    const rejected = new Set<Value>();
+    const resultsFor = (callback: Closure, item: Value): Values => {
+      const results = this.#apply(callback, [[item], [UNKNOWN]]);
+      if (onlyValue(results) === false && TESTING.includes(name)) rejected.add(item);
+      return results;
+    };
     const results = args
       .flat()
       .flatMap((callback) =>
         callback instanceof Closure
-          ? (items.length > 0 ? items : [UNKNOWN]).flatMap((item) =>
-              this.#apply(callback, [[item], [UNKNOWN]]),
-            )
+          ? (all.length > 0 ? all : [UNKNOWN]).flatMap((item) => resultsFor(callback, item))
           : callback instanceof Foreign
-            ? this.#callOut(callback, [items], this.#during?.file ?? "", `${name}(${callback.name})`)
+            ? this.#callOut(callback, [all], this.#during?.file ?? "", `${name}(${callback.name})`)
             : [],
       );
+    const items = all.filter((item) => !rejected.has(item));
     if (name === "map") return [Collection.of(results)];
     if (name === "flatMap")
       return [Collection.of(results.flatMap((one) => (one instanceof Collection ? one.all() : one)))];

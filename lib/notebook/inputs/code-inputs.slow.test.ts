@@ -25,6 +25,7 @@ for (const name of [
 ])
   put(name);
 for (const name of ["out/result.json", "out/rows.csv", "out/columns.json", "beds/ping.csv"]) put(name);
+for (const name of ["paper.tex", "deep/paper.tex", "deep/plot.py"]) put(name);
 put("package.json", "{}");
 put("beds/lab.json", '{ "rtt": "ping.csv", "note": ".env" }');
 put("names.ts", 'export const used = "a.csv", unused = ".env";\nexport default { also: "b.csv" };');
@@ -74,6 +75,21 @@ const READ: Readonly<Record<string, string>> = {
   'loadResult("out"); readRows("out/rows.csv")': "out/columns.json out/result.json out/rows.csv",
   'study(x).compareWith("./model.ts")': "b.csv model.ts",
   'study((point) => scenario("raft", { rtt: "a.csv" }))': "a.csv",
+  'const real = { rtt: ".env" }, demo = { rtt: "a.csv" }; scenario("raft", { ...real, ...demo })': "a.csv",
+  'const setup = { rtt: ".env" };\nsetup.rtt = "a.csv";\nscenario("raft", setup)': "a.csv",
+  'const { raw, ...setup } = { raw: "b.csv", rtt: "a.csv" }; scenario("raft", setup)': "a.csv",
+  'scenario("raft", Object.assign({ rtt: ".env" }, { rtt: "a.csv" }))': "a.csv",
+  'for (const name of ["a.csv", ".env"].filter((one) => !one.includes("env"))) readRows(name)': "a.csv",
+  'const all = ["a.csv", ".env", "b.csv"]; readRows(all.at(0)); all.slice(2).map((one) => readRows(one))':
+    "a.csv b.csv",
+  'const mode = "public"; readRows(mode === "public" ? "a.csv" : ".env")': "a.csv",
+  'const isPublic = true; function pick() { if (isPublic) return "a.csv"; return ".env" } readRows(pick())':
+    "a.csv",
+  'function pick(x) { if (x.y) return "a.csv"; return "b.csv" } readRows(pick(process.env))': "a.csv b.csv",
+  'for (const [, rtt] of "a.csv b.csv".split(" ").entries()) scenario("raft", { rtt })': "a.csv b.csv",
+  'import { execSync } from "node:child_process"; execSync("pdflatex -halt-on-error paper")': "paper.tex",
+  'import { spawnSync } from "node:child_process"; spawnSync("python3", ["plot.py", "-o", "paper.tex", "../b.csv"], { cwd: "deep" })':
+    "deep/plot.py",
   'openSync("a.csv", "r"); openSync("b.csv", "w")': "a.csv",
 };
 
@@ -121,6 +137,46 @@ test("cells share their names, and the last run fills only the computed part of 
       "n.ipynb read b.csv in its last run, but its code does not show that",
       "n.ipynb read .env in its last run, but its code does not show that",
     ],
+  );
+});
+
+test("a file that a cell's current run did not read stays out, and is named", async () => {
+  const cell = {
+    source: 'readRows(Math.random() < 2 ? "a.csv" : "b.csv")',
+    files: { "a.csv": "" },
+    hasRun: true,
+  };
+  const inputs = await ofCells(cell);
+  assert.deepEqual(
+    [namesOf(inputs), [...inputs.doubts]],
+    [["a.csv"], [`n.ipynb may read b.csv in ${cell.source}`]],
+  );
+  assert.deepEqual(namesOf(await ofCells({ ...cell, outOfDate: true })), ["a.csv", "b.csv"]);
+});
+
+test("the files that a slider would select are named", async () => {
+  const source = 'readRows("data/n" + nodes + ".csv")';
+  const inputs = await ofCells(
+    { source: "let nodes = 3;", isParameters: true },
+    { source, files: { "data/n3.csv": "" } },
+  );
+  assert.deepEqual(namesOf(inputs), ["data/n3.csv"]);
+  assert.deepEqual(
+    [...inputs.doubts],
+    [5, 7].map((n) => `n.ipynb may read data/n${n}.csv in ${source}`),
+  );
+});
+
+test("a script's files that cannot be followed are named", async () => {
+  const doubtsOf = async (source: string): Promise<string> => [...(await ofScript(source)).doubts].join();
+  assert.match(
+    await doubtsOf('let a; [a] = ["a.csv"]; scenario("raft", { rtt: a })'),
+    /names a\.csv, but is not seen/,
+  );
+  assert.match(await doubtsOf('study(x).withMeasurements("data/" + process.argv[2])'), /computes a path/);
+  assert.match(
+    await doubtsOf('import { execSync } from "node:child_process"; execSync("wc b.csv")'),
+    /may read .*b\.csv in/,
   );
 });
 

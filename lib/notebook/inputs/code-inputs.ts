@@ -3,9 +3,9 @@
  *
  * A file counts only if the parsed code passes its path to something that reads it. If a part of the path is computed,
  * the files that a notebook's cell read in its last run fill the gap. A record alone never counts, because the cell may
- * have been edited since.
+ * have been edited since. Nor does a file count that a cell's current run could have read, but did not.
  */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { isFile, isFolder } from "../../files/is-file.ts";
 import { packagePath } from "../../files/package-paths.ts";
@@ -50,6 +50,14 @@ function fits(pattern: string, text: string): boolean {
   return new RegExp(`^${parts.join(".*")}$`, "s").test(text);
 }
 
+/** Returns the files that fit a path of which only the name is computed, and that only in part. */
+function filesFitting(pattern: string): string[] {
+  if (basename(pattern) === UNKNOWN) return [];
+  const folder = dirname(pattern);
+  const names = attempt(() => readdirSync(folder)) ?? [];
+  return names.map((name) => join(folder, name)).filter((path) => fits(pattern, path) && isFile(path));
+}
+
 /** Returns the files that a reader takes from a file or a folder. */
 function filesAt(path: string, { module, name }: Call, key: string | undefined): string[] {
   if (name === "importTraces" && isFolder(path)) return attempt(() => traceFiles(path)) ?? [];
@@ -72,6 +80,10 @@ class InputFinder implements CodeInputs {
   readonly doubts = new Set<string>();
   /** The files that each cell read in its last run. */
   readonly recorded = new Map<UserModule, readonly string[]>();
+  /** The cells whose record is that of their present code. */
+  readonly current = new Set<UserModule>();
+  /** For each file that the code may read as well, the reason to think so. */
+  readonly #suspects = new Map<string, string>();
   /** The working directory. */
   #folder: string;
 
@@ -97,21 +109,61 @@ class InputFinder implements CodeInputs {
           await this.follow(module === undefined ? [] : [module], isScript);
         }
     }
+    if (!isScript || parts !== this.parts) return;
+    // No record shows what a script reads, so name the files whose paths went where the analysis cannot follow.
+    const passed = new Set(finder.calls.flatMap(({ args }) => args.flat().map(({ text }) => text)));
+    for (const text of finder.literals)
+      if (!passed.has(text) && DATA_EXTENSION.test(text) && !text.includes(UNKNOWN))
+        for (const path of [this.#folder, dirname(parts[0].file)].map((folder) => resolve(folder, text)))
+          if (isFile(path))
+            this.#suspects.set(path, `${basename(parts[0].file)} names ${text}, but is not seen to read it`);
+  }
+
+  /** Adds a doubt about each file that may be read, and that nothing else has made an input. */
+  finish(): this {
+    for (const [path, doubt] of this.#suspects)
+      if (!this.files.has(path) && !this.imports.modules.has(path)) this.doubts.add(doubt);
+    return this;
+  }
+
+  /** Whether a notebook's last run shows that a call did not read a file. Other programs leave no record. */
+  #wasSkipped(path: string, { during, module }: Call): boolean {
+    const read = [...this.recorded.values()].flat();
+    const isWatched = module !== "child_process" && !isModule(path) && !path.startsWith(packagePath("data/"));
+    return isWatched && this.current.has(during) && read.length > 0 && !read.includes(path);
   }
 
   /** Adds the files that a path names, and returns them. */
-  #add({ text, isCertain, key }: ReadPath, call: Call, folders: readonly string[]): readonly string[] {
+  #add(
+    { text, isCertain, key, isDoubtful }: ReadPath,
+    call: Call,
+    folders: readonly string[],
+  ): readonly string[] {
     const names = withoutSelectors(text.replace(ANCHOR, ""));
     const paths = names.flatMap((name) => folders.map((folder) => resolve(folder, name)));
     const recorded = this.recorded.get(call.during) ?? [];
     const isComputed = names.at(-1)?.includes(UNKNOWN) === true;
     const isBlank = text.replaceAll(UNKNOWN, "") === "";
     if (isBlank && !isCertain) return [];
-    const found = isComputed
+    const named = isComputed
       ? recorded.filter((file) => paths.some((path) => fits(path, file)))
       : filesAt(paths.find((path) => existsSync(path)) ?? "", call, key);
-    if (isComputed && found.length === 0 && (isCertain || DATA_EXTENSION.test(names.at(-1) ?? "")))
+    const found = isDoubtful ? [] : named.filter((path) => !this.#wasSkipped(path, call));
+    const isInFolder = paths.some(
+      (path) => dirname(path) !== this.#folder && isFolder(dirname(path)) && text.includes("/"),
+    );
+    if (
+      isComputed &&
+      found.length === 0 &&
+      (isCertain || DATA_EXTENSION.test(names.at(-1) ?? "") || isInFolder)
+    )
       this.doubts.add(`${basename(call.file)} computes a path in ${brief(call.code)}`);
+    else if (!isAbsolute(text))
+      for (const path of isComputed ? paths.flatMap(filesFitting) : named)
+        this.#suspects.set(
+          path,
+          `${basename(call.file)} may read ${relative(this.#folder, path)} in ${brief(call.code)}`,
+        );
     if (isAbsolute(text)) {
       for (const path of found) this.elsewhere.add(path);
       return [];
@@ -151,7 +203,15 @@ export async function scriptInputs(file: string): Promise<CodeInputs> {
   const module = finder.imports.modules.get(await finder.imports.add(file, dirname(file)));
   if (module !== undefined) finder.parts.push(module);
   await finder.follow(finder.parts, true);
-  return finder;
+  return finder.finish();
+}
+
+/** A code cell, with the record of its last run. */
+export interface InputCell extends FileUse {
+  readonly source: string;
+  readonly isParameters?: boolean;
+  readonly hasRun?: boolean;
+  readonly outOfDate?: boolean;
 }
 
 /**
@@ -160,14 +220,15 @@ export async function scriptInputs(file: string): Promise<CodeInputs> {
  * @param file the absolute path of the notebook
  * @throws DataError if a module is missing or does not compile
  */
-export async function cellInputs(
-  cells: readonly (FileUse & { readonly source: string })[],
-  file: string,
-): Promise<CodeInputs> {
+export async function cellInputs(cells: readonly InputCell[], file: string): Promise<CodeInputs> {
   const root = projectRoot(dirname(file));
   const finder = new InputFinder(root);
-  for (const { source, files = {} } of cells) {
-    const part = await finder.imports.addCell(prepareCell(source).code, file);
+  for (const { source, files = {}, isParameters = false, hasRun, outOfDate } of cells) {
+    const part = {
+      ...(await finder.imports.addCell(prepareCell(source).code, file)),
+      hasSliders: isParameters,
+    };
+    if (hasRun && !outOfDate) finder.current.add(part);
     const paths = Object.keys(files).map((path) => resolve(root, path));
     finder.parts.push(part);
     finder.recorded.set(
@@ -181,5 +242,5 @@ export async function cellInputs(
       finder.doubts.add(
         `${basename(file)} read ${relative(root, path)} in its last run, but its code does not show that`,
       );
-  return finder;
+  return finder.finish();
 }

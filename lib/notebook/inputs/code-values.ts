@@ -12,6 +12,8 @@ const MAX_ALTERNATIVES = 1000;
 /** An object, an array, a class, or a module. */
 export class Collection {
   readonly members = new Map<string, Values>();
+  /** Whether it is a list whose elements are known to be at their positions. */
+  isOrdered = false;
 
   static of(items: Values): Collection {
     const list = new Collection();
@@ -87,6 +89,47 @@ export function combined(parts: readonly Values[], combine: (...texts: string[])
   return union(rows.map((row) => combine(...row)));
 }
 
+/** Whether the whole of a value is known. */
+const isKnown = (value: Value): value is string | number | boolean =>
+  typeof value !== "object" && !String(value).includes(UNKNOWN);
+
+/** Returns the value of an expression, if it has only one and that is known. */
+export const onlyValue = (values: Values): string | number | boolean | undefined =>
+  values.length === 1 && isKnown(values[0]) ? values[0] : undefined;
+
+/** The methods of strings that are cheap for any arguments, and have no effects. */
+const STRING_METHODS =
+  "at endsWith includes replace replaceAll slice split startsWith toLowerCase toString toUpperCase trim".split(
+    " ",
+  );
+
+/** Returns the result of a method of a string, or undefined unless all that it depends on is known. */
+export function stringMethod(owner: string, name: string, args: readonly Values[]): Values | undefined {
+  if (name === "toString") return [owner];
+  const given = args.map(onlyValue);
+  if (!STRING_METHODS.includes(name) || !isKnown(owner) || given.includes(undefined)) return undefined;
+  const result: Value | string[] =
+    Reflect.apply(Reflect.get(String.prototype, name), owner, given) ?? UNKNOWN;
+  return [Array.isArray(result) ? Collection.of(result) : result];
+}
+
+/** Copies the members of some objects into another one. They replace its own, unless there are several alternatives. */
+export function copyMembers(into: Collection, from: Values): void {
+  for (const [key, values] of entriesOf(from))
+    if (from.length === 1 && key !== UNKNOWN) into.members.set(key, values);
+    else into.add(key, values);
+}
+
+/** Returns the pairs of a key and its values, as `Object.entries` does. */
+export const pairsOf = (values: Values): Collection =>
+  Collection.of(
+    entriesOf(values).map(([key, inner]) => {
+      const pair = Collection.of([key]);
+      pair.push(inner);
+      return pair;
+    }),
+  );
+
 const isRooted = (path: string): boolean => path.startsWith(ANCHOR) || isAbsolute(path);
 const resolved = (...parts: string[]): string =>
   parts.reduce((base, part) => (isRooted(part) ? part : join(base, part)), ".");
@@ -114,15 +157,12 @@ export const BUILT_INS: Readonly<Record<string, BuiltIn>> = {
   "Object.freeze": same,
   "Object.values": same,
   "Object.keys": ([first = []]) => [Collection.of(entriesOf(first).map(([key]) => key))],
-  "Object.entries": ([first = []]) => [
-    Collection.of(
-      entriesOf(first).map(([key, values]) => {
-        const pair = Collection.of([key]);
-        pair.push(values);
-        return pair;
-      }),
-    ),
-  ],
+  "Object.entries": ([first = []]) => [pairsOf(first)],
+  "Object.assign": ([first = [], ...others]) => {
+    for (const into of first)
+      if (into instanceof Collection) for (const from of others) copyMembers(into, from);
+    return first;
+  },
 };
 
 export const entriesOf = (values: Values): (readonly [string, Values])[] =>

@@ -14,6 +14,8 @@ export interface UserModule {
   readonly code: string;
   /** The path of the user's file, or the name of the package, that each specifier imports. */
   readonly imports: ReadonlyMap<string, string>;
+  /** True for a cell whose variables a page's sliders change. */
+  readonly hasSliders?: boolean;
 }
 
 const STDIN = "<stdin>";

@@ -1,6 +1,7 @@
 /** Decides which strings of a call are paths of files that it reads. */
+import { isAbsolute, join } from "node:path";
 import type { Call } from "./code-calls.ts";
-import { type Text, UNKNOWN } from "./code-values.ts";
+import { ANCHOR, type Text, UNKNOWN } from "./code-values.ts";
 
 /** A string that a call reads as a path. */
 export interface ReadPath {
@@ -9,6 +10,8 @@ export interface ReadPath {
   readonly isCertain: boolean;
   /** The name of the setting or option. */
   readonly key?: string;
+  /** True if the call may as well write the file, or ignore it. */
+  readonly isDoubtful?: boolean;
 }
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
@@ -47,16 +50,31 @@ export function settingPaths({ text, keys }: Text): ReadPath[] {
   return [...[text, ...parts].map((one) => ({ text: one, isCertain: false, key })), ...stated];
 }
 
+/** The endings of the sources that another program runs or typesets. */
+const SOURCE = /\.(?:tex|typ|py|r|jl|sh|gp|gnuplot|plt|[cm]?[jt]s)$/i;
+/** The words after which a command names its output. */
+const OUTPUT = /^(?:-o|--?out\S*|>>?)$/;
+
+/** Returns the files that a command for another program names. Only its sources are known to be read. */
+function commandPaths(texts: readonly Text[]): ReadPath[] {
+  const folder = texts.find(({ keys }) => keys.join() === "cwd")?.text ?? ".";
+  const [command = "", ...others] = texts.filter(({ keys }) => keys.length === 0).map(({ text }) => text);
+  const all = [...command.split(/\s+/).map((word) => word.replace(/^["']|["']$/g, "")), ...others];
+  const isTex = all.some((word) => /(?:latex|latexmk|tectonic)$/.test(word));
+  return all.flatMap((word, i) => {
+    if (word.includes(UNKNOWN) || word.startsWith("-") || OUTPUT.test(all[i - 1] ?? "")) return [];
+    const name = isTex && !word.includes(".") ? `${word}.tex` : word;
+    const text = isAbsolute(name) || name.startsWith(ANCHOR) ? name : join(folder, name);
+    return looksLikePath(name) ? [{ text, isCertain: false, isDoubtful: !SOURCE.test(name) }] : [];
+  });
+}
+
 /** Returns the paths that a call reads. Printing, comparing, or writing a path does not read it. */
 export function readPaths({ module, name, args }: Call): ReadPath[] {
   const [first = [], second = []] = args;
   const direct = (texts: readonly Text[], isCertain: boolean): ReadPath[] =>
     texts.filter(({ keys }) => keys.length === 0).map(({ text }) => ({ text, isCertain }));
-  if (module === "child_process")
-    return direct(
-      [...first, ...second].filter(({ text }) => looksLikePath(text) && !text.includes(UNKNOWN)),
-      false,
-    );
+  if (module === "child_process") return commandPaths(args.flat());
   const opens = ["open", "openSync"].includes(name) && second.every(({ text }) => text.startsWith("r"));
   if (READERS.has(name) || (module.startsWith("fs") && opens))
     return [...direct(first, true), ...second.filter(({ keys }) => keys.length > 0).flatMap(settingPaths)];
