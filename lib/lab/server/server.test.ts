@@ -348,3 +348,20 @@ test("the report of a renamed notebook is copied when the next notebook of that 
   const { backup = "" } = await post(`/api/report?path=${path}`);
   assert.match(readFileSync(join(folder, backup), "utf8"), /7 ms/);
 });
+
+test("bodies may come in chunks, and bad requests get a status and the security headers", async () => {
+  const chunked = { method: "POST", headers: { "transfer-encoding": "chunked" } };
+  const { path } = JSON.parse((await ask("/api/new", { ...chunked, body: { isBlank: true } })).text);
+  const renamed = await ask(`/api/rename?path=${path}`, { ...chunked, body: { name: "größe 東京" } });
+  assert.deepEqual(JSON.parse(renamed.text), { path: "größe 東京.ipynb" });
+  const bad = [
+    await ask("/api/new", { method: "POST" }),
+    await ask("/%E0%A4%A"),
+    await ask("/", { method: "PUT" }),
+  ];
+  assert.deepEqual(
+    bad.map(({ status, headers }) => `${status} ${headers["x-content-type-options"]}`),
+    ["400 nosniff", "404 nosniff", "404 nosniff"],
+  );
+  assert.match(String((await ask("/home.js")).headers["content-type"]), /^text\/javascript/);
+});

@@ -7,12 +7,17 @@
 
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { basename, dirname, extname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import type { Duplex } from "node:stream";
+import { getRequestListener, type HttpBindings } from "@hono/node-server";
+import { type Context, Hono } from "hono";
+import { bodyLimit } from "hono/body-limit";
+import type { ContentfulStatusCode } from "hono/utils/http-status";
+import { getMimeType } from "hono/utils/mime";
 import { plotlyFile } from "../../charts/export/plotly-file.ts";
-import { DataError, DomainError, messageOf, UsageError } from "../../core/errors.ts";
+import { DataError, DomainError, UsageError } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { FileSaver } from "../../files/output-folder.ts";
 import { attempt } from "../../files/written-files.ts";
@@ -78,12 +83,9 @@ export async function startLab(options: LabOptions): Promise<Lab> {
   server.on("error", () => {});
   const guard = new Guard(port);
   const notebooks = new OpenNotebooks();
-  const routes = new Routes(folder, notebooks, options.pages);
-  server.on("request", (request: IncomingMessage, response: ServerResponse) => {
-    serve(guard, routes, options.first ?? "/", request, response).catch((error: unknown) =>
-      sendError(request, response, error),
-    );
-  });
+  const app = guardedApp(guard, options.first ?? "/");
+  new Routes(folder, notebooks, options.pages).addTo(app);
+  server.on("request", getRequestListener(app.fetch));
   server.on("upgrade", (request: IncomingMessage, stream: Duplex, head: Buffer) => {
     try {
       guard.checkSource(request);
@@ -140,70 +142,51 @@ function notebookIn(folder: Folder, path: string | null): string {
   return file;
 }
 
-async function serve(
-  guard: Guard,
-  routes: Routes,
-  first: string,
-  request: IncomingMessage,
-  response: ServerResponse,
-): Promise<void> {
-  guard.checkSource(request);
-  const url = new URL(request.url ?? "/", "http://lab");
-  const headers = securityHeaders(request.headers.host ?? "");
-  if (guard.isLogin(url)) {
-    // Use a meta refresh instead of an HTTP redirect, so that the browser sends the SameSite cookie even if
-    // the link was clicked on another site.
-    const page = `<!doctype html><meta http-equiv="refresh" content="0;url=${escapeHtml(first)}"><title>Protolab</title>`;
-    const more = { "content-type": "text/html; charset=utf-8", "set-cookie": guard.setCookie };
-    response.writeHead(200, { ...headers, ...more }).end(page);
-    return;
-  }
-  guard.checkToken(request);
-  const { type, content, policy } = await routes.handle(request, url);
-  const own = policy === undefined ? {} : { "content-security-policy": policy };
-  response.writeHead(200, { ...headers, ...own, "content-type": type }).end(content);
+type App = Hono<{ Bindings: HttpBindings }>;
+
+/** Returns an app that logs users in, rejects all other strangers, and reports errors. */
+function guardedApp(guard: Guard, first: string): App {
+  const app: App = new Hono();
+  app.use(async (c, next) => {
+    for (const [name, value] of Object.entries(securityHeaders(c.req.header("host") ?? "")))
+      c.header(name, value);
+    guard.checkSource(c.env.incoming);
+    if (guard.isLogin(new URL(c.req.url))) {
+      // Use a meta refresh instead of an HTTP redirect, so that the browser sends the SameSite cookie even if
+      // the link was clicked on another site.
+      const page = `<!doctype html><meta http-equiv="refresh" content="0;url=${escapeHtml(first)}"><title>Protolab</title>`;
+      return c.html(page, 200, { "set-cookie": guard.setCookie });
+    }
+    guard.checkToken(c.env.incoming);
+    return next();
+  });
+  app.use(bodyLimit({ maxSize: MAX_BODY_BYTES, onError: () => reject(413, "the request is too large") }));
+  app.notFound(() => reject(404, "no such page"));
+  return app.onError((error, c) => {
+    c.status(statusOf(error) as ContentfulStatusCode);
+    return c.req.header("accept")?.includes("text/html")
+      ? c.text(error.message)
+      : c.json({ error: error.message });
+  });
 }
+
+function reject(status: number, message: string): never {
+  throw new HttpError(status, message);
+}
+
+const bodyOf = (c: Context): Promise<unknown> =>
+  c.req.json().catch(() => reject(400, "the request must be JSON"));
+const pathOf = (c: Context): string | null => c.req.query("path") ?? null;
+const pageOf = (c: Context): string | null => c.req.query("page") ?? null;
+const asFile = (c: Context, name: string, content: string): Response =>
+  c.body(content, 200, { "content-type": getMimeType(name) ?? "text/plain" });
 
 const statusOf = (error: unknown): number => {
   if (error instanceof HttpError) return error.status;
   return [DataError, DomainError, UsageError].some((kind) => error instanceof kind) ? 400 : 500;
 };
 
-function sendError(request: IncomingMessage, response: ServerResponse, error: unknown): void {
-  const message = messageOf(error);
-  const wantsPage = request.headers.accept?.includes("text/html") ?? false;
-  const type = wantsPage ? "text/plain; charset=utf-8" : "application/json";
-  const headers = { ...securityHeaders(request.headers.host ?? ""), "content-type": type };
-  if (response.headersSent) response.destroy();
-  else
-    response
-      .writeHead(statusOf(error), headers)
-      .end(wantsPage ? message : JSON.stringify({ error: message }));
-}
-
-interface Reply {
-  readonly type: string;
-  readonly content: string;
-  /** A Content Security Policy that replaces the default one. */
-  readonly policy?: string;
-}
-
-const json = (value: unknown): Reply => ({ type: "application/json", content: JSON.stringify(value) });
-const TYPES = {
-  js: "text/javascript",
-  css: "text/css",
-  json: "application/json",
-  html: "text/html",
-} as const;
-const PAGES: Readonly<Record<string, string>> = {
-  "/": "home",
-  "/explore": "explore",
-  "/notebook": "notebook",
-};
-
-const shell = (name: string, body = ""): Reply => ({
-  type: "text/html; charset=utf-8",
-  content: `<!doctype html>
+const shell = (name: string, body = ""): string => `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
@@ -215,8 +198,7 @@ ${["notebook", "app"].includes(name) ? '<link rel="stylesheet" href="/formulas.c
 </head>
 <body><noscript>The workbench requires JavaScript.</noscript>${body}</body>
 </html>
-`,
-});
+`;
 
 /** Reports need inline scripts to draw charts, so they are sandboxed, without cookies or network access. */
 const REPORT_POLICY = [
@@ -240,68 +222,54 @@ class Routes {
     this.#pages = pages;
   }
 
-  async handle(request: IncomingMessage, url: URL): Promise<Reply> {
-    const path = url.searchParams.get("path");
-    const page = url.searchParams.get("page");
-    const { pathname } = url;
-    switch (`${request.method} ${pathname}`) {
-      case "GET /api/notebooks":
-        return json({ notebooks: await runYielding(listNotebooks(this.#folder)) });
-      case "GET /api/notebook":
-        return json(this.#open(path, page));
-      case "PUT /api/notebook":
-        return json(this.#save(path, page, await bodyOf(request)));
-      case "GET /api/recovery": {
-        const connected = this.#notebooks.pagesOf(this.#folder.file(path, ".ipynb"));
-        return json({ copies: this.#copies(path).list(), connected });
-      }
-      case "PUT /api/recovery": {
-        const written = (await bodyOf(request)) as WrittenNotebook;
-        this.#copies(path).write(page ?? "", { notebook: notebookOf(written), seen: written.seen ?? "" });
-        return json({});
-      }
-      case "DELETE /api/recovery":
-        return json({ backup: this.#notebooks.discard(this.#folder.file(path, ".ipynb"), page ?? "") });
-      case "POST /api/explored":
-        return json(await this.#explored(await bodyOf(request)));
-      case "POST /api/rename":
-        return json(this.#rename(path, await bodyOf(request)));
-      case "POST /api/new":
-        return json(await this.#create(await bodyOf(request)));
-      case "GET /plotly.js":
-        return { type: TYPES.js, content: plotlyFile("plotly-strict.min.js") };
-      case "POST /api/pdf":
-        return json(await chartPdf(await bodyOf(request)));
-      case "POST /api/copy":
-        return json(this.#copy(await bodyOf(request)));
-      case "POST /api/report":
-        return json(this.#report(path));
-      case "GET /report":
-        return { type: "text/html; charset=utf-8", content: this.#page(path), policy: REPORT_POLICY };
-      case "GET /app":
-        return shell("app", this.#app(path));
-      case "GET /formulas.css":
-        return { type: TYPES.css, content: formulasStyle() };
-    }
-    if (request.method === "GET" && pathname.startsWith("/manual/")) return this.#manual(pathname);
-    if (request.method === "GET" && Object.hasOwn(PAGES, pathname)) return shell(PAGES[pathname]);
-    const name = pathname.slice(1);
-    const isOfSystem = name.startsWith("systems/");
-    const source = isOfSystem && name !== LIST_SCRIPT ? "systems.json" : name;
-    const assets = request.method === "GET" ? await this.#pages(source) : {};
-    const pages = isOfSystem && "systems.json" in assets ? systemScripts(assets) : assets;
-    if (!Object.hasOwn(pages, name)) throw new HttpError(404, "no such page");
-    return { type: TYPES[extname(name).slice(1) as keyof typeof TYPES], content: pages[name] };
-  }
-
-  async #manual(pathname: string): Promise<Reply> {
-    const name = pathname.slice("/manual/".length) || "index.html";
-    const render = manualFiles(await this.#pages("manual.js"), { home: "", explore: "explore" }).get(name);
-    if (render === undefined) throw new HttpError(404, "no such page");
-    return {
-      type: `${TYPES[extname(name).slice(1) as keyof typeof TYPES]}; charset=utf-8`,
-      content: render(),
-    };
+  addTo(app: App): void {
+    const fileOf = (c: Context): string => this.#folder.file(pathOf(c), ".ipynb");
+    app.get("/api/notebooks", async (c) =>
+      c.json({ notebooks: await runYielding(listNotebooks(this.#folder)) }),
+    );
+    app.get("/api/notebook", (c) => c.json(this.#open(pathOf(c), pageOf(c))));
+    app.put("/api/notebook", async (c) => c.json(this.#save(pathOf(c), pageOf(c), await bodyOf(c))));
+    app.get("/api/recovery", (c) =>
+      c.json({ copies: this.#copies(pathOf(c)).list(), connected: this.#notebooks.pagesOf(fileOf(c)) }),
+    );
+    app.put("/api/recovery", async (c) => {
+      const written = (await bodyOf(c)) as WrittenNotebook;
+      this.#copies(pathOf(c)).write(pageOf(c) ?? "", {
+        notebook: notebookOf(written),
+        seen: written.seen ?? "",
+      });
+      return c.json({});
+    });
+    app.delete("/api/recovery", (c) =>
+      c.json({ backup: this.#notebooks.discard(fileOf(c), pageOf(c) ?? "") }),
+    );
+    app.post("/api/explored", async (c) => c.json(await this.#explored(await bodyOf(c))));
+    app.post("/api/rename", async (c) => c.json(this.#rename(pathOf(c), await bodyOf(c))));
+    app.post("/api/new", async (c) => c.json(await this.#create(await bodyOf(c))));
+    app.post("/api/pdf", async (c) => c.json(await chartPdf(await bodyOf(c))));
+    app.post("/api/copy", async (c) => c.json(this.#copy(await bodyOf(c))));
+    app.post("/api/report", (c) => c.json(this.#report(pathOf(c))));
+    app.get("/report", (c) =>
+      c.html(this.#page(pathOf(c)), 200, { "content-security-policy": REPORT_POLICY }),
+    );
+    app.get("/", (c) => c.html(shell("home")));
+    app.get("/explore", (c) => c.html(shell("explore")));
+    app.get("/notebook", (c) => c.html(shell("notebook")));
+    app.get("/app", (c) => c.html(shell("app", this.#app(pathOf(c)))));
+    app.get("/plotly.js", (c) => asFile(c, c.req.path, plotlyFile("plotly-strict.min.js")));
+    app.get("/formulas.css", (c) => asFile(c, c.req.path, formulasStyle()));
+    app.get("/manual/*", async (c) => {
+      const name = c.req.path.slice("/manual/".length) || "index.html";
+      const render = manualFiles(await this.#pages("manual.js"), { home: "", explore: "explore" }).get(name);
+      return render === undefined || c.req.path === "/manual" ? c.notFound() : asFile(c, name, render());
+    });
+    app.get("*", async (c) => {
+      const name = c.req.path.slice(1);
+      const isOfSystem = name.startsWith("systems/");
+      const assets = await this.#pages(isOfSystem && name !== LIST_SCRIPT ? "systems.json" : name);
+      const pages = isOfSystem && "systems.json" in assets ? systemScripts(assets) : assets;
+      return Object.hasOwn(pages, name) ? asFile(c, name, pages[name]) : c.notFound();
+    });
   }
 
   #copies(path: string | null): RecoveryCopies {
@@ -399,20 +367,5 @@ class Routes {
     if (!this.#folder.nameOf(file).startsWith("report/") || !existsSync(file))
       throw new HttpError(404, `report ${path} does not exist`);
     return readFileSync(file, "utf8");
-  }
-}
-
-async function bodyOf(request: IncomingMessage): Promise<unknown> {
-  const parts: Buffer[] = [];
-  let size = 0;
-  for await (const part of request as AsyncIterable<Buffer>) {
-    size += part.length;
-    if (size > MAX_BODY_BYTES) throw new HttpError(413, "the request is too large");
-    parts.push(part);
-  }
-  try {
-    return JSON.parse(Buffer.concat(parts).toString("utf8"));
-  } catch {
-    throw new HttpError(400, "the request must be JSON");
   }
 }
