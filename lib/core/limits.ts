@@ -5,7 +5,7 @@
 import { DataError } from "./errors.ts";
 
 export const LIMITS = {
-  /** Bytes in a file that is read whole: a JSON object, tool output, UTF-16, or a round-trip or scaling table. */
+  /** Bytes in a file that is read whole: a JSON object, tool output, or a round-trip or scaling table. */
   fileBytes: 64e6,
   /** Rows in a schedule, a price list, or a table setting, such as a trace of LLM requests. */
   tableRows: 2e6,
