@@ -19,6 +19,7 @@ import { PageBuilder } from "../../../lib/lab/site/build-pages.ts";
 import { licenseNotices } from "../../../lib/lab/site/license-notices.ts";
 import { WORK_MODULES } from "../../../lib/runs/code/work-modules.ts";
 import { writeFormulas } from "./formulas.ts";
+import { inlinePackages } from "./inlined.ts";
 import { writeWorkers } from "./workers.ts";
 
 const ROOT = codePath();
@@ -81,7 +82,7 @@ export async function buildPackage(folder = join(ROOT, "build")): Promise<void> 
   // With a manifest, cells can import the included mathjs by its name.
   const mathjs = { main: "lib/browser/math.cjs", types: "types/index.d.ts" };
   writeFileSync(join(folder, includedPath("mathjs/package.json")), JSON.stringify(mathjs));
-  bundledFiles.push(...writeWorkers(folder));
+  bundledFiles.push(...writeWorkers(folder), ...(await inlinePackages(folder, ROOT)));
   const program = await bundleProgram(folder, "js");
   writeFileSync(join(folder, "program.cjs"), program.text);
   const { pages, inputs } = await new PageBuilder().all();

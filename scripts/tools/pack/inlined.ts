@@ -1,0 +1,43 @@
+/** Puts small parts of large packages into the built modules that use them, so that users need not install those packages. */
+import { join, resolve } from "node:path";
+import { build, type Plugin } from "esbuild";
+
+/** The built modules, and the development dependencies that they import. */
+const MODULES = ["lib/lab/server/server.js", "scripts/cli/commands/package-tarball.js"];
+const PACKAGES = /^(?:hono|@hono\/node-server|tar)(?:\/|$)/;
+
+/**
+ * Rewrites the modules in the built package.
+ *
+ * @param root the checkout, which has the packages
+ * @returns the paths of the packages' files that were used
+ */
+export async function inlinePackages(folder: string, root: string): Promise<string[]> {
+  const entryPoints = MODULES.map((module) => join(folder, module));
+  const keepOtherImports: Plugin = {
+    name: "other imports",
+    setup: (bundler) =>
+      bundler.onResolve({ filter: /./ }, ({ path, importer }) =>
+        entryPoints.includes(importer) && !PACKAGES.test(path) ? { external: true } : undefined,
+      ),
+  };
+  const { metafile } = await build({
+    entryPoints,
+    absWorkingDir: root,
+    nodePaths: [join(root, "node_modules")],
+    outdir: folder,
+    outbase: folder,
+    allowOverwrite: true,
+    preserveSymlinks: true,
+    bundle: true,
+    format: "esm",
+    platform: "node",
+    target: "node20.19",
+    metafile: true,
+    logLevel: "silent",
+    plugins: [keepOtherImports],
+  });
+  return Object.keys(metafile.inputs)
+    .map((path) => resolve(root, path))
+    .filter((path) => !entryPoints.includes(path));
+}
