@@ -82,7 +82,7 @@ export function runWith(commit: number, changes: Partial<RunSummary> = {}, clien
     halves: [commit, commit],
     load: null,
     seconds: 5,
-    eighths: null,
+    eighths: changes.halves === undefined ? [commit, commit] : changes.halves,
     unfinished: {},
     postponedTimeouts: 0,
     orderDelay: 0,

@@ -59,7 +59,7 @@ export function partsIn(
 }
 
 /** Orders requests by their sending unless some are missing. In the order of completion, the slow ones come last. */
-const eighthsOf = ({ load, cut, halves, eighths = halves }: RunSummary): RunSummary["eighths"] =>
+const eighthsOf = ({ load, cut, eighths }: RunSummary): RunSummary["eighths"] =>
   !cut && load?.byArrival.lost.every((lost) => lost < 1) ? load.byArrival.latency : eighths;
 
 export const latencyOf = (runs: Runs): Series =>
