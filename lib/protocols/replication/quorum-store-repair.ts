@@ -20,9 +20,10 @@ export const NO_VERSION = -1;
 
 export type QuorumStoreMessage =
   | { readonly kind: "put"; readonly id: number; readonly cell: Cell }
-  | { readonly kind: "get"; readonly id: number; readonly key: number }
+  /** A key that the run has not written has a value of `loadedBytes` from before it. */
+  | { readonly kind: "get"; readonly id: number; readonly key: number; readonly loadedBytes: number }
   | { readonly kind: "stored"; readonly id: number }
-  | { readonly kind: "found"; readonly id: number; readonly cell: Cell | null }
+  | { readonly kind: "found"; readonly id: number; readonly cell: Cell | null; readonly bytes: number }
   | RepairMessage;
 
 export type RepairMessage =
@@ -225,6 +226,7 @@ const totalCellBytes = (cells: readonly Cell[]): number => cells.reduce((sum, { 
 
 /** Returns a message's payload size in bytes, excluding the header. */
 export function bytesOf(message: QuorumStoreMessage | RepairMessage): number {
+  if ("bytes" in message) return message.bytes;
   if ("cell" in message) return message.cell?.bytes ?? 0;
   if ("versions" in message) return DIGEST_ENTRY_BYTES * message.versions.size;
   if (!("cells" in message)) return 0;

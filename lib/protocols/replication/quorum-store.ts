@@ -114,7 +114,9 @@ function request(node: QuorumStoreNode, operation: Operation, ctx: Ctx): void {
   // Resend a client's retry with the original version, so that it remains the same write.
   const { cell } = pending;
   sendToReplicas(
-    kind === "read" || cell === null ? { kind: "get", id, key } : { kind: "put", id, cell },
+    kind === "read" || cell === null
+      ? { kind: "get", id, key, loadedBytes: bytes }
+      : { kind: "put", id, cell },
     ctx,
   );
 }
@@ -127,8 +129,14 @@ function put(node: QuorumStoreNode, { id, cell }: MessageOf<"put">, from: NodeId
   ctx.send(from, { kind: "stored", id });
 }
 
-function get(node: QuorumStoreNode, { id, key }: MessageOf<"get">, from: NodeId, ctx: Ctx): void {
-  ctx.send(from, { kind: "found", id, cell: node.cells.get(key) ?? null });
+function get(
+  node: QuorumStoreNode,
+  { id, key, loadedBytes }: MessageOf<"get">,
+  from: NodeId,
+  ctx: Ctx,
+): void {
+  const cell = node.cells.get(key) ?? null;
+  ctx.send(from, { kind: "found", id, cell, bytes: cell?.bytes ?? loadedBytes });
 }
 
 function stored(node: QuorumStoreNode, { id }: MessageOf<"stored">, from: NodeId, ctx: Ctx): void {

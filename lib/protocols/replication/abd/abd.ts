@@ -60,9 +60,9 @@ export type AbdMessage =
   /** Phase 1 of a write: requests the replica's tag. */
   | { readonly kind: "askTag"; readonly id: number; readonly key: number }
   | { readonly kind: "tag"; readonly id: number; readonly cell: Cell | null }
-  /** Phase 1 of a read: requests the replica's tag and value. */
-  | { readonly kind: "get"; readonly id: number; readonly key: number }
-  | { readonly kind: "found"; readonly id: number; readonly cell: Cell | null }
+  /** Phase 1 of a read: requests the replica's tag and value. A key that the run has not written has a value of `loadedBytes`. */
+  | { readonly kind: "get"; readonly id: number; readonly key: number; readonly loadedBytes: number }
+  | { readonly kind: "found"; readonly id: number; readonly cell: Cell | null; readonly bytes: number }
   /** Phase 2 of both reads and writes. */
   | { readonly kind: "put"; readonly id: number; readonly cell: Cell }
   | { readonly kind: "stored"; readonly id: number }
@@ -169,11 +169,12 @@ function replyToClient(node: AbdNode, { operation, newest }: Pending, ctx: Ctx):
 }
 
 function request(node: AbdNode, operation: Operation, ctx: Ctx): void {
-  const { id, key, kind } = operation;
+  const { id, key, kind, bytes } = operation;
   // The operation is already in progress. The timer retransmits its requests until the operation completes.
   if (node.pending.has(id)) return;
   if (node.pending.size === 0) ctx.setTimer("again", ctx.settings.rpcTimeout, "adaptive");
-  const question: AbdMessage = kind === "read" ? { kind: "get", id, key } : { kind: "askTag", id, key };
+  const question: AbdMessage =
+    kind === "read" ? { kind: "get", id, key, loadedBytes: bytes } : { kind: "askTag", id, key };
   const pending = { operation, question, answered: [], newest: null, agreed: true, ticks: 0 };
   node.pending.set(id, pending);
   startPhase(pending, question, ctx);
@@ -191,7 +192,7 @@ function handleQueryReply(node: AbdNode, id: number, cell: Cell | null, from: No
   if (operation.kind === "write") pending.newest = ctx.rules.written(operation, pending.newest);
   else {
     node.reads++;
-    pending.newest ??= { key: operation.key, ...INITIAL_TAG, bytes: 0 };
+    pending.newest ??= { key: operation.key, ...INITIAL_TAG, bytes: operation.bytes };
     if (!ctx.rules.mustWriteBack(pending, ctx.settings)) {
       replyToClient(node, pending, ctx);
       return;
@@ -213,10 +214,11 @@ const replica: Pick<Abd["messages"], "askTag" | "get" | "put" | "kept"> = {
   askTag(node, { id, key }, from, ctx) {
     ctx.send(from, { kind: "tag", id, cell: node.cells.get(key) ?? null });
   },
-  get(node, { id, key }, from, ctx) {
+  get(node, { id, key, loadedBytes }, from, ctx) {
     // A read may skip the write-back, so reply only once the value is durable.
     if (ctx.settings.writeBack !== "always" && node.notYetDurable.has(key)) ctx.barrier();
-    ctx.send(from, { kind: "found", id, cell: node.cells.get(key) ?? null });
+    const cell = node.cells.get(key) ?? null;
+    ctx.send(from, { kind: "found", id, cell, bytes: cell?.bytes ?? loadedBytes });
   },
   put(node, { id, cell }, from, ctx) {
     if (ctx.rules.isNewer(cell, node.cells.get(cell.key))) {
@@ -286,7 +288,8 @@ export const abd: Abd = {
     stored: (node, { id }, from, ctx) => handleStoreAck(node, id, from, ctx),
   },
   bytes: (message, { headerBytes }) =>
-    headerBytes + (message.kind === "put" || message.kind === "found" ? (message.cell?.bytes ?? 0) : 0),
+    headerBytes +
+    (message.kind === "put" ? message.cell.bytes : message.kind === "found" ? message.bytes : 0),
   recordBytes: (record, { headerBytes }) => headerBytes + (record as Cell).bytes,
   always: {},
   sometimes: {

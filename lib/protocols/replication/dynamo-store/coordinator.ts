@@ -36,12 +36,25 @@ export type DynamoMessage =
    * hint for later handoff.
    */
   | { readonly kind: "put"; readonly id: number; readonly home: NodeId; readonly cell: Siblings }
-  | { readonly kind: "get"; readonly id: number; readonly home: NodeId; readonly key: number }
+  /** A key that the run has not written has a value of `loadedBytes` from before it. */
+  | {
+      readonly kind: "get";
+      readonly id: number;
+      readonly home: NodeId;
+      readonly key: number;
+      readonly loadedBytes: number;
+    }
   | { readonly kind: "stored"; readonly id: number; readonly home: NodeId }
-  | { readonly kind: "found"; readonly id: number; readonly home: NodeId; readonly cell: Siblings | null }
+  | {
+      readonly kind: "found";
+      readonly id: number;
+      readonly home: NodeId;
+      readonly cell: Siblings | null;
+      readonly bytes: number;
+    }
   /** `forward` passes a request to a replica of its key for coordination. `done` returns the result. */
   | { readonly kind: "forward"; readonly operation: Operation; readonly cell: Siblings | null }
-  | { readonly kind: "done"; readonly id: number; readonly cell: Siblings | null }
+  | { readonly kind: "done"; readonly id: number; readonly cell: Siblings | null; readonly bytes: number }
   /**
    * Delivers hinted writes to their intended replica. If `cells` is empty, the message only probes whether
    * that node has recovered.
@@ -151,9 +164,9 @@ function pickFallback(node: DynamoNode, pending: Pending, home: NodeId, ctx: Ctx
 }
 
 function sendToReplica(node: DynamoNode, pending: Pending, home: NodeId, ctx: Ctx): void {
-  const { id, key, kind } = pending.operation;
+  const { id, key, kind, bytes } = pending.operation;
   const to = node.suspected.has(home) ? pickFallback(node, pending, home, ctx) : home;
-  if (kind === "read") ctx.send(to, { kind: "get", id, home, key });
+  if (kind === "read") ctx.send(to, { kind: "get", id, home, key, loadedBytes: bytes });
   else ctx.send(to, { kind: "put", id, home, cell: pending.cell as Siblings });
 }
 
@@ -273,7 +286,9 @@ function countReply(node: DynamoNode, id: number, home: NodeId, from: NodeId, ct
   if (homes.length < (operation.kind === "read" ? read : write)) return;
   node.pending.delete(id);
   if (forwarder === null) finish(node, operation, cell, ctx);
-  else ctx.send(forwarder, { kind: "done", id, cell: operation.kind === "read" ? cell : null });
+  else if (operation.kind === "read")
+    ctx.send(forwarder, { kind: "done", id, cell, bytes: cell?.bytes ?? operation.bytes });
+  else ctx.send(forwarder, { kind: "done", id, cell: null, bytes: 0 });
 }
 
 /** Handles the result of a forwarded request. */

@@ -149,9 +149,11 @@ function put(node: DynamoNode, { id, home, cell }: Of<"put">, from: NodeId, ctx:
   ctx.send(from, { kind: "stored", id, home });
 }
 
-function get(node: DynamoNode, { id, home, key }: Of<"get">, from: NodeId, ctx: Ctx): void {
-  const cells = home === node.self ? node.cells : node.hints.get(home);
-  ctx.send(from, { kind: "found", id, home, cell: cells?.get(key) ?? null });
+function get(node: DynamoNode, { id, home, key, loadedBytes }: Of<"get">, from: NodeId, ctx: Ctx): void {
+  const isHome = home === node.self;
+  const cell = (isHome ? node.cells : node.hints.get(home))?.get(key) ?? null;
+  // A fallback node has only its hints.
+  ctx.send(from, { kind: "found", id, home, cell, bytes: cell?.bytes ?? (isHome ? loadedBytes : 0) });
 }
 
 /** Sends stored hints to their replicas, and probes the nodes that are presumed down. */
