@@ -60,6 +60,16 @@ test("without a timer, batches grow with the load", () => {
   assertNear(at(60_000), 6, 0.15);
 });
 
+test("each of several leaders collects only its own requests", () => {
+  const leaders = { nodes: 5, rtt: "1 ms", rate: 1000, clients: "every node", keys: 1e6 };
+  // 1 + 200/s × 5 ms
+  assertNear(symbolAt("meanBatch", "epaxos", { ...leaders, batchMax: 100, batchDelay: "5 ms" }), 2, 0.05);
+});
+
+test("heartbeats over a long round trip are no batches", () => {
+  assertNear(symbolAt("meanBatch", "raft", { rtt: "200 ms", rate: 200, batchMax: 10 }), 1, 0.05);
+});
+
 test("a formula reads them, unless the user gives the name another value", async () => {
   const predicted = async (text: string, inputs?: () => object): Promise<number> => {
     const { rows } = await study(scenario("raft", { ...FAR, rate: 10 }))

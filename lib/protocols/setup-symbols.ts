@@ -26,17 +26,23 @@ function packetFactor({ network: { framing }, settings }: SystemSpec, { payload 
   return 1 + (Math.ceil(bytes / framing.payload) * framing.overhead) / bytes;
 }
 
-/** Requests in each of the two runs that count the messages of batches. */
+/** Requests in each of the runs that count the messages of batches. */
 const REQUESTS = 2000;
 const counted = new Memo<number>(256);
 
-/** A timer's batches follow from the rate. Those that form under load show in the messages that they save. */
+/** Whether all requests wait for their batch at the same node. */
+function hasOneCollector({ protocol, settings, network }: SystemSpec): boolean {
+  const { entry, traits } = protocolNamed(protocol);
+  return entry === "leader" && (traits?.(settings, network.placement.length).shards ?? 1) === 1;
+}
+
+/** The batches of a single timer follow from the rate. All others show in the messages that they save. */
 function meanBatch(system: SystemSpec, workload: WorkloadSpec): number | undefined {
   const { batchMax = 1, batchDelay = 0, reads = "log" } = system.settings;
   const { arrivals } = workload;
   if (batchMax === 1) return 1;
   const joining = reads === "log" ? 1 : 1 - workload.reads;
-  if (arrivals.process === "poisson" && Number(batchDelay) > 0)
+  if (arrivals.process === "poisson" && Number(batchDelay) > 0 && hasOneCollector(system))
     return gather(arrivals.rate * joining, Number(batchDelay), Number(batchMax)).batch;
   if (!hasClients(workload)) return undefined;
   const messagesWith = (limit: number, load: WorkloadSpec): number => {
@@ -53,9 +59,11 @@ function meanBatch(system: SystemSpec, workload: WorkloadSpec): number | undefin
     ...workload,
     arrivals: { process: "closed", clients: 1, think: deterministic(0).spec },
   };
-  return counted.get(canonicalJson([system, workload]), () =>
-    Math.max(1, messagesWith(1, alone) / messagesWith(Number(batchMax), workload) || 1),
-  );
+  return counted.get(canonicalJson([system, workload]), () => {
+    // Both counts can only be too high: that of a lone client by heartbeats, and the other by an overload.
+    const unbatched = Math.min(messagesWith(1, alone), messagesWith(1, workload));
+    return Math.max(1, unbatched / messagesWith(Number(batchMax), workload) || 1);
+  });
 }
 
 export const SETUP_SYMBOLS = {
