@@ -31,11 +31,11 @@ test("without an operator, a target follows its metric's direction", () => {
   assert.deepEqual([hits.isUpper, wait.isUpper, hits.notes, wait.notes], [false, true, undefined, undefined]);
 });
 
-test("a metric without a direction keeps an upper limit, and a note names the other operator", () => {
-  const [open] = readRequirements("test", { running: 8 }, "llm-serving");
-  assert.equal(open.isUpper, true);
-  assert.match(String(open.notes), /is an upper limit\. For a lower one, write "running >= 8"/);
-  assert.equal(readRequirements("test", { running: "<= 8" }, "llm-serving")[0].notes, undefined);
+test("a metric without a direction needs an operator", () => {
+  assert.throws(() => readRequirements("test", { running: 8 }, "llm-serving"), {
+    message: "test: meet: running has no direction; begin its limit with <= or >=",
+  });
+  assert.equal(readRequirements("test", { running: ">= 8" }, "llm-serving")[0].isUpper, false);
 });
 
 slow("five servers of 10 ms meet a capacity of 450/s", async () => {

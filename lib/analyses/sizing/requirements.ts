@@ -15,7 +15,7 @@ import { profileOf } from "../../simulation/profile.ts";
 /**
  * The targets (SLOs) that a system must meet. Give a string such as `"clientLatency.p99 <= 100 ms"`, an array
  * of such strings, or an object such as `{ "clientLatency.p99": ms(100) }`. A limit without an operator is a minimum
- * if a higher value is better, as for the capacity or a hit rate, and otherwise a maximum.
+ * if a higher value is better, as for the capacity or a hit rate, and a maximum if a lower one is. Other metrics need an operator.
  */
 export type Targets = string | readonly string[] | Readonly<Record<string, number | string>>;
 
@@ -84,9 +84,9 @@ function requirement(
   const isBare = main !== undefined && (quantileOfLabel(name) !== undefined || name === "mean");
   const reference = readMetric(where, isBare ? `${hasArrivals ? "responseTime" : main}.${name}` : name);
   const { dimension, better, source } = metricInfo(reference.measure, [protocol]);
-  if (source === "column" && statedUpper === undefined && better === undefined)
+  if (statedUpper === undefined && better === undefined)
     throw new UsageError(
-      `${where}: ${name} has no direction; begin its limit with <= or >=, or pass better to withColumn`,
+      `${where}: ${name} has no direction; begin its limit with <= or >=${source === "column" ? ", or pass better to withColumn" : ""}`,
     );
   const isUpper = statedUpper ?? better !== "higher";
   const limit = parseQuantity(`${where}: ${name}`, given, dimension);
@@ -94,13 +94,7 @@ function requirement(
   if (!(limit >= 0 || hasSign) || (isUpper && limit === 0 && dimension === "time" && source !== "column"))
     throw new DomainError(`${where}: ${name} must be > 0, got ${show(given)}`);
   const found = { reference, dimension, isUpper, limit };
-  const notes =
-    statedUpper === undefined && better === undefined
-      ? [
-          `The target for ${name} has no operator, so it is an upper limit. For a lower one, write "${requirementText({ ...found, isUpper: false })}".`,
-        ]
-      : [];
-  if (!isBare || !hasArrivals) return notes.length > 0 ? { ...found, notes } : found;
+  if (!isBare || !hasArrivals) return found;
   const { kind, dimension: own } = quantities[main];
   const example =
     kind === "sample" && own === "time"
