@@ -141,7 +141,11 @@ export class TimedEngine extends EngineClients {
     if (!this.protocol.ready(this.up)) return;
     this.workloadStarted = true;
     const clients = this.clients;
-    if (clients === null) return;
+    if (clients === null) {
+      // No warm-up leaves out the first election.
+      if (this.protocol.leads !== undefined) this.own?.begin(this.now);
+      return;
+    }
     // The handler that made the protocol ready may have run ahead of the event clock.
     const from = Math.max(this.now, this.clock, clients.idleUntil);
     const opens = clients.start(from);
