@@ -41,6 +41,8 @@ export class Recorder {
   private readonly bodies: object[] = [];
   private readonly spans: Span[] = [];
   private readonly marks: TraceMark[] = [];
+  /** The reply that each mark of an answer stands for. */
+  private readonly replies = new Map<Mark, Draft>();
   private readonly quorumEdges = new Set<number>();
   private readonly committed = new Set<string>();
   /**
@@ -300,9 +302,10 @@ export class Recorder {
     const process = engine.nodes + place;
     const left = beside ? sent : sent + network.egressWait + network.transmission;
     const bytes = this.clientBytes(operation, "read");
-    this.marks.push({ process, time: arrived, kind: "answer", label: operationLabel(operation) });
+    const mark: Mark = { process, time: arrived, kind: "answer", label: operationLabel(operation) };
+    this.marks.push(mark);
     if (process === engine.self) return;
-    this.add(operation, {
+    const reply = {
       from: engine.self,
       to: process,
       kind: "answer",
@@ -311,7 +314,9 @@ export class Recorder {
       left,
       arrived,
       handled: arrived,
-    });
+    };
+    this.replies.set(mark, reply);
+    this.add(operation, reply);
   }
 
   private mark(kind: TraceMark["kind"], label: string): Mark {
@@ -356,7 +361,7 @@ export class Recorder {
       messages: shown.map((i) => this.withFate(this.messages[i], down, to)),
       spans: clip(endedByCrash(spans, down)),
       marks: [
-        ...this.marks,
+        ...this.marks.filter((mark) => !isUnsent(this.replies.get(mark), down)),
         ...(log?.marks ?? []).map(({ node, time, kind, label }) => ({ process: node, time, kind, label })),
       ].filter(({ time }) => time >= from && time <= to),
       cuts: log === null ? [] : clip(cutsOf(log, placement.length, this.messages)),
@@ -369,6 +374,7 @@ export class Recorder {
    * time window is shown as in flight.
    */
   private withFate(message: Draft, down: DownSpans, end: number): TraceMessage {
+    if (isUnsent(message, down)) return { ...message, arrived: null, handled: null, fate: "lost" };
     const { to, arrived, handled, fate } = message;
     if (handled !== null || fate === "lost" || fate === "cut" || arrived === null) return message;
     if (arrived > end) return { ...message, arrived: null };
@@ -386,6 +392,12 @@ const ENDED_BY_CRASH: readonly TraceSpan["kind"][] = ["leads", "writes", "paused
 
 /** The intervals during which each crashed node was down. */
 type DownSpans = ReadonlyMap<number, readonly TraceSpan[]>;
+
+/** Whether a message's sender crashed before its last bit had left. */
+const isUnsent = (message: Draft | undefined, down: DownSpans): boolean =>
+  message !== undefined &&
+  (message.handled === null || message.kind === "answer") &&
+  (down.get(message.from) ?? []).some(({ from }) => from >= message.sent && from < message.left);
 
 function endedByCrash(spans: readonly Span[], down: DownSpans): Span[] {
   return spans.map((span) => {

@@ -108,6 +108,7 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
     if (departure === null) this.queue.push(arrival, slot);
     else this.departures.addMessage(slot, departure, arrival, this.clock);
     this.nagle?.hold(slot, arrival);
+    this.onSent(slot);
     if (bytes === 0) return;
     // With a per-byte CPU cost, allow for the time to copy the message once for every node.
     const perByte = this.ownCpus?.[this.self]?.perByte ?? this.perByte;
@@ -117,6 +118,9 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
     const delay = Math.max(egressWait + transmission, shared) + this.nodes * perByte * bytes;
     this.transfers.record(this.self, to, delay, this.clock);
   }
+
+  /** Hook that runs when the current node has handed a message or a reply to the network. */
+  protected onSent(_slot: number): void {}
 
   /** Returns the seconds by which Nagle's algorithm delays the message that was just sent. */
   protected nagleDelay(to: number, message: MessageShape, bytes: number): number {
@@ -376,6 +380,7 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
     const departure = connections?.isTcp === true || latest?.transmission.listeners ? latest : null;
     if (departure === null) this.queue.push(arrival, slot);
     else this.departures.addReply(slot, departure, this.clock);
+    if (!isColocated) this.onSent(slot);
   }
 
   protected endOperation(

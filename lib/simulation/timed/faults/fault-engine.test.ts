@@ -102,6 +102,24 @@ test("a crash loses unfinished writes, and a restart recovers the durable ones",
   assert.deepEqual(numbers(nodes[0]), [1, 2]);
 });
 
+test("a crash loses the messages whose last byte has not left, and no others", () => {
+  // A beat takes 20 ms on the link. On a FIFO link, that to node 1 leaves at 0.12 s, and that to node 2 at 0.14 s.
+  const gotAfter = (at: number, transport: "ideal" | "tcp"): number[][] => {
+    const network = networks.lan({ nodes: 3, rtt: 0.1, bandwidth: 50_000, transport });
+    const system = buildSystem(erased(echo) as AnyProtocol, {
+      network,
+      faults: [fault.crash({ node: 0, at })],
+    });
+    const { outcome } = simulateRun(erased(echo), system, null, { seed: 1, maxSeconds: 0.5 });
+    return (JSON.parse(String(outcome.state)) as Node[]).slice(1).map(numbers);
+  };
+  assert.deepEqual(gotAfter(0.119, "ideal"), [[], []]);
+  assert.deepEqual(gotAfter(0.121, "ideal"), [[1], []]);
+  assert.deepEqual(gotAfter(0.141, "ideal"), [[1], [1]]);
+  assert.deepEqual(gotAfter(0.119, "tcp"), [[], []]);
+  assert.deepEqual(gotAfter(0.195, "tcp"), [[1], [1]]);
+});
+
 test("a pause delays messages without losing or reordering them", () => {
   const { nodes } = run([fault.pause({ node: 1, at: 0.15, lasts: 0.3 })], 0.7);
   assert.deepEqual(numbers(nodes[1]), [1, 2, 3, 4, 5, 6]);

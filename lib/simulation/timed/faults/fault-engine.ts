@@ -185,7 +185,10 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     const { ints } = this.slots;
     const type = ints[slot * INTS + TYPE];
     const to = ints[slot * INTS + TO];
-    if (type === FAULT) {
+    if (this.unsent.isLost(slot, type)) {
+      this.dropJob(slot, type);
+      this.slots.release(slot);
+    } else if (type === FAULT) {
       this.slots.release(slot);
       this.nemesis.due(to, this.now);
     } else if (type === DEAD) {

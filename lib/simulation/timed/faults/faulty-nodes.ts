@@ -2,7 +2,7 @@
  * Adds node faults to the timed engine: crashes, restarts, pauses, and clock faults.
  *
  * A crash discards everything that is not durable: queued and running jobs, timers, pending commands, unfinished
- * writes, and the messages waiting for them. Messages already handed to the NIC are still delivered. A paused
+ * writes, the messages waiting for them, and those whose last byte has not left the node's link. A paused
  * process does no work and later resumes where it stopped.
  *
  * All CPUs go through the event queue here. If handlers ran ahead of the event clock, a node could act after
@@ -24,6 +24,7 @@ import { TimedEngine } from "../engine.ts";
 import * as slotColumns from "../event-slots.ts";
 import { NodeClocks } from "../node-clocks.ts";
 import { FaultLog, type FaultSpan } from "./fault-log.ts";
+import { UnsentMessages } from "./unsent-messages.ts";
 
 const { CORE_FREE, DEAD, EXECUTE, MESSAGE, PASSED, TAKEN_IN, TIMERS, WRITTEN } = slotColumns;
 
@@ -33,6 +34,7 @@ export class FaultyNodes extends TimedEngine {
   private upCache: object[] | null = null; // Cache for `up`. Null when stale.
   readonly log = new FaultLog();
   private readonly durable: DurableStates;
+  protected readonly unsent = new UnsentMessages(this.slots);
   protected readonly pausedUntil: Float64Array;
   /** Total seconds that each process has been paused, including the remainder of a current pause. */
   private readonly pausedSeconds: Float64Array;
@@ -121,7 +123,12 @@ export class FaultyNodes extends TimedEngine {
     this.timers.reset(node);
     if (this.commands !== null) this.commands[node] = new CommandQueue(this.commands[node].width);
     this.disks[node]?.lose(this.now);
+    this.unsent.crash(node, this.now);
     this.onCrash(node);
+  }
+
+  protected override onSent(slot: number): void {
+    this.unsent.add(slot, this.self, this.network.leavesAt);
   }
 
   restart(node: NodeId): void {

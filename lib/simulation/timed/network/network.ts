@@ -61,6 +61,8 @@ export class Network {
    * right after `send`.
    */
   firstBit = 0;
+  /** When the last bit of that message leaves its sender. On a shared link, this is a lower bound. */
+  leavesAt = -0;
   /**
    * Breakdown of the last `send`, for latency attribution: egress queueing, transmission, and propagation.
    * The initial -0 makes V8 store a double from the start. Otherwise, the first wait would deoptimize `send`.
@@ -323,6 +325,7 @@ export class Network {
       arrival = inOrder;
     }
     if (isTracked) arrival = connections.expect(left, arrival + connections.repair);
+    this.leavesAt = left;
     this.transmission = transmission;
     this.propagation = arrival - left;
     this.firstBit = arrival - (lead > 0 ? Math.min(transmission, left - countedFrom) : transmission);
