@@ -20,6 +20,7 @@ import { declaredColumns, simulatedMetrics } from "../metrics/computed-metrics.t
 import { learnQuantities } from "../metrics/learned-metrics.ts";
 import { loadAmong } from "../metrics/metrics.ts";
 import { cyclesOf } from "../planning/cycles.ts";
+import { firstFaultAt } from "../planning/fault-cycles.ts";
 import { MIN_STEADY_OPERATIONS } from "../planning/options.ts";
 import { type PointPlan, runTimeLimit, timesOf, withOperations } from "../planning/plan.ts";
 import { plannedLengths } from "../planning/run-lengths.ts";
@@ -190,16 +191,19 @@ export async function refuseIdle(
 }
 
 /**
- * Completes the plan of a closed loop whose runs must last a certain time. Its rate is unknown beforehand, so a
- * short run of the undisturbed system measures it.
+ * Completes the plan of a closed loop whose runs must last a certain time, or whose warm-up must end before a fault.
+ * Its rate is unknown beforehand, so a short run of the undisturbed system measures it.
  */
 export async function withMeasuredRate(plan: PointPlan, context: RunContext): Promise<PointPlan> {
   const { system, workload } = plan;
   const { settings } = context;
   const { arrivals } = workload;
-  if (arrivals.process !== "closed" || !hasClients(workload) || settings.operations !== null) return plan;
+  if (arrivals.process !== "closed" || !hasClients(workload)) return plan;
   if (plan.operations < MIN_STEADY_OPERATIONS || plan.warmUpUntil !== undefined) return plan;
-  if (settings.duration === undefined && cyclesOf(system).length === 0) return plan;
+  const isTimed =
+    settings.operations === null && (settings.duration !== undefined || cyclesOf(system).length > 0);
+  const mayHideFault = settings.warmUp === null && Number.isFinite(firstFaultAt(system));
+  if (!isTimed && !mayHideFault) return plan;
   const operations = Math.max(PROBE_OPERATIONS, 4 * arrivals.clients);
   const pilot = {
     ...withOperations(plan, operations),
@@ -214,6 +218,7 @@ export async function withMeasuredRate(plan: PointPlan, context: RunContext): Pr
     ? (run.scalars.throughput * requestsIn(run)) / run.ok
     : operations / (run?.seconds ?? 1);
   const lengths = plannedLengths(plan, settings, settings.quantiles, rate);
+  if (!isTimed) return { ...plan, warmUp: lengths.warmUp };
   const isLonger = lengths.operations > plan.operations && lengths.duration === undefined;
   // Under random disturbances, a fixed number of requests would end most runs in an undisturbed phase.
   return { ...plan, ...lengths, ...(isLonger && { duration: lengths.operations / rate }) };

@@ -37,6 +37,10 @@ export function faultCycles({ faults = [], network }: SystemSpec): Cycle[] {
 export const allRecur = (system: SystemSpec): boolean =>
   faultCycles(system).length === (system.faults ?? []).filter((fault) => !isPermanent(fault)).length;
 
+/** Returns the time at which the first scheduled fault after time 0 starts, or Infinity. */
+export const firstFaultAt = ({ faults = [] }: SystemSpec): number =>
+  Math.min(...faults.map(startOf).filter((at) => at > 0));
+
 function cycleOf(fault: FaultSpec, nodes: number): Cycle | null {
   const { fault: name, when } = fault;
   if (when.until !== null) return null;

@@ -83,8 +83,8 @@ export interface RunOptions {
   /**
    * The initial part of each run, which is excluded from measurement. Defaults to 1000 operations, or more if
    * needed to cover three times the longest round trip plus service time, four operations per closed-loop
-   * client, five bursts, filling the caches, or an autoscaler's reaction time. If a point's runs are
-   * lengthened, the default grows by the same factor. Automatic short runs start from 200 operations. Give a
+   * client, five bursts, filling the caches, or an autoscaler's reaction time. It ends halfway to a fault
+   * that does not recur. If a point's runs are lengthened, the default grows by the same factor. Automatic short runs start from 200 operations. Give a
    * number of operations, or `"mser-5"` to detect the warm-up in pilot runs.
    */
   readonly warmUp?: number | "mser-5" | WarmUp;
@@ -143,7 +143,7 @@ export interface RunOptions {
    * The metric or metrics that `precision` applies to, such as `commitLatency` or `clientLatency.p99`. Tables
    * and charts show them first. Recovery times are metrics too, such as `leaderElectedAfterCrash` or
    * `everyoneServedAfterPartitionEnd`. Defaults to `commitLatency`, preceded by `clientLatency` if clients
-   * are remote from the node that serves them, if protocols are compared, if clients retry, or if a fault is injected.
+   * are remote from the node that serves them, if software delays their requests, if protocols are compared, if clients retry, or if a fault is injected.
    */
   readonly measure?: MetricName | readonly MetricName[];
   /**

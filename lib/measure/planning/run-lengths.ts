@@ -16,7 +16,7 @@ import {
   needsSpreading,
   type RunLengths,
 } from "./cycles.ts";
-import { allRecur, isPermanent, neverEnds, startOf } from "./fault-cycles.ts";
+import { allRecur, firstFaultAt, isPermanent, neverEnds, startOf } from "./fault-cycles.ts";
 import { BATCHES, batchesOf, MIN_STEADY_OPERATIONS, type RunSettings, type WarmUp } from "./options.ts";
 import type { PointPlan } from "./plan.ts";
 import { pointText } from "./point-function.ts";
@@ -72,16 +72,18 @@ function lengthsAt(
   const hasBaseline = plan.moments.some((name) => readRecoveryMetric(name)?.until === "recovered");
   const startUp = !hasBaseline && allRecur(system) ? startUpLengths(system, workload, true) : NO_LENGTHS;
   const least = longer(DEFAULT_LEAST, startUp);
+  const inTime = (lengths: RunLengths): RunLengths =>
+    rate === null || allRecur(system) ? lengths : beforeFaults(lengths, system, rate);
   if (!isTimed && operations === null)
     return batchesOf(settings) > 1
-      ? batchedLengths(system, workload, quantiles, batchesOf(settings), rate)
-      : pastTimeouts(defaultLengths(system, workload, quantiles, least, rate), plan, rate);
+      ? inTime(batchedLengths(system, workload, quantiles, batchesOf(settings), rate))
+      : pastTimeouts(inTime(defaultLengths(system, workload, quantiles, least, rate)), plan, rate);
   const stated = isTimed
     ? longer(timedLengths(plan, duration, rate), { ...startUp, operations: 0 })
-    : {
+    : inTime({
         warmUp: defaultLengths(system, workload, quantiles, least, null).warmUp,
         operations: operations ?? 0,
-      };
+      });
   if (!rate || changes(workload) || !hasClients(workload)) return stated;
   // The user's length stays. The warm-up still passes the start of each cycle that such a run can represent.
   const cycles = cyclesOf(system).filter(
@@ -91,6 +93,14 @@ function lengthsAt(
   );
   const { warmUpUntil } = coveringCycles(stated, system, rate, cycles);
   return countedWarmUp({ ...stated, ...(warmUpUntil && { warmUpUntil }) }, workload);
+}
+
+/** Ends the warm-up halfway to the first fault, so that a run measures the fault and the time before it. */
+function beforeFaults(lengths: RunLengths, system: SystemSpec, rate: number): RunLengths {
+  const at = firstFaultAt(system);
+  return Number.isFinite(at)
+    ? { ...lengths, warmUp: Math.min(lengths.warmUp, Math.floor((rate * at) / 2)) }
+    : lengths;
 }
 
 /** Extends a run to two timeouts after its last crash or other lasting fault, because clients move only after one. */
@@ -123,12 +133,8 @@ function timedLengths({ system, workload, point }: Planned, duration: number, ra
       `study: duration must be long enough for ${MIN_STEADY_OPERATIONS} requests, got ${formatQuantity(duration, "time")} for about ${Number(expected.toPrecision(2))}${pointText(point)}`,
     );
   const least = { warmUp: Math.min(MIN_WARM_UP, expected / 5), operations: 0 };
-  const starts = (system.faults ?? []).map(
-    ({ when }) => (when.times === "scheduled" && when.at) || Number.POSITIVE_INFINITY,
-  );
   const { warmUp } = defaultLengths(system, workload, [], least, null);
-  const beforeFaults = Math.floor((rate * Math.min(...starts)) / 2);
-  return { warmUp: Math.min(warmUp, beforeFaults), operations: Math.ceil(expected), duration };
+  return beforeFaults({ warmUp, operations: Math.ceil(expected), duration }, system, rate);
 }
 
 function warmUpOf(rule: WarmUp | null, fallback: number): number | null {
