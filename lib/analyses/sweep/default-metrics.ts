@@ -1,5 +1,6 @@
 /** Chooses a study's main metrics when the user names none. */
 
+import { meanOf } from "../../core/distributions.ts";
 import { UsageError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
@@ -97,6 +98,10 @@ function hasRemoteClients(system: SystemSpec, { clients }: WorkloadSpec): boolea
   });
 }
 
+/** Whether software adds a delay to requests, which the commit latency omits. */
+const delaysRequests = ({ cpu }: SystemSpec): boolean =>
+  [cpu.requestDelay, cpu.readDelay].some((delay) => delay !== undefined && meanOf(delay) > 0);
+
 /**
  * Maximum number of a sweep's points to inspect for clients that are not colocated with their target node. A
  * sample of points is enough, because the parameters that place clients or leaders take few distinct values.
@@ -108,8 +113,8 @@ const MAX_ENDPOINTS_SHOWN = 6;
 /**
  * Extends the default metrics with client-side latencies.
  *
- * If clients are remote, they wait longer than the commit takes, so the client latency goes first. If the
- * workload has several roles, or the system has a few endpoints, the latency of each is appended. If no point has
+ * If clients are remote, or software delays their requests, they wait longer than the commit takes, so the client
+ * latency goes first. If the workload has several roles, or the system has a few endpoints, the latency of each is appended. If no point has
  * clients, the protocol's own metric replaces the latencies.
  *
  * @param isFree whether the client latency also goes first for several protocols, which end the commit latency at
@@ -135,7 +140,9 @@ export function withClientLatencies(
   const perRole = parts.flat().map((measure) => ({ measure, statistic: "mean" }));
   const measures = [...defaults, ...perRole];
   const stride = Math.ceil(plans.length / MAX_POINTS_CHECKED);
-  const isRemote = plans.some((plan, i) => i % stride === 0 && planHasRemoteClients(plan));
+  const waitsLonger = plans.some(
+    (plan, i) => i % stride === 0 && (delaysRequests(plan.system) || planHasRemoteClients(plan)),
+  );
   const differs =
     isFree &&
     // The commit latency omits the attempts before a retry.
@@ -143,7 +150,7 @@ export function withClientLatencies(
       ({ system, workload }) =>
         system.protocol !== plans[0].system.protocol || system.faults?.length || workload.retry,
     );
-  return isRemote || differs ? [CLIENT, ...measures] : measures;
+  return waitsLonger || differs ? [CLIENT, ...measures] : measures;
 }
 
 /**
