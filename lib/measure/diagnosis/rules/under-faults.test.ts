@@ -185,7 +185,7 @@ test("the default warm-up passes faults that recur, but not a single one or that
     [CACHED, SCALED, PLAIN].map((one) => warmUpOf(one, faults, { duration: 100 }));
   assert.deepEqual(timed(RECURRING), [30_000, 40_000, 50]);
   assert.deepEqual(timed(ONCE), [50, 50, 50]);
-  assert.deepEqual([warmUpOf(SCALED, RECURRING, {}), warmUpOf(SCALED, ONCE, {})], [40_000, 1000]);
+  assert.deepEqual([warmUpOf(SCALED, RECURRING, {}), warmUpOf(SCALED, ONCE, {})], [40_000, 50]);
   assert.equal(warmUpOf(SCALED, RECURRING, {}, ["recoveredAfterPause"]), 1000);
   assert.equal(warmUpOf(SCALED, RECURRING, {}, ["everyoneServedAfterPause"]), 40_000);
 });
