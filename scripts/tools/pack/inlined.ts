@@ -1,6 +1,7 @@
 /** Puts small parts of large packages into the built modules that use them, so that users need not install those packages. */
 import { join, resolve } from "node:path";
-import { build, type Plugin } from "esbuild";
+import type { Plugin } from "esbuild";
+import { loadEsbuild } from "../../../lib/runs/code/esbuild.ts";
 
 /** The built modules, and the development dependencies that they import. */
 const MODULES = ["lib/lab/server/server.js", "scripts/cli/commands/package-tarball.js"];
@@ -21,7 +22,7 @@ export async function inlinePackages(folder: string, root: string): Promise<stri
         entryPoints.includes(importer) && !PACKAGES.test(path) ? { external: true } : undefined,
       ),
   };
-  const { metafile } = await build({
+  const { metafile } = await loadEsbuild().build({
     entryPoints,
     absWorkingDir: root,
     nodePaths: [join(root, "node_modules")],
