@@ -11,7 +11,7 @@
  * but matters in practice (A. M. Law and W. D. Kelton, Confidence intervals for steady-state simulations II,
  * Management Science 28(5), 1982). At 5% precision, this rule's measured coverage for a nominal 95% is:
  *
- * - 92 to 94.5% for normally distributed run values, and at least 93.5% with `minReplications: 10`.
+ * - 92 to 94.5% for normally distributed run values, and at least 93.5% with `minRuns: 10`.
  * - 84 to 93% for exponentially distributed run values, worst at 10 to 40 runs. Longer runs reduce this skew.
  *
  * Three measures limit the loss. There is a minimum number of runs. The total grows by at least a quarter

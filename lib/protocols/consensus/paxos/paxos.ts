@@ -183,7 +183,7 @@ const defaults = {
   clients: "every node",
   think: "1 min",
   warmUp: 0,
-  replications: 1000,
+  runs: 1000,
 };
 
 /**
