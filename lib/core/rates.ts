@@ -191,6 +191,7 @@ export function rateHeading(heading: string): RateHeading {
   const isUnitLike = (text: string): boolean =>
     /^[x×*÷/] ?[\d.]|^10\^|^1(?:,?000)+$|^[\d.]+e-?\d/i.test(text) ||
     (UNCOUNTED.test(text) && text !== "B") ||
+    /^\p{L}ps$/iu.test(text) ||
     (period === undefined && /[^\s/] ?\/|\bper\b/i.test(text) && !STEP.test(tokensOf(text).at(-1) ?? ""));
   const unknown =
     (periods.size > 1 || scales.size > 1 ? stated.map(({ text }) => text).join(" ") : undefined) ??

@@ -67,8 +67,9 @@ function cellsOf(path: string, { tool, text }: RunText, { failed, total }: Failu
   const output = orElse([DataError], undefined, () => loadGenerator(path, text) ?? runOutput(path, text));
   const { requests, operation, ...latencies } = output === undefined ? {} : latenciesOf(output);
   const [printed] = throughputsIn(text);
-  // vegeta's throughput counts only successes, and wrk's counts only the requests that got a reply.
-  const counted = tool === "vegeta" ? total - failed : tool === "wrk" ? Number(requests) : total;
+  // The throughputs of vegeta and pgbench count only successes, and wrk's counts only the requests that got a reply.
+  const counted =
+    tool === "vegeta" || tool === "pgbench" ? total - failed : tool === "wrk" ? Number(requests) : total;
   const successes = failed > 0 && counted > 0 ? Math.max(0, total - failed) / counted : 1;
   const mean = numberIn(text, MEAN_IN_MS);
   return {

@@ -105,3 +105,16 @@ Requests/sec:      0.00
   const latencies = [...rows()].map(({ cells }) => cells[header.cells.indexOf("client latency (ms)")]);
   assert.deepEqual(latencies, ["22", ""]);
 });
+
+test("pgbench's rate already leaves out its failed transactions", () => {
+  const report = `pgbench (15.18)
+transaction type: <builtin: TPC-B (sort of)>
+number of clients: 2
+number of transactions actually processed: 4000
+number of failed transactions: 1000 (20.000%)
+latency average = 0.8 ms (including failures)
+tps = 2000.000000 (without initial connection time)
+`;
+  const { header, rows } = readHeadedTable(write(report), () => false);
+  assert.equal([...rows()][0].cells[header.cells.indexOf("throughput (req/s)")], "2000");
+});

@@ -1,5 +1,5 @@
 /** Finds the units that a table's titles and comments state, and the columns that they describe. */
-import { rateUnit } from "../../core/rates.ts";
+import { rateHeading, rateUnit } from "../../core/rates.ts";
 import { unitIn, wordsOf } from "./column-names.ts";
 
 /** A unit and the words before it, as in `mean latency in us`. */
@@ -29,10 +29,10 @@ export type TimeKind = keyof typeof KINDS;
 /** Splits text into words, without plural endings. */
 const stemsOf = (text: string): string[] => wordsOf(text).map((word) => word.replace(/(?<=\p{L}{3})s$/u, ""));
 
-function statementsIn(text: string, isUnit: (word: string) => boolean): Statement[] {
+function statementsIn(text: string, isUnit: (word: string) => boolean, pattern = STATED): Statement[] {
   const statements: Statement[] = [];
   let start = 0;
-  for (const { 0: lead, 1: phrase, index = 0 } of text.matchAll(STATED)) {
+  for (const { 0: lead, 1: phrase, index = 0 } of text.matchAll(pattern)) {
     const words = phrase.split(" ");
     // Brackets hold nothing but the unit. Elsewhere, the sentence may go on.
     const candidates = /[([]/.test(lead)
@@ -85,15 +85,34 @@ export function unitWritten(
   return distinct.size === 1 ? best?.[0] : undefined;
 }
 
-/** Whether a text is a unit of rate with a period or a factor. */
-function isRate(text: string): boolean {
-  const unit = rateUnit(text);
-  return unit !== undefined && (unit.period !== undefined || unit.scale !== 1);
+/** A word of a rate's unit, which may be a power of ten, or text in brackets. */
+const RATE_WORD = String.raw`(?:[([][^()[\]]+[)\]]|(?:[\p{L}\p{N}/^×*]|,(?=000))+)`;
+/** Matches up to eight such words after "in" or "unit:". */
+const RATE_STATED = new RegExp(
+  String.raw`(?:\bin |\bunits? ?[:=] ?)(?=(${RATE_WORD}(?: ${RATE_WORD}){0,7}))`,
+  "giu",
+);
+
+/** Returns the unit that a text states with all of its words, in a form that `rateUnit` reads. */
+function knownRate(text: string): string | undefined {
+  const { name, unit, unknown } = rateHeading(text);
+  const isWhole = name === "" || rateUnit(name) !== undefined;
+  return isWhole && unknown === undefined ? unit : undefined;
 }
 
+/** Returns a text that looks like a unit, but is none of a rate, without its brackets. */
+function unknownRate(text: string): string | undefined {
+  const plain = text.replace(/^[([]([^()[\]]+)[)\]]$/, "$1");
+  const isShort = /^(?:\S+|(?:\S+ ){0,2}(?:\S*\/|per )\S+)$/.test(plain);
+  return isShort && rateHeading(`(${plain})`).unknown !== undefined ? plain : undefined;
+}
+
+/** Whether a text starts with a noun for requests, such as `req` or `ops`. */
+const countsRequests = (text: string): boolean => rateHeading(`(${text.split(/[/ ]/)[0]})`).name === "";
+
 /**
- * Returns the unit that the texts state for a column of rates, as in `throughput: krps` or `requests per minute`. If they
- * name the column, it may be a unit that the grammar lacks, which the reader must then refuse.
+ * Returns the unit that the texts state for a column of rates, as in `throughput: krps` or `requests per minute`. It may
+ * be a unit that the grammar lacks, which the reader must then refuse.
  */
 export function rateWritten(
   texts: readonly string[],
@@ -101,20 +120,23 @@ export function rateWritten(
   others: readonly string[],
 ): string | undefined {
   const own = names.map(stemsOf).filter((words) => words.length > 0);
-  const isOwn = (subject: readonly string[]): boolean =>
+  const isOwn = ({ subject }: Statement): boolean =>
     own.some((words) => words.every((word) => subject.includes(word)));
-  const endsName = (text: string): boolean => own.some((words) => words.at(-1) === stemsOf(text).at(-1));
-  const isRateLike = (text: string): boolean => isRate(text) || /^(?:\S+ ){0,2}(?:\S*\/|per )\S+$/.test(text);
-  const spelled = texts.map((text) =>
-    text.replace(/ ?[:=] ?(?=\p{L}|1?\/)| (?=per )/giu, (gap, at: number) => {
-      const before = text.slice(0, at);
-      return endsName(before) && !/(?:\bin |[:=])[^,;]*$/.test(before) ? " in " : gap;
-    }),
-  );
-  const named = spelled
-    .flatMap((text) => statementsIn(text, isRateLike))
-    .find(({ subject }) => isOwn(subject));
-  return named?.unit ?? unitWritten(texts, isRate, names, others);
+  const endsName = (text: string): boolean =>
+    own.some((words) => words.at(-1) === stemsOf(text).at(-1)) && !/(?:\bin |[:=])[^,;]*$/.test(text);
+  const unitOf = (text: string): string | undefined => knownRate(text) ?? unknownRate(text);
+  const isGeneral = (text: string): boolean =>
+    knownRate(text) !== undefined || (countsRequests(text) && unknownRate(text) !== undefined);
+  const named = texts
+    .map((text) =>
+      text.replace(/ ?[:=] ?| (?=per |[([])/giu, (gap, at: number) =>
+        endsName(text.slice(0, at)) ? " in " : gap,
+      ),
+    )
+    .flatMap((text) => statementsIn(text, (phrase) => unitOf(phrase) !== undefined, RATE_STATED))
+    .find(isOwn);
+  const stated = named?.unit ?? unitWritten(texts, isGeneral, names, others);
+  return stated && unitOf(stated);
 }
 
 /** Converts a time unit, such as `ms` or `us/op`, to units per second. */

@@ -143,10 +143,18 @@ law("a rate has one value at every entrance", 300, (pick, write) => {
     assertAlike(read(), value * size, `${value} ${unit} as ${name}`);
 });
 
-law("a comment may state only a period, or only a factor", 20, (pick, write) => {
+law("a comment may state a period or a factor in any of their forms", 200, (pick, write) => {
   const [comment, rate] = pick.of([
     ["throughput per minute", 100],
     ["throughput in thousands", 6e6],
+    ["throughput in 10^3 ops/s", 6e6],
+    ["throughput (10^3 ops/s)", 6e6],
+    ["throughput in 1,000 req/s", 6e6],
+    ["throughput in req/min (x1000)", 1e5],
+    ["throughput: ops/s (thousands)", 6e6],
+    ["all values in req/min", 100],
+    ["throughput: 3 nodes in 1 rack", 6000],
+    ["throughput (mean) for k = 3", 6000],
   ] as const);
   const file = (head: string, second: number): string =>
     write(`# ${comment}\n${head},throughput\n3,6000\n${second},6000\n`);
