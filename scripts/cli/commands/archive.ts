@@ -22,6 +22,8 @@ import type { Terminal } from "./terminal.ts";
 
 /** Fixed timestamp for all zip entries, so that the same contents always produce the same archive. */
 const MTIME = new Date(1980, 0, 1);
+/** Marks the entries as plain files from Unix. Info-ZIP would read the names of others in a code page of DOS. */
+const UNIX_FILE = { os: 3, attrs: 0o100644 << 16 };
 
 const isLeftOver = (name: string): boolean => name === BACKUPS || name.startsWith(STAGING_PREFIX);
 
@@ -156,7 +158,7 @@ export async function archive(
     [name]: [bytes, { level: 0 }],
     ...Object.fromEntries(all.map((path) => [inside(path), read(path)])),
   };
-  saveFile(out, zipSync(contents, { mtime: MTIME }));
+  saveFile(out, zipSync(contents, { mtime: MTIME, ...UNIX_FILE }));
   terminal.out(
     `${out}: contains ${all.length} of your files and Protolab itself; its README.md explains how to reproduce the study\n`,
   );
