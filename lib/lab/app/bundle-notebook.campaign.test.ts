@@ -107,6 +107,8 @@ test("a call that cannot run in a browser is named", async () => {
 test("code that would get another answer in a page is named", async () => {
   const looking = 'import { existsSync } from "node:fs";\nexistsSync("large.csv")';
   await assert.rejects(bundle(looking), /a cell looks for large\.csv with existsSync, and does not read it/);
+  const listing = 'import { readdirSync } from "node:fs";\nreaddirSync("none", { withFileTypes: true })';
+  await assert.rejects(bundle(listing), /a cell calls readdirSync with options/);
   await assert.rejects(bundle('Buffer.from("a")'), /a cell uses Buffer/);
 });
 

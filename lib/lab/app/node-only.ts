@@ -55,6 +55,8 @@ function lackOf(call: Call): string | undefined {
 function blindLookup({ module, name, args }: Call, { files }: CodeInputs, root: string): string | undefined {
   const first = args.at(0)?.at(0);
   if (module !== "fs" || !LOOKUPS.includes(name) || first === undefined) return undefined;
+  if (name === "statSync") return "calls statSync";
+  if (args.flat().some(({ keys }) => keys.length > 0)) return `calls ${name} with options`;
   if (first.text.includes(UNKNOWN)) return `calls ${name} with a computed path`;
   const path = resolve(root, first.text.replace(ANCHOR, ""));
   const entries =

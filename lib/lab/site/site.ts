@@ -12,12 +12,16 @@ import { formulaStyle } from "../../charts/export/typeset.ts";
 import { DataError, messageOf, UsageError } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { quoted } from "../../core/shell-word.ts";
+import type { Notebook } from "../../notebook/notebook-file.ts";
 import { readNotebook } from "../../notebook/notebook-file.ts";
+import { projectRoot } from "../../notebook/project-root.ts";
+import { MarkdownRenderer } from "../../notebook/report/markdown.ts";
 import { provenance } from "../../notebook/report/provenance.ts";
 import { notebookReport, provenanceSection } from "../../notebook/report/report.ts";
 import { atOnce } from "../../runs/yielding.ts";
 import { appBody, codeCells } from "../app/app-page.ts";
 import type { PageNotebook } from "../app/bundle-notebook.ts";
+import { nameIn } from "../app/embedded-files.ts";
 import { exploreFigure } from "../explore/figure.ts";
 import { curveOf, Explored } from "../explore/study.ts";
 import { readState } from "../explore/table.ts";
@@ -115,6 +119,7 @@ async function reportOf(file: string, pages: Pages): Promise<Report> {
   const from = provenance({ path: file, notebook });
   const cells = codeCells(notebook);
   const parameters = cells.find(({ isParameters }) => isParameters)?.id;
+  const pictures = picturesOf(notebook, dirname(resolve(file)));
   try {
     // Import the bundler lazily, because it loads all models. A site without notebooks does not need the
     // models.
@@ -127,13 +132,24 @@ async function reportOf(file: string, pages: Pages): Promise<Report> {
       style,
       `${navigationBar("../")}\n${body}\n${scripts(script, pages["app.js"])}`,
     );
-    return { ...about, page, published: { notebook: file, ...contents } };
+    return {
+      ...about,
+      page,
+      published: { notebook: file, ...contents, files: [...contents.files, ...pictures] },
+    };
   } catch (error) {
-    const published = { notebook: file, files: [], doubts: [], whyFixed: messageOf(error) };
+    const published = { notebook: file, files: pictures, doubts: [], whyFixed: messageOf(error) };
     const note = `<p class="old-note">This page shows saved results. To change the parameters, run this in a project that has Protolab installed: <code>${escapeHtml(command)}</code></p>`;
     const report = notebookReport(notebook, { folder: dirname(file), provenance: from });
     return { ...about, page: report.replace("<main>", () => `<main>\n${note}`), published };
   }
+}
+
+/** Returns the files that a notebook's text shows, by their paths from the project's root. */
+function picturesOf({ cells }: Notebook, folder: string): string[] {
+  const markdown = new MarkdownRenderer(folder);
+  for (const cell of cells) if (cell.cell_type === "markdown") markdown.render(cell);
+  return [...markdown.pictures].map((path) => nameIn(projectRoot(folder), path));
 }
 
 const htmlDocument = (title: string, style: string, body: string): string => `<!doctype html>

@@ -1,7 +1,7 @@
 /**
  * Finds the calls that a user's code makes to Protolab, Node, and other packages, with the strings that it passes.
  *
- * The code is parsed and followed, but never run. Both sides of a condition count, unless it is a constant. A function
+ * The code is parsed and followed, but never run. Both sides of a condition are followed, unless it is a constant. A function
  * counts if the code calls it or passes it on.
  */
 import { dirname } from "node:path";
@@ -41,6 +41,8 @@ export interface Call {
   readonly during: UserModule;
   /** The file that has the call. */
   readonly file: string;
+  /** Whether a condition that is not a constant decides if the call happens. */
+  readonly isConditional: boolean;
   /** The call as it is written. */
   readonly code: string;
 }
@@ -96,7 +98,13 @@ export class CallFinder {
   readonly calls: Call[] = [];
   /** The strings that the code evaluates, whether or not they reach a call. */
   readonly literals = new Set<string>();
+  /** The strings that a condition which is not a constant selects. */
+  readonly selected = new Set<string>();
   readonly #ts = loadCompiler();
+  /** The names that some statement assigns to. */
+  readonly #assigned = new Set<string>();
+  /** The number of undecided conditions around the code that is being followed. */
+  #conditions = 0;
   readonly #modules: ReadonlyMap<string, UserModule>;
   readonly #exports = new Map<string, Collection>();
   readonly #sources = new Map<ts.SourceFile, UserModule>();
@@ -136,6 +144,7 @@ export class CallFinder {
     this.#exports.set(module.file, exports);
     const source = this.#ts.createSourceFile("code.ts", module.code, this.#ts.ScriptTarget.Latest, true);
     this.#sources.set(source, module);
+    this.#noteAssignments(source);
     const commonJs = new Collection();
     commonJs.add("exports", [exports]);
     const own = { module: commonJs, exports, __filename: ANCHOR + module.file };
@@ -147,6 +156,16 @@ export class CallFinder {
     for (const [name, values] of entriesOf(assigned)) exports.add(name, values);
     if (assigned.length > 0) exports.add("default", assigned);
     return exports;
+  }
+
+  #noteAssignments(node: ts.Node): void {
+    const is = this.#ts;
+    if (is.isBinaryExpression(node) && this.#isAssignment(node)) this.#assigned.add(node.left.getText());
+    node.forEachChild((child) => this.#noteAssignments(child));
+  }
+
+  #isAssignment({ operatorToken: { kind } }: ts.BinaryExpression): boolean {
+    return kind >= this.#ts.SyntaxKind.FirstAssignment && kind <= this.#ts.SyntaxKind.LastAssignment;
   }
 
   #moduleOf(node: ts.Node): UserModule {
@@ -200,10 +219,13 @@ export class CallFinder {
   #statement(node: ts.Node, scope: Scope): boolean {
     const is = this.#ts;
     if (is.isBlock(node)) return this.#block(node.statements, inside(scope));
-    if (is.isIfStatement(node))
-      return this.#branches(node.expression, node.thenStatement, node.elseStatement, scope)
-        .map((branch) => branch !== undefined && this.#statement(branch, scope))
-        .every(Boolean);
+    if (is.isIfStatement(node)) {
+      const follow = (branch: ts.Node | undefined): boolean =>
+        branch !== undefined && this.#statement(branch, scope);
+      return this.#branches(node.expression, [node.thenStatement, node.elseStatement], follow, scope).every(
+        Boolean,
+      );
+    }
     if (is.isImportDeclaration(node)) {
       const from = this.#import(this.#value(node.moduleSpecifier, scope), node);
       const { name, namedBindings: named } = node.importClause ?? {};
@@ -214,14 +236,13 @@ export class CallFinder {
           scope.names.set(name.text, memberOf(from, [propertyName.text]));
     } else if (is.isVariableDeclaration(node)) {
       const values = node.initializer ? this.#value(node.initializer, scope) : [];
-      // A slider or a later assignment may flip a flag that is not a constant.
-      const isFixed = is.getCombinedNodeFlags(node) & is.NodeFlags.Const;
-      const isSlider = this.#during?.hasSliders === true && values.some((v) => typeof v !== "object");
-      const variable = union(
-        values.map((v) => (typeof v === "boolean" ? UNKNOWN : v)),
-        isSlider ? [UNKNOWN] : [],
-      );
-      this.#bind(node.name, isFixed ? values : variable, scope);
+      const isVariable = !(is.getCombinedNodeFlags(node) & is.NodeFlags.Const);
+      // A slider may change any value. An assignment may flip a flag before a loop's next round.
+      const mayChange = (value: Value): boolean =>
+        this.#during?.hasSliders
+          ? typeof value !== "object"
+          : typeof value === "boolean" && this.#assigned.has(node.name.getText());
+      this.#bind(node.name, isVariable && values.some(mayChange) ? union(values, [UNKNOWN]) : values, scope);
     } else if (is.isFunctionDeclaration(node) || is.isClassDeclaration(node) || is.isEnumDeclaration(node))
       scope.names.set(node.name?.text ?? UNKNOWN, this.#value(node, scope));
     else if (is.isForOfStatement(node) || is.isForInStatement(node)) this.#loop(node, scope);
@@ -236,10 +257,32 @@ export class CallFinder {
     return is.isReturnStatement(node);
   }
 
-  /** Returns the branches that a condition may select. */
-  #branches<Branch>(condition: ts.Node, yes: Branch, no: Branch, scope: Scope): Branch[] {
+  /** Follows the branches that a condition may select. */
+  #branches<Branch, Result>(
+    condition: ts.Node,
+    [yes, no]: readonly [Branch, Branch],
+    follow: (branch: Branch) => Result,
+    scope: Scope,
+  ): Result[] {
     const only = onlyValue(this.#value(condition, scope));
-    return typeof only === "boolean" ? [only ? yes : no] : [yes, no];
+    return typeof only === "boolean"
+      ? [follow(only ? yes : no)]
+      : this.#undecided(() => [follow(yes), follow(no)]);
+  }
+
+  /** Follows code that may not run. */
+  #undecided<Result>(follow: () => Result): Result {
+    this.#conditions++;
+    const result = follow();
+    this.#conditions--;
+    return result;
+  }
+
+  /** Notes the strings among some values if they depend on an undecided condition, and returns the values. */
+  #noteSelected(values: Values): Values {
+    if (this.#conditions > 0)
+      for (const leaf of leavesOf(values)) if ("text" in leaf) this.selected.add(leaf.text);
+    return values;
   }
 
   #loop(node: ts.ForInOrOfStatement, scope: Scope): void {
@@ -289,6 +332,7 @@ export class CallFinder {
   /** @param isCertain whether the assignment always happens, so that it replaces the earlier values */
   #assign(name: string, values: Values, scope: Scope, isCertain = false): void {
     const { names } = scopeWith(scope, name) ?? scope;
+    this.#noteSelected(values);
     names.set(name, isCertain ? values : union(names.get(name) ?? [], values));
   }
 
@@ -335,8 +379,10 @@ export class CallFinder {
     if (access !== undefined) return memberOf(...access);
     if (is.isCallExpression(node) || is.isNewExpression(node)) return this.#call(node, scope);
     if (is.isBinaryExpression(node)) return this.#binary(node, scope);
-    if (is.isConditionalExpression(node))
-      return union(...this.#branches(node.condition, node.whenTrue, node.whenFalse, scope).map(of));
+    if (is.isConditionalExpression(node)) {
+      const follow = (branch: ts.Node): Values => this.#noteSelected(of(branch));
+      return union(...this.#branches(node.condition, [node.whenTrue, node.whenFalse], follow, scope));
+    }
     if (is.isPrefixUnaryExpression(node) || is.isPostfixUnaryExpression(node)) {
       if (node.operator === is.SyntaxKind.ExclamationToken)
         return of(node.operand).map((value) => (typeof value === "boolean" ? !value : UNKNOWN));
@@ -403,7 +449,8 @@ export class CallFinder {
         scope,
       );
     if (operator === "&&" && left.length > 0 && left.every((value) => value === false)) return left;
-    const right = this.#value(node.right, scope);
+    const follow = (): Values => this.#noteSelected(this.#value(node.right, scope));
+    const right = operator === "&&" && onlyValue(left) !== true ? this.#undecided(follow) : follow();
     const isText = [...left, ...right].some((value) => typeof value === "string");
     let values: Values = [UNKNOWN];
     if (["=", "??=", "||=", ","].includes(operator)) values = right;
@@ -411,9 +458,7 @@ export class CallFinder {
     else if (["===", "!=="].includes(operator) && [left, right].every(isWord))
       values = [(left[0] === right[0]) === (operator === "===")];
     else if (["+", "+="].includes(operator) && isText) values = combined([left, right], (a, b) => a + b);
-    const { FirstAssignment, LastAssignment } = this.#ts.SyntaxKind;
-    const { kind } = node.operatorToken;
-    if (kind >= FirstAssignment && kind <= LastAssignment)
+    if (this.#isAssignment(node))
       this.#store(node.left, values, scope, operator === "=" && this.#ts.isSourceFile(node.parent.parent));
     return values;
   }
@@ -512,7 +557,15 @@ export class CallFinder {
         return textsOf(this.#apply(leaf, args), true).filter(({ keys }) => keys.length > 0);
       });
     const args = given.map((values) => textsOf(values));
-    this.calls.push({ module, name, args, during: this.#during as UserModule, file, code });
+    this.calls.push({
+      module,
+      name,
+      args,
+      during: this.#during as UserModule,
+      file,
+      code,
+      isConditional: this.#conditions > 0,
+    });
     return [result];
   }
 }

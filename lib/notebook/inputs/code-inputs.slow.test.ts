@@ -85,7 +85,7 @@ const READ: Readonly<Record<string, string>> = {
   'const mode = "public"; readRows(mode === "public" ? "a.csv" : ".env")': "a.csv",
   'const isPublic = true; function pick() { if (isPublic) return "a.csv"; return ".env" } readRows(pick())':
     "a.csv",
-  'function pick(x) { if (x.y) return "a.csv"; return "b.csv" } readRows(pick(process.env))': "a.csv b.csv",
+  'let isReal = false; if (isReal) readRows(".env"); else readRows("a.csv")': "a.csv",
   'for (const [, rtt] of "a.csv b.csv".split(" ").entries()) scenario("raft", { rtt })': "a.csv b.csv",
   'import { execSync } from "node:child_process"; execSync("pdflatex -halt-on-error paper")': "paper.tex",
   'import { spawnSync } from "node:child_process"; spawnSync("python3", ["plot.py", "-o", "paper.tex", "../b.csv"], { cwd: "deep" })':
@@ -151,7 +151,23 @@ test("a file that a cell's current run did not read stays out, and is named", as
     [namesOf(inputs), [...inputs.doubts]],
     [["a.csv"], [`n.ipynb may read b.csv in ${cell.source}`]],
   );
-  assert.deepEqual(namesOf(await ofCells({ ...cell, outOfDate: true })), ["a.csv", "b.csv"]);
+  const edited = { ...cell, source: 'readRows("a.csv"); readRows("b.csv")', outOfDate: true };
+  assert.deepEqual(namesOf(await ofCells(edited)), ["a.csv", "b.csv"]);
+});
+
+test("under a condition, a script's file counts, and a notebook's needs a record", async () => {
+  for (const source of [
+    'const rows = process.env.REAL ? readRows("a.csv") : []',
+    'process.env.REAL && readRows("a.csv")',
+    'let rtt = "2 ms"; if (process.env.REAL) rtt = "a.csv"; scenario("raft", { rtt })',
+    'function pick() { if (process.env.REAL) return "a.csv"; return "2 ms" } scenario("raft", { rtt: pick() })',
+    'let isLate = false; for (;;) { if (isLate) readRows("a.csv"); isLate = true }',
+  ]) {
+    const unread = await ofCells({ source });
+    assert.deepEqual([namesOf(unread), unread.doubts.size], [[], 1], source);
+    for (const inputs of [await ofScript(source), await ofCells({ source, files: { "a.csv": "" } })])
+      assert.deepEqual(namesOf(inputs), ["a.csv"], source);
+  }
 });
 
 test("the files that a slider would select are named", async () => {

@@ -3,7 +3,7 @@
  *
  * A file counts only if the parsed code passes its path to something that reads it. If a part of the path is computed,
  * the files that a notebook's cell read in its last run fill the gap. A record alone never counts, because the cell may
- * have been edited since. Nor does a file count that a cell's current run could have read, but did not.
+ * have been edited since. A file that a cell reads only under a condition needs that record too.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
@@ -84,6 +84,8 @@ class InputFinder implements CodeInputs {
   readonly current = new Set<UserModule>();
   /** For each file that the code may read as well, the reason to think so. */
   readonly #suspects = new Map<string, string>();
+  /** The names of files that a condition selects. */
+  readonly #selected: string[] = [];
   /** The working directory. */
   #folder: string;
 
@@ -95,6 +97,7 @@ class InputFinder implements CodeInputs {
   async follow(parts: readonly UserModule[], isScript: boolean): Promise<void> {
     const finder = new CallFinder(this.imports.modules);
     const hasExports = finder.follow(parts);
+    for (const text of finder.selected) if (text.includes(".")) this.#selected.push(text);
     if (parts === this.parts) this.hasExports = hasExports;
     for (const call of finder.calls) {
       this.calls.push(call);
@@ -126,11 +129,14 @@ class InputFinder implements CodeInputs {
     return this;
   }
 
-  /** Whether a notebook's last run shows that a call did not read a file. Other programs leave no record. */
-  #wasSkipped(path: string, { during, module }: Call): boolean {
+  /** Whether a notebook's last run lacks a file that a call may read. Other programs leave no record. */
+  #wasSkipped(path: string, text: string, { during, module, isConditional }: Call): boolean {
     const read = [...this.recorded.values()].flat();
     const isWatched = module !== "child_process" && !isModule(path) && !path.startsWith(packagePath("data/"));
-    return isWatched && this.current.has(during) && read.length > 0 && !read.includes(path);
+    if (!isWatched || !this.recorded.has(during) || read.includes(path)) return false;
+    // A notebook without any record may have run in Jupyter, which stores none.
+    const isRefuted = this.current.has(during) && read.length > 0;
+    return isRefuted || isConditional || this.#selected.some((name) => text.includes(name));
   }
 
   /** Adds the files that a path names, and returns them. */
@@ -148,7 +154,7 @@ class InputFinder implements CodeInputs {
     const named = isComputed
       ? recorded.filter((file) => paths.some((path) => fits(path, file)))
       : filesAt(paths.find((path) => existsSync(path)) ?? "", call, key);
-    const found = isDoubtful ? [] : named.filter((path) => !this.#wasSkipped(path, call));
+    const found = isDoubtful ? [] : named.filter((path) => !this.#wasSkipped(path, text, call));
     const isInFolder = paths.some(
       (path) => dirname(path) !== this.#folder && isFolder(dirname(path)) && text.includes("/"),
     );

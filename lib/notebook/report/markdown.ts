@@ -76,6 +76,8 @@ const SOURCE_LINK = /^(?![a-z]+:|\/\/)[^#?]*\.(?:ipynb|md)(?:[#?]|$)/i;
 /** Renders the Markdown cells of one report and collects their headings. */
 export class MarkdownRenderer {
   readonly headings: Heading[] = [];
+  /** The paths of the files that it has embedded as pictures. */
+  readonly pictures = new Set<string>();
   readonly #folder: string | undefined;
   readonly #formulas: { readonly tex: string; readonly display: boolean }[] = [];
   readonly #marked: Marked;
@@ -218,7 +220,9 @@ export class MarkdownRenderer {
       if (!path.startsWith(folder + sep) || !isFile(path)) continue;
       const bytes = attempt(() => readFileSync(path));
       const mime = bytes && pictureType(path, bytes);
-      if (bytes && mime !== undefined) return `data:${mime};base64,${bytes.toString("base64")}`;
+      if (!bytes || mime === undefined) continue;
+      this.pictures.add(path);
+      return `data:${mime};base64,${bytes.toString("base64")}`;
     }
     return /^[a-z]+:/i.test(href) ? href : "";
   }
