@@ -28,7 +28,21 @@ slow("a loaded result shows the user's formula, also after it is saved again", a
 });
 
 test("the cells and headings of a saved CSV are read as they were, and no spreadsheet executes them", async () => {
-  const texts = ["-O2", "+TLS", "=1+2", "@home", "-a,b", "'-O2", "''=x", "'tis", "'", "'-", "'-5", "-5"];
+  const texts = [
+    "-O2",
+    "+TLS",
+    "=1+2",
+    "@home",
+    "-a,b",
+    "'-O2",
+    "''=x",
+    "'tis",
+    "'",
+    "'-",
+    "'-5",
+    "-5",
+    "# x",
+  ];
   const rows = texts.map((text, i) => ({ "-flag": text, "'+time": i }));
   const path = join(folder, "flags.csv");
   await dataTable(rows).save(path);

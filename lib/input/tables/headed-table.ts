@@ -77,13 +77,20 @@ export function readHeadedTable(
   const report = reportTable(source);
   if (report !== undefined) return report;
   const sheet = sheetIn(source, onSkipped !== undefined);
+  const isQuoted = (cell: string): boolean =>
+    sheet.separator === "json" || source.start.includes(`"${cell.replaceAll('"', '""')}"`);
+  // A spreadsheet also quotes a comment, but gives it no other cells.
+  const isRemark = ({ cells: [first = "", ...others] }: SheetRow): boolean =>
+    isComment(first) &&
+    sheet.separator !== "json" &&
+    !(others.length > 0 && (sheet.separator === "|" || isQuoted(first)));
   let start = Math.max(
     0,
     sheet.rows.findIndex(({ cells }) => cells.length > 1),
   );
   const groups = areGroupTitles(sheet.rows.slice(start, start + 3)) ? sheet.rows[start++] : undefined;
   const top = sheet.rows[start];
-  const below = sheet.rows.slice(start + 1).filter(({ cells }) => !isComment(cells[0] ?? ""));
+  const below = sheet.rows.slice(start + 1).filter((row) => !isRemark(row));
   const hasHeaderRow = !isData(top.cells, below[0]?.cells ?? []) || isHeader(top.cells);
   // Without a header, a lone number is a row with gaps, and no title.
   while (!hasHeaderRow && start > 0 && isNumber(sheet.rows[start - 1].cells[0])) start--;
@@ -110,8 +117,7 @@ export function readHeadedTable(
       if (at === start && header === top) continue;
       // Concatenated files repeat their header.
       const isRepeated = !isNumbered && names.every((name, i) => row.cells[i] === name);
-      if (at < start || isRepeated || (sheet.separator !== "json" && isComment(row.cells[0] ?? "")))
-        onSkipped?.(row);
+      if (at < start || isRepeated || isRemark(row)) onSkipped?.(row);
       else if (row.cells.length > names.length) throw tooWide(path, row, names.length);
       else yield row;
     }
@@ -123,7 +129,6 @@ export function readHeadedTable(
     );
   const titles = sheet.rows.slice(0, start).flatMap((row) => (row === groups ? row.cells : row.cells[0]));
   const { separator, totals, comments, units, choice } = sheet;
-  const isQuoted = (cell: string): boolean => separator === "json" || source.start.includes(`"${cell}"`);
   const preamble = [...comments.filter((text) => text !== comment), ...titles];
   return { path, separator, totals, units, choice, header, isNumbered, rows, preamble, isQuoted };
 }

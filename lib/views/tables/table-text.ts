@@ -28,7 +28,8 @@ export function csvField(value: number | string | boolean | null): string {
   if (typeof value === "number") return Object.is(value, -0) ? "-0" : String(value);
   if (typeof value === "boolean") return String(value);
   const text = escapeFormula(value);
-  return text === "" || /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  // Without quotes, a row that starts with # would be a comment.
+  return text === "" || /^#|[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
 /** The forms of an interval in a cell, and the headings of the CSV columns for their parts. */
