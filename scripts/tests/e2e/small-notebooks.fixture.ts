@@ -45,7 +45,7 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
   "replicas-across-regions": {
     'measure: "clientLatency" }': 'measure: "clientLatency", runs: 5, operations: 500, warmUp: 100 }',
     '"1 region", seed': '"1 region", seed, effort: 0.01',
-    "smallest({ placement }": "smallest({ placement: placement.slice(0, 2) }",
+    "size({ placement }": "size({ placement: placement.slice(0, 2) }",
   },
   "how-many-servers": {
     "price: machine, seed": "price: machine, seed, effort: 0.01",
