@@ -1,4 +1,4 @@
-/** Bounds the work of a model that nobody asked for. Work is counted before solving, and never timed. */
+/** Bounds the work of a default model. Work is counted before solving, and never timed. */
 import { DomainError } from "../core/errors.ts";
 
 /** A default model is skipped, because it could take longer than the simulation. */

@@ -19,7 +19,6 @@ import {
   Foreign,
   leavesOf,
   onlyValue,
-  pairsOf,
   type Scope,
   stringMethod,
   type Text,
@@ -30,6 +29,7 @@ import {
   type Values,
 } from "./code-values.ts";
 import type { UserModule } from "./imports.ts";
+import { listMethod } from "./list-methods.ts";
 
 /** A call of a function that is not the user's. */
 export interface Call {
@@ -51,14 +51,6 @@ export interface Call {
 const MAX_VISITS = 2000;
 /** Globals whose members are known by the global's name. */
 const NAMESPACES = ["Array", "Buffer", "JSON", "Math", "Object", "Promise", "console", "process"];
-/** The methods of lists whose result has the same elements, or some of them. */
-const SELECTING = ["concat", "filter", "reverse", "slice", "sort", "toReversed", "toSorted", "values"];
-/** The methods of lists that return one element. */
-const PICKING = ["at", "find", "findLast", "pop", "shift"];
-/** The methods of lists that leave out the elements for which a function returns false. */
-const TESTING = ["filter", "find", "findLast"];
-/** The methods that change the positions in a list. */
-const REORDERING = ["pop", "push", "reverse", "shift", "sort", "splice", "unshift"];
 /** The scope's entries for the value of `this`, and for what a function returns. No variable can have these names. */
 const THIS = "this";
 const RETURNED = "return";
@@ -79,19 +71,6 @@ function memberOf(values: Values, keys: Values): Values {
     return value.members.get(key) ?? value.members.get(UNKNOWN) ?? [new Foreign("", key)];
   };
   return union(...values.flatMap((value) => keys.map((key) => one(value, textOf(key)))));
-}
-
-/** Returns the elements that `at` or `slice` selects if its positions are known, and otherwise all of them. */
-function positioned(list: Collection, name: string, args: readonly Values[]): Values {
-  const positions = args.map(onlyValue);
-  if (
-    !["at", "slice"].includes(name) ||
-    !positions.every((one) => typeof one === "number") ||
-    !list.isOrdered
-  )
-    return list.all();
-  const elements = [...list.members.values()];
-  return name === "at" ? (elements.at(positions[0]) ?? []) : union(...elements.slice(...positions));
 }
 
 export class CallFinder {
@@ -501,33 +480,12 @@ export class CallFinder {
   /** Returns the result of a built-in method of a list or a string, or undefined for any other method. */
   #method(owner: Value, name: string, args: readonly Values[]): Values | undefined {
     if (typeof owner === "string") return stringMethod(owner, name, args);
-    if (!(owner instanceof Collection) || owner.members.has(name) || !(name in Array.prototype))
-      return undefined;
-    if (name === "push" || name === "unshift") for (const values of args) owner.push(values);
-    if (REORDERING.includes(name)) owner.isOrdered = false;
-    if (name === "entries") return [pairsOf([owner])];
-    const all =
-      name === "concat" ? union(owner.all(), elementsOf(args.flat())) : positioned(owner, name, args);
-    const rejected = new Set<Value>();
-    const resultsFor = (callback: Closure, item: Value): Values => {
-      const results = this.#apply(callback, [[item], [UNKNOWN]]);
-      if (onlyValue(results) === false && TESTING.includes(name)) rejected.add(item);
-      return results;
-    };
-    const results = args
-      .flat()
-      .flatMap((callback) =>
-        callback instanceof Closure
-          ? (all.length > 0 ? all : [UNKNOWN]).flatMap((item) => resultsFor(callback, item))
-          : callback instanceof Foreign
-            ? this.#callOut(callback, [all], this.#during?.file ?? "", `${name}(${callback.name})`)
-            : [],
-      );
-    const items = all.filter((item) => !rejected.has(item));
-    if (name === "map") return [Collection.of(results)];
-    if (name === "flatMap")
-      return [Collection.of(results.flatMap((one) => (one instanceof Collection ? one.all() : one)))];
-    return SELECTING.includes(name) ? [Collection.of(items)] : PICKING.includes(name) ? items : [UNKNOWN];
+    if (!(owner instanceof Collection)) return undefined;
+    return listMethod(owner, name, args, {
+      own: (callback, element) => this.#apply(callback, [[element], [UNKNOWN]]),
+      foreign: (callback, elements) =>
+        this.#callOut(callback, [elements], this.#during?.file ?? "", `${name}(${callback.name})`),
+    });
   }
 
   #apply({ node, scope }: Closure, args: readonly Values[]): Values {
