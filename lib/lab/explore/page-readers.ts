@@ -1,7 +1,10 @@
-/** Replaces `products/config/readers.ts` in Explore, whose sliders set a product without a config file. */
+/** Replaces the readers of config files and of JSON in Explore, whose sliders set a system without files. */
+import type * as json from "../../core/json-lines.ts";
 import { needsNode } from "../../core/needs-node.ts";
-import type * as readers from "../../products/config/readers.ts";
+import type * as configuration from "../../products/config/configuration.ts";
 
-export const READERS: typeof readers.READERS = {};
+export const readConfiguration: typeof configuration.readConfiguration = needsNode("config");
 
-export const readProperties: typeof readers.readProperties = needsNode("config");
+export const accountNotes: typeof configuration.accountNotes = needsNode("config");
+
+export const jsonLines: typeof json.jsonLines = needsNode("a JSON file");

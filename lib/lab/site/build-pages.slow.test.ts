@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import type * as mathjs from "../../formula/mathjs.ts";
 import { defineModel } from "../../formula/model.ts";
-import type * as readers from "../../products/config/readers.ts";
+import type * as readers from "../../products/config/configuration.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
 import { registerProtocol } from "../../protocols/registry.ts";
 import type * as files from "../../scenario/files.ts";

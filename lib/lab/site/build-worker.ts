@@ -56,7 +56,8 @@ export const REPLACED: Readonly<Record<string, string>> = {
   "lab/explore/catalog": "lab/explore/page-catalog",
   "scenario/files": "lab/explore/page-files",
   "formula/mathjs": "lab/explore/page-mathjs",
-  "products/config/readers": "lab/explore/page-readers",
+  "products/config/configuration": "lab/explore/page-readers",
+  "core/json-lines": "lab/explore/page-readers",
   ...Object.fromEntries(UNUSED.map((name) => [name, "lab/explore/page-analyses"])),
 };
 
