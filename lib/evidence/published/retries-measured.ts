@@ -25,6 +25,8 @@ function recovers(retries: number, load: number, abortonclose: string, seed: num
     serviceTime: "exponential(mean=40 ms)",
     tryTimeout: "400 ms",
     retries,
+    // The measured clients send a request again after their timeout.
+    "retry-on": "all-retryable-errors",
     checkInterval: "0 s",
     faults: Array.from({ length: SERVERS }, (_, i) => fault.pause({ node: i + 1, at: 15, lasts: 2 })),
   });
