@@ -6,7 +6,7 @@
  */
 import { Command, CommanderError, Help, type Option } from "commander";
 import { DataError } from "../../lib/core/errors.ts";
-import { useFileSource } from "../../lib/files/file-source.ts";
+import type { FileSource } from "../../lib/files/file-source.ts";
 import { useKillable } from "../../lib/runs/killable.ts";
 import type { ModelQuery } from "../../lib/scenario/model-query.ts";
 import { protolabVersion } from "../../lib/views/export/version.ts";
@@ -65,11 +65,12 @@ export async function runCli(
   build = buildProgram,
 ): Promise<number> {
   let chosen: Action | undefined;
+  let source: FileSource | undefined;
   const program = build(terminal, (action) => {
     chosen = action;
-  }).hook("preAction", ({ args: [name] }, { args: [subject = ""] }) =>
-    useFileSource({ path: subject, detail: name }),
-  );
+  }).hook("preAction", ({ args: [name] }, { args: [subject = ""] }) => {
+    source = { path: subject, detail: name };
+  });
   try {
     if (argv.length === 0) {
       terminal.err(program.helpInformation());
@@ -81,6 +82,7 @@ export async function runCli(
       return 0;
     // With --help, Commander would print the general help instead of rejecting an unknown topic.
     program.parse(topic === undefined ? words : [topic], { from: "user" });
+    if (source !== undefined) (await import("../../lib/files/file-source.ts")).useFileSource(source);
     const run = async (): Promise<number> => (await chosen?.(terminal)) ?? 0;
     const code = await (mayBlock(program.args) ? killable(terminal, run) : run());
     return terminal.signal.aborted ? interruptionCode(terminal.signal) : code;

@@ -68,7 +68,7 @@ const MEASUREMENTS =
   "measurements?: [{ point: { PARAMETER }, metric, mean, low, high, count, label, fitted?, simulated, error, predictions: [{ model, prediction, error }] }], measurementNotes?: [], calibrations?: [{ settings: { SETTING }, distributions?: {…}, metric, target, simulated, points: [{ PARAMETER }], text?, experiment?: { protocol, nodes, digest, settingNames?: [] } }]";
 
 const STUDY =
-  "{ format, study, title, complete, points, settings: { seed, precision, level, minReplications, maxReplications, operations, duration?, minOperations?, warmUp, " +
+  "{ format, study, title, complete, points, settings: { seed, precision, level, minReplications, maxReplications, operations, duration?, minOperations?, warmUp, warmUpRule?: { rule, operations? }, " +
   "attribution, histories, quantiles: [], maxEvents, measures: [], commonRandomNumbers, controlVariate?, maxPoints }, units: { NAME }, " +
   "hasDefaultMeasures?, setup?: [{ name, text, value?, unit?, system?, isImplied?, isComputed?, isFitted?, isStated? }], " +
   `compared: [{ model, title, label?, text?, latex?, tolerance: {…}, map: { MEASURE }, tolerances: { MEASURE } }], notes: [{ code, text, model? }], ${CAVEATS}, ${CONFIGURATIONS}, ${MEASUREMENTS}, standalone: {…}, rows: [${ROW}], ${FILES} }`;

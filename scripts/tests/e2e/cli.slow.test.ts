@@ -97,6 +97,7 @@ test("every command has help with an example, and help loads nothing heavy", asy
     "lib/core/settings/shared/row.ts",
     "lib/core/settings/shared/run.ts",
     "lib/files/package-paths.ts",
+    "lib/measure/progress/progress-line.ts",
     "lib/runs/file-error.ts",
     "lib/runs/killable.ts",
     "lib/scenario/settings/help.ts",

@@ -32,7 +32,7 @@ test("the JSON of sweep, export, reproduce --list, and a replayed walk has the d
 const system = raft({ network: network.lan({ nodes: 3, rtt: "10 ms" }) });
 export const load = study({ system, workload: (p) => workload.poisson(p.rate) }).sweep({ rate: [10] })
   .compareWith(models.leaderCommitLatency, { tolerance: 0.05 });
-export const run = { seed: 1, operations: 100, attribution: true, warmUp: { rule: "fixed", operations: 100 }, minReplications: 5, maxReplications: 5, workers: 1 };
+export const run = { seed: 1, operations: 100, attribution: true, warmUp: { rule: "fixed", operations: 100 }, minRuns: 5, maxRuns: 5, workers: 1 };
 `,
   );
   const swept = (await held("sweep", [study, "--quiet", "--out", folder])) as {
