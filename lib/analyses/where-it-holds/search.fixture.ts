@@ -82,7 +82,7 @@ export function runWith(commit: number, changes: Partial<RunSummary> = {}, clien
     halves: [commit, commit],
     load: null,
     seconds: 5,
-    eighths: changes.halves === undefined ? [commit, commit] : changes.halves,
+    eighths: changes.halves?.flatMap((half) => [half, half, half, half]) ?? null,
     unfinished: {},
     postponedTimeouts: 0,
     orderDelay: 0,
