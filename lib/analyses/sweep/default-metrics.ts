@@ -140,9 +140,7 @@ export function withClientLatencies(
   const perRole = parts.flat().map((measure) => ({ measure, statistic: "mean" }));
   const measures = [...defaults, ...perRole];
   const stride = Math.ceil(plans.length / MAX_POINTS_CHECKED);
-  const waitsLonger = plans.some(
-    (plan, i) => i % stride === 0 && (delaysRequests(plan.system) || planHasRemoteClients(plan)),
-  );
+  const waitsLonger = plans.some((plan, i) => i % stride === 0 && clientsWaitLonger(plan));
   const differs =
     isFree &&
     // The commit latency omits the attempts before a retry.
@@ -168,7 +166,7 @@ export const namedMetric = (reference: MeasureReference, isOneLatency = false): 
     : reference;
 
 /** Returns false for an unknown client location. The run reports that error later, along with the point. */
-function planHasRemoteClients({
+function clientsWaitLonger({
   system,
   workload,
 }: {
@@ -176,7 +174,7 @@ function planHasRemoteClients({
   readonly workload: WorkloadSpec;
 }): boolean {
   try {
-    return hasRemoteClients(system, workload);
+    return delaysRequests(system) || hasRemoteClients(system, workload);
   } catch {
     return false;
   }

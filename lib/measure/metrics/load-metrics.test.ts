@@ -44,7 +44,8 @@ slow("after a change of leader, the busiest node is one node", async () => {
 });
 
 slow("a node that crashes keeps its work in the utilization, and its name", async () => {
-  const slowLeader = { machine: "node 0: bandwidth=100Mbit/s" };
+  // Only its outgoing link is slow, because the repair of its log after a restart can fill the incoming one.
+  const slowLeader = { machine: "node 0: egress=100Mbit/s" };
   const settings = { ...slowLeader, payload: "10 kB", rate: 200, timeout: "5 s", retry: "200 ms" };
   for (const when of ["at=1s", "at=3s", "at=2s lasts=1s", "at=3.2s lasts=0.5s"]) {
     const result = await study(scenario("raft", settings, [`crash node=0 ${when}`])).run({
