@@ -105,7 +105,8 @@ test("a crash at time 0 is like one a nanosecond later", async () => {
   for (const lasts of ["", " lasts=1s"]) {
     const [atOnce, later] = await Promise.all(
       ["0s", "1ns"].map(async (at) => {
-        const system = scenario("raft", { rate: 100, operations: 500, timeout: "2 s" }, [
+        // By default, only the later crash would end the warm-up.
+        const system = scenario("raft", { rate: 100, operations: 500, warmUp: 1000, timeout: "2 s" }, [
           `crash node=2 at=${at}${lasts}`,
         ]);
         const measure = ["replicationDelay", "replicaLag", "dataRate"];
