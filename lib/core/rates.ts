@@ -79,7 +79,9 @@ function headOf(word: string, isNoun: (word: string) => boolean): RateUnit | und
   // A lowercase `m` means a million only in these customary words.
   const prefix = /^m(?:[rqto]|io)ps$/.test(word) ? 1e6 : PREFIXES[word[0]];
   const rest = word.slice(1);
-  const prefixed = prefix && !isKnownNoun(word) && plain(rest, rest.length > 1 && isKnownNoun(rest));
+  // `MIT` and `Git` are no multiples of iterations.
+  const takesPrefix = isRequest(rest) || (rest.length > 2 && isKnownNoun(rest));
+  const prefixed = prefix && !isKnownNoun(word) && plain(rest, takesPrefix);
   return prefixed ? { ...prefixed, scale: prefix } : plain(word, isNoun(word));
 }
 

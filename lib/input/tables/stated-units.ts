@@ -104,7 +104,9 @@ function knownRate(text: string): string | undefined {
 function unknownRate(text: string): string | undefined {
   const plain = text.replace(/^[([]([^()[\]]+)[)\]]$/, "$1");
   const isShort = /^(?:\S+|(?:\S+ ){0,2}(?:\S*\/|per )\S+)$/.test(plain);
-  return isShort && rateHeading(`(${plain})`).unknown !== undefined ? plain : undefined;
+  const [, above, below] = /(\S+)\/(\S+)$/.exec(plain) ?? [];
+  const isPath = above !== undefined && (rateUnit(above) ?? rateUnit(`/${below}`)) === undefined;
+  return isShort && !isPath && rateHeading(`(${plain})`).unknown !== undefined ? plain : undefined;
 }
 
 /** Whether a text starts with a noun for requests, such as `req` or `ops`. */
@@ -125,8 +127,11 @@ export function rateWritten(
   const endsName = (text: string): boolean =>
     own.some((words) => words.at(-1) === stemsOf(text).at(-1)) && !/(?:\bin |[:=])[^,;]*$/.test(text);
   const unitOf = (text: string): string | undefined => knownRate(text) ?? unknownRate(text);
+  // In prose about something else, a short word such as `k` is no factor.
   const isGeneral = (text: string): boolean =>
-    knownRate(text) !== undefined || (countsRequests(text) && unknownRate(text) !== undefined);
+    knownRate(text) === undefined
+      ? countsRequests(text) && unknownRate(text) !== undefined
+      : rateHeading(text).period !== undefined || /^(?:thousands|millions)\b|^x\d/i.test(text);
   const named = texts
     .map((text) =>
       text.replace(/ ?[:=] ?| (?=per |[([])/giu, (gap, at: number) =>

@@ -143,7 +143,7 @@ law("a rate has one value at every entrance", 300, (pick, write) => {
     assertAlike(read(), value * size, `${value} ${unit} as ${name}`);
 });
 
-law("a comment may state a period or a factor in any of their forms", 200, (pick, write) => {
+law("a comment may state a period or a factor in any of their forms", 600, (pick, write) => {
   const [comment, rate] = pick.of([
     ["throughput per minute", 100],
     ["throughput in thousands", 6e6],
@@ -153,6 +153,10 @@ law("a comment may state a period or a factor in any of their forms", 200, (pick
     ["throughput in req/min (x1000)", 1e5],
     ["throughput: ops/s (thousands)", 6e6],
     ["all values in req/min", 100],
+    ["all values in thousands", 6e6],
+    ["from a public trace (MIT), linear in k", 6000],
+    ["throughput in Git", 6000],
+    ["throughput as published in team/thesis", 6000],
     ["throughput: 3 nodes in 1 rack", 6000],
     ["throughput (mean) for k = 3", 6000],
   ] as const);
