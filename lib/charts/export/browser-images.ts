@@ -71,9 +71,10 @@ export class BrowserImages {
     const style = `@page{size:${width}px ${height}px;margin:0}body{margin:0}svg{display:block}`;
     const html = `<title>${escapeHtml(title)}</title><style>${style}</style>${svg}`;
     await page.evaluate(`void (document.body.innerHTML = ${JSON.stringify(html)})`);
-    const pdf = await page.pdf();
+    const options = { preferCSSPageSize: true, printBackground: true, pageRanges: "1" };
+    const { data } = await page.send("Page.printToPDF", options);
     await page.evaluate("document.body.replaceChildren()");
-    return withoutDates(pdf);
+    return withoutDates(Buffer.from(String(data), "base64"));
   }
 
   /** Returns the characters for which the browser has no font. */

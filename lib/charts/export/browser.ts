@@ -2,9 +2,7 @@
 import { accessSync, constants, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { delimiter, isAbsolute, join } from "node:path";
-import type { BrowserType } from "playwright-core";
 import { show, UsageError } from "../../core/errors.ts";
-import { attempt } from "../../files/written-files.ts";
 
 /** The path of a local browser. `source` is an environment variable's name, `system`, or `playwright`. */
 export interface FoundBrowser {
@@ -102,12 +100,21 @@ export function findBrowser(place: BrowserPlace = {}): FoundBrowser | undefined 
   );
   const system = [...onPath, ...installLocations(platform, env)].find(isExecutable);
   if (system !== undefined) return { path: system, source: "system" };
-  const own = attempt(() => loadChromium().executablePath());
+  const own = playwrightBrowser();
   return own !== undefined && isExecutable(own) ? { path: own, source: "playwright" } : undefined;
 }
 
-/** Loads Playwright on first use, because that takes about half a second. */
-export const loadChromium = (): BrowserType => createRequire(import.meta.url)("playwright-core").chromium;
+/** Returns the path of Playwright's browser, if the user's project has Playwright. */
+function playwrightBrowser(): string | undefined {
+  try {
+    const playwright = createRequire(import.meta.url)("playwright-core") as {
+      chromium: { executablePath(): string };
+    };
+    return playwright.chromium.executablePath();
+  } catch {
+    return undefined;
+  }
+}
 
 /** Thrown if no browser is found or the browser fails to start. The message is meant for the user. */
 export class NoBrowserError extends Error {

@@ -232,7 +232,7 @@ test("the page has no network access, reports errors, and stops on an abort", {
   const endless = page.evaluate("new Promise((resolve) => { globalThis.keep = resolve; })");
   const reason = new Error("stopped by hand");
   controller.abort(reason);
-  await assert.rejects(endless, /browser has been closed$/);
+  await assert.rejects(endless, /the browser exited/);
 
   const job: ExportJob = { figure: payloadFigure(), path: join(folder, "never"), formats: ALL };
   await assert.rejects(exportFigures([job], { signal: controller.signal }), reason);
@@ -270,7 +270,10 @@ test("treats a browser that fails to start as missing, and names it in the warni
     const result = await exportFigures([job], { warn: (line) => lines.push(line) });
     assert.deepEqual(result.files, [`${job.path}.json`, `${job.path}.png`]);
     assert.equal(lines.length, 1);
-    assert.match(lines[0], /\. The browser .*broken-browser \(PROTOLAB_BROWSER\) did not start: [^\n]+$/);
+    assert.match(
+      lines[0],
+      /\. The browser .*broken-browser \(PROTOLAB_BROWSER\) did not start: the browser exited with code 3$/,
+    );
   });
 });
 

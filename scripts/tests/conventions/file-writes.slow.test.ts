@@ -31,6 +31,7 @@ const ALLOWED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "lib/runs/reuse.ts": "rm write-file-atomic",
   },
   "temporary files": {
+    "lib/charts/export/browser-page.ts": "rm",
     "lib/files/staging.ts": "rm",
     "lib/files/temporary-file.ts": "open",
     "lib/lab/server/recovery-copies.ts": "rename rm write-file-atomic",
