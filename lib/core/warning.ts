@@ -58,6 +58,8 @@ export interface Note {
   readonly text: string;
   /** A short form for a caption, if the note changes how a chart is read. */
   readonly brief?: string;
+  /** A short form for the first line below a table, which then folds the text. */
+  readonly onScreen?: string;
   /** The ID of the model concerned. */
   readonly model?: string;
   /** The computed column concerned. */

@@ -3,8 +3,6 @@
 /** The name of the model that a sweep derives for its own points. */
 export const DERIVED = "derived";
 
-export const HOW_TO_DERIVE = `--model ${DERIVED} or compareWith("${DERIVED}") gives closed forms`;
-
 /** Whether a model computes a shipped system's latency with routines that its equations only name. */
 export const isSolver = ({
   functions = {},
@@ -16,4 +14,4 @@ export const isSolver = ({
   readonly outputs: object;
 }): boolean => reads !== undefined && Object.keys(functions).length > 0 && "commitLatency" in outputs;
 
-export const SOLVER_TEXT = `This model is a numeric solver. In a sweep, ${HOW_TO_DERIVE}.`;
+export const SOLVER_TEXT = `This model is a numeric solver. In a sweep, --model ${DERIVED} or compareWith("${DERIVED}") gives closed forms.`;

@@ -2,7 +2,7 @@
 import { parseQuantity } from "../core/units.ts";
 import { etcdCalibration } from "./calibration.ts";
 import { sizeLimit } from "./limits.ts";
-import type { Product } from "./product.ts";
+import type { Product, SettingLookup } from "./product.ts";
 import {
   booleanAs,
   extrapolatedBytes,
@@ -23,11 +23,14 @@ const EMPTY_MESSAGE = 60;
 /** The streams between members are one-way, so each message causes a packet of this size in reverse. */
 const TCP_ACKNOWLEDGMENT = 90;
 
+const syncs = (setting: SettingLookup): boolean => setting("unsafe-no-fsync") === "false";
+
 export const etcd: Product = {
   name: "etcd",
   title: "etcd, a replicated key-value store",
   version: "3.5",
   protocol: "raft",
+  syncs,
   settings: {
     "heartbeat-interval": {
       meaning: "interval between the leader's heartbeats",
@@ -96,7 +99,7 @@ export const etcd: Product = {
     fixedPhase("heartbeats", "one heartbeat-interval"),
     extrapolatedBytes(PER_BYTE, 10_000),
     smallMessages("etcd", "keys, and heartbeats between appends"),
-    instantDisk((setting) => setting("unsafe-no-fsync") === "false"),
+    instantDisk(syncs),
     {
       what: "startup and snapshot transfer",
       effect: "a restarted member serves at once and catches up from the log",

@@ -4,7 +4,14 @@ import { DomainError } from "../core/errors.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
 import { windowOf } from "../core/spec/tcp.ts";
 import { sizeLimit } from "./limits.ts";
-import type { Assignments, Omission, Product, ProductQuestion, ProductSetting } from "./product.ts";
+import type {
+  Assignments,
+  Omission,
+  Product,
+  ProductQuestion,
+  ProductSetting,
+  SettingLookup,
+} from "./product.ts";
 import {
   fixedPhase,
   freeBytes,
@@ -147,8 +154,10 @@ function mayBeDetected(question: ProductQuestion): boolean {
   });
 }
 
+const syncs = (setting: SettingLookup): boolean => Number(setting("log.flush.interval.messages")) === 1;
+
 const notSimulated: readonly Omission[] = [
-  instantDisk((setting) => Number(setting("log.flush.interval.messages")) === 1),
+  instantDisk(syncs),
   freeBytes(),
   smallMessages("kafka", "keys, and the framing of each record and of further batches"),
   fixedPhase("heartbeats", "one heartbeat interval", mayBeDetected),
@@ -243,6 +252,7 @@ export const kafka: Product = {
   title: "Apache Kafka, a message queue",
   version: "4.0",
   protocol: "log",
+  syncs,
   settings: { ...brokerSettings, ...producerSettings, ...consumerSettings, ...limits },
   simulated: [
     "one topic with batching producers, in-sync replicas, and one consumer group",

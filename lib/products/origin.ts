@@ -15,24 +15,27 @@ import {
   type ProductQuestion,
   settingValue,
   simulationSettings,
+  waitsForDisk,
 } from "./product.ts";
 
 /**
  * Returns a copy of a system that is marked as built from a product preset.
  * @param given the user's settings, under either the product's names or Protolab's
+ * @param getsDisk whether the product gets a disk by default if it syncs
  * @param config the account of the configuration file that supplied some of these settings
  */
 export function fromProduct(
   system: SystemSpec,
   product: Product,
   given: Assignments,
+  getsDisk: boolean,
   config?: ConfigAccount,
 ): SystemSpec {
   const direct = Object.keys(given).filter((name) => !isNative(product, name));
   const preset = Object.keys(simulationSettings(product, given)).filter((name) => !direct.includes(name));
   const changed = Object.keys(given)
     .filter((name) => Object.hasOwn(product.settings, name) && !product.settings[name].isLimit)
-    .flatMap((name) => changeOf(product, given, name));
+    .flatMap((name) => changeOf(product, given, name, getsDisk));
   const origin = { name: product.name, stated: given, preset, changed, ...(config && { config }) };
   return withOrigin(system, "settings", { product: origin });
 }
@@ -112,7 +115,7 @@ function unusedDisk(product: Product, given: Assignments): Warning[] {
  * Returns the simulation settings that one product setting changes. If the product setting has no effect,
  * returns the reason instead. The list is empty if the product setting has its default value.
  */
-function changeOf(product: Product, given: Assignments, name: string): ProductChange[] {
+function changeOf(product: Product, given: Assignments, name: string, getsDisk: boolean): ProductChange[] {
   const { [name]: _, ...others } = given;
   const differing = (a: Assignments, b: Assignments): string[] => {
     const [now, before] = [a, b].map((settings) => simulationSettings(product, settings));
@@ -124,7 +127,8 @@ function changeOf(product: Product, given: Assignments, name: string): ProductCh
   const changes = differing(given, others);
   const idle = (reason: string): ProductChange[] => [{ name, changes, reason }];
   const hasDisk = (settings: Assignments): boolean =>
-    (simulationSettings(product, settings)["fsync"] ?? "none") !== "none";
+    (simulationSettings(product, settings)["fsync"] ?? "none") !== "none" ||
+    (getsDisk && waitsForDisk(product, settings));
   if (changes.join() === "fsync" && !hasDisk(given) && !hasDisk(others))
     return idle("has no effect unless the nodes have a disk (fsync), as with fsync=1ms");
   if (changes.length > 0) return [{ name, changes }];

@@ -102,11 +102,15 @@ function behavior(setting: SettingLookup): Assignments {
   };
 }
 
+const syncs = (setting: SettingLookup): boolean =>
+  ![setting("synchronous_commit"), setting("pg_fsync")].includes("off");
+
 export const postgres: Product = {
   name: "postgres",
   title: "PostgreSQL with streaming standbys",
   version: "15",
   protocol: "primary-backup",
+  syncs,
   settings: {
     synchronous_commit: {
       meaning:
@@ -192,7 +196,7 @@ export const postgres: Product = {
       effect: "a commit starts its disk write at once",
       settings: ["commit_delay"],
     },
-    instantDisk((setting) => ![setting("synchronous_commit"), setting("pg_fsync")].includes("off")),
+    instantDisk(syncs),
     freeBytes("postgres"),
     smallMessages(
       "postgres",

@@ -89,6 +89,10 @@ export interface Product {
   /** The behavior of the real product that is simulated, as noun phrases. */
   readonly simulated?: readonly string[];
   readonly notSimulated?: readonly Omission[];
+  /** Whether it syncs every write with these settings. A scenario then gives it a disk. */
+  readonly syncs?: (setting: SettingLookup) => boolean;
+  /** The duration of those writes in the typed builder, which has no disk without this. */
+  readonly builderFsync?: string;
   /** Simulation settings for behavior that the product does not let users configure. */
   readonly behavior?: Assignments | ((setting: SettingLookup) => Assignments);
   /** Simulation settings for the product's software overhead. */
@@ -167,6 +171,9 @@ function presetOf(product: Product, given: Assignments): Assignments {
 /** Whether requests do not wait for the disk. The user's settings describe the disk, but the product decides. */
 export const skipsDisk = (product: Product, given: Assignments): boolean =>
   presetOf(product, given)["fsync"] === "none";
+
+export const waitsForDisk = (product: Product, given: Assignments): boolean =>
+  product.syncs?.(lookupIn(product, given)) ?? false;
 
 /**
  * Translates a product's native settings to simulation settings. Other settings, such as `rate` and `nodes`,

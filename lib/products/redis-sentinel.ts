@@ -4,7 +4,7 @@ import { redisCalibration } from "./calibration.ts";
 import { secondsIn } from "./durations.ts";
 import { connectionLimit, sizeLimit } from "./limits.ts";
 import type { Product, ProductSetting, SettingLookup } from "./product.ts";
-import { ASSUMED_FSYNC, assumedDisk, booleanAs, freeBytes, smallMessages, unsyncedWrites } from "./shared.ts";
+import { booleanAs, freeBytes, smallMessages, unsyncedWrites } from "./shared.ts";
 
 const SENTINEL = "Redis 7.0, src/sentinel.c and sentinel.conf";
 const SERVER = "Redis 7.0, redis.conf";
@@ -41,6 +41,8 @@ export const redisSentinel: Product = {
   title: "Redis with replicas and Sentinel",
   version: "7.0",
   protocol: "sentinel",
+  syncs: (setting) => setting("appendonly") === "yes" && setting("appendfsync") === "always",
+  builderFsync: "1 ms",
   settings: {
     "down-after-milliseconds": time(
       "down-after-milliseconds",
@@ -92,7 +94,7 @@ export const redisSentinel: Product = {
       normalize: (value) => value.toLowerCase(),
       needs: "appendonly=yes",
       applies: (setting) => setting("appendonly") === "yes",
-      as: { everysec: {}, no: {}, always: { syncWrites: "true", fsync: ASSUMED_FSYNC } },
+      as: { everysec: {}, no: {}, always: { syncWrites: "true" } },
     },
     ...connectionLimit("maxclients", { default: "10000", source: SERVER }),
     ...sizeLimit("proto-max-bulk-len", { default: "512mb", source: SERVER }, 1000),
@@ -110,7 +112,6 @@ export const redisSentinel: Product = {
       "anything but appendonly=yes and appendfsync=always",
       ({ system }) => system.settings.syncWrites === false,
     ),
-    assumedDisk("appendfsync=always"),
     freeBytes("redis-sentinel"),
     smallMessages(
       "redis-sentinel",

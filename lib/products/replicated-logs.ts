@@ -5,8 +5,6 @@ import { nativeDuration, secondsIn } from "./durations.ts";
 import { connectionLimit, sizeLimit } from "./limits.ts";
 import type { Assignments, Product, SettingLookup } from "./product.ts";
 import {
-  ASSUMED_FSYNC,
-  assumedDisk,
   extrapolatedBytes,
   fixedPhase,
   freeBytes,
@@ -26,11 +24,14 @@ const parseDuration = (name: string, value: string): number =>
 const MEASURED =
   "servers 10 ms apart, on rows that were not used for calibration (npx protolab reproduce replicated_writes_measured)";
 
+const forcesSync = (setting: SettingLookup): boolean => setting("forceSync") === "yes";
+
 export const zookeeper: Product = {
   name: "zookeeper",
   title: "ZooKeeper, a replicated coordination service",
   version: "3.8",
   protocol: "zab",
+  syncs: forcesSync,
   settings: {
     tickTime: {
       meaning: "length of a tick, ZooKeeper's basic unit of time; the leader pings twice per tick",
@@ -72,7 +73,7 @@ export const zookeeper: Product = {
       when: hasRestart,
     },
     unsyncedWrites("forceSync=no", ({ setting }) => setting("forceSync") === "no"),
-    instantDisk((setting) => setting("forceSync") === "yes"),
+    instantDisk(forcesSync),
     freeBytes("zookeeper"),
     smallMessages("zookeeper", "paths, and the pings of sessions"),
     fixedPhase("pings", "half a tickTime"),
@@ -110,6 +111,8 @@ export const nats: Product = {
   title: "NATS JetStream with replicated streams",
   version: "2.10",
   protocol: "raft",
+  syncs: (setting) => setting("sync_interval") === "always" && setting("storage") === "file",
+  builderFsync: "1 ms",
   settings: {
     sync_interval: {
       meaning: 'interval between fsyncs; a message waits for the disk only with "always"',
@@ -120,7 +123,7 @@ export const nats: Product = {
       normalize: (value) => value.toLowerCase(),
       needs: 'it is "always" and storage=file',
       as: (value): Assignments => {
-        if (value === "always") return { fsync: ASSUMED_FSYNC };
+        if (value === "always") return {};
         if (!/^\d+$/.test(value)) secondsIn("nats: sync_interval", nativeDuration(value));
         return { fsync: "none" };
       },
@@ -148,7 +151,6 @@ export const nats: Product = {
   ],
   notSimulated: [
     unsyncedWrites("storage=memory or a periodic sync", ({ system }) => system.disk === null),
-    assumedDisk("sync_interval=always"),
     extrapolatedBytes(NATS_COSTS.costs, LOG_MEASUREMENTS.nats.large.bytes),
     smallMessages("nats", "subjects, and the metadata group's messages"),
     fixedPhase("heartbeats", "one heartbeat interval (1 s)"),
@@ -195,6 +197,7 @@ export const rabbitmq: Product = {
   title: "RabbitMQ with quorum queues",
   version: "3.10",
   protocol: "raft",
+  syncs: () => true,
   settings: sizeLimit("max_message_size", { default: "134217728", source: "RabbitMQ 3.10, rabbitmq.conf" }),
   behavior: (setting): Assignments => ({
     ...RABBITMQ_MESSAGES,
@@ -212,7 +215,7 @@ export const rabbitmq: Product = {
       settings: ["net_ticktime", "raft.adaptive_failure_detector.poll_interval"],
       when: (question) => mayLose(question, null),
     },
-    instantDisk(),
+    instantDisk(() => true),
     smallMessages("rabbitmq", "and the heartbeats that all nodes exchange, also under load"),
     {
       what: "partition handling",

@@ -41,23 +41,11 @@ export const fixedPhase = (
     hasFault(question, (one) => one.when.times === "scheduled" && one.when.at > 0 && loses(one, null)),
 });
 
-/** The disk that is assumed if a setting asks for a disk write and the user describes no disk. */
-export const ASSUMED_FSYNC = "1 ms";
-
-export const assumedDisk = (cause: string): Omission => ({
-  what: "the speed of your disk",
+/** Declares that the disk writes of a typed builder's system take no time unless the user describes a disk. */
+export const instantDisk = (waits: (setting: SettingLookup) => boolean): Omission => ({
+  what: "the disk of a typed builder",
   code: "instant-disk",
-  finding: `disk writes take an assumed ${ASSUMED_FSYNC}`,
-  effect: `with ${cause}, each write takes an assumed ${ASSUMED_FSYNC} unless you set fsync`,
-  when: ({ system, setting }) => system.disk !== null && setting("fsync") === "",
-});
-
-/** Declares that a product waits for a disk, which takes no time unless the user describes it. */
-export const instantDisk = (waits: (setting: SettingLookup) => boolean = () => true): Omission => ({
-  what: "the speed of your disk",
-  code: "instant-disk",
-  effect:
-    "disk writes take no time until you set fsync, as in fsync=1ms, so write latencies are lower bounds",
+  effect: "its writes take no time until you give it a disk, so write latencies are lower bounds",
   when: ({ system, workload, setting }) =>
     hasClients(workload) &&
     workload.reads < 1 &&

@@ -12,7 +12,7 @@ import { kafka } from "./kafka.ts";
 import { haproxy, nginx } from "./load-balancers.ts";
 import { fromProduct } from "./origin.ts";
 import { postgres } from "./postgres.ts";
-import { type Product, simulationSettings, withCurrentNames } from "./product.ts";
+import { type Product, simulationSettings, waitsForDisk, withCurrentNames } from "./product.ts";
 import { prometheus } from "./prometheus.ts";
 import { redisSentinel } from "./redis-sentinel.ts";
 import { nats, rabbitmq, zookeeper } from "./replicated-logs.ts";
@@ -58,7 +58,9 @@ function productSystem(product: Product, given: ProductGiven): SystemSpec {
     else settings[name] = text;
   const measured = Object.keys(costs).length === 0 ? undefined : cpu(costs as CpuOptions);
   // Some product settings, such as `synchronous_commit=off`, skip the disk write.
-  const fsync = String(settings["fsync"] ?? "none");
+  const fsync = String(
+    settings["fsync"] ?? (waitsForDisk(product, words) ? product.builderFsync : undefined) ?? "none",
+  );
   delete settings["fsync"];
   // A product may suggest a number of keys, which belongs to the workload.
   if (!("keys" in given)) delete settings["keys"];
@@ -66,7 +68,7 @@ function productSystem(product: Product, given: ProductGiven): SystemSpec {
   const parts = { cpu: own ?? measured, disk: used, machines, faults, leaderIn };
   const stated = Object.fromEntries(Object.entries(parts).filter(([, value]) => value !== undefined));
   const system = buildSystem(protocolNamed(product.protocol), { ...settings, ...stated, network }, true);
-  return fromProduct(system, product, words);
+  return fromProduct(system, product, words, product.builderFsync !== undefined);
 }
 
 /** Adds a connection setting to a network. The network's own value takes precedence over a product's default. */

@@ -5,7 +5,6 @@ import { test } from "node:test";
 import { stage } from "../analyses/sizing/staging.ts";
 import { canonicalJson } from "../core/spec/system.ts";
 import { sampleFiles } from "../input/sample-files.fixture.ts";
-import { briefly } from "../measure/diagnosis/caveats.ts";
 import { settingWarnings } from "../measure/diagnosis/setup.ts";
 import { rejectUnusedParameters } from "../measure/planning/plan.ts";
 import { givenOf } from "../protocols/given-settings.ts";
@@ -194,13 +193,4 @@ test("a capped CPU time says by how much the capacity is overstated", () => {
 test("the note on a schedule names the unit of its cells", () => {
   const file = write("Time,api\n2026-03-01 00:00:00,600 req/m\n2026-03-01 00:01:00,1.2K req/m\n");
   assert.match(read("nginx", `schedule=${file}`).notes.join(), /read as requests per minute/);
-});
-
-test("a caption states the assumed time of a disk write", () => {
-  const { system, workload } = read("redis-sentinel", "appendonly=yes", "appendfsync=always");
-  const disks = settingWarnings(system, workload).filter(({ code }) => code === "instant-disk");
-  assert.deepEqual(
-    disks.map((warning) => briefly(warning).message),
-    ["disk writes take an assumed 1 ms"],
-  );
 });

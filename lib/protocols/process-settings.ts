@@ -54,7 +54,13 @@ const COMMON_WORDS = [
   "timeout",
 ];
 const NO_FLAGS = { countsNodes: false, isTimeout: false, zeroIsAutomatic: false } as const;
-const NO_MACHINES = { nodes: 1, cpuReceive: "0 s", cpuSend: "0 s", bandwidth: "none" } as const;
+const NO_MACHINES = {
+  transport: "ideal",
+  nodes: 1,
+  cpuReceive: "0 s",
+  cpuSend: "0 s",
+  bandwidth: "none",
+} as const;
 
 function parameterOf(where: string, meaning: string, given: SettingDefault): Parameter {
   const number = { meaning, ...NO_FLAGS };

@@ -72,7 +72,7 @@ test("heartbeats over a long round trip are no batches", () => {
 
 test("a formula reads them, unless the user gives the name another value", async () => {
   const predicted = async (text: string, inputs?: () => object): Promise<number> => {
-    const { rows } = await study(scenario("raft", { ...FAR, rate: 10 }))
+    const { rows } = await study(scenario("raft", { ...FAR, rate: 10, transport: "ideal" }))
       .compareWith(formula(text), inputs && { inputs })
       .run({ seed: 1, workers: 1, progress: false, runs: 2, operations: 50 });
     return Number(rows[0].comparisons[0].prediction);

@@ -10,7 +10,7 @@ export interface FixedSetting {
   readonly unit?: string;
   /** The only system or design that has this value. Absent if all have it. */
   readonly system?: string;
-  /** True for a default of a scenario that names a testbed. */
+  /** True for a default that follows from a testbed or a product, or that describes the plainest workload. */
   readonly isImplied?: true;
   /** True if a function of the point gives the value, so that `text` only says so. */
   readonly isComputed?: true;
@@ -34,7 +34,7 @@ export function setupNotes(setup: readonly FixedSetting[] = []): string[] {
   return parts.length === 0 ? [] : [`Setup: ${parts.join("; ")}`];
 }
 
-/** Like `setupNotes`, but lets the name of a testbed stand for the defaults that all systems share. */
+/** Like `setupNotes`, but omits the implied defaults that all systems share. */
 export const briefSetupNotes = (setup: readonly FixedSetting[] = []): string[] =>
   setupNotes(setup.filter(({ isImplied, system }) => !isImplied || system !== undefined));
 

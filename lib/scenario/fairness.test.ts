@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cpu } from "../core/spec/machines.ts";
+import type { WorkloadOptions } from "../core/spec/workloads.ts";
 import { defineProtocol, epaxos, network, raft, workload } from "../index.ts";
 import { type Contender, fairnessWarnings } from "../measure/diagnosis/fairness.ts";
 import { protocolIndex } from "../protocols/index.ts";
@@ -24,25 +25,48 @@ const warned = (...texts: string[]): string =>
     .map(({ message }) => message)
     .join("\n");
 
-slow("a default that handicaps a contender is named, but the same value is accepted if it is stated", () => {
-  assert.match(
-    warned("raft", "epaxos keys=9", "mencius"),
-    /^.*one node, so epaxos and mencius cannot spread.*$/,
-  );
-  assert.match(warned("raft", "epaxos clients=every node"), /^.*every write conflicts in epaxos.*$/);
-  assert.equal(warned("raft", "epaxos clients=leader keys=1"), "");
-  assert.equal(warned("raft readShare=1", "epaxos clients=leader readShare=1"), "");
-  assert.equal(warned("raft", "multi-paxos", "zab"), "");
+/** A contender with the defaults of the typed builders: one key, and clients on the first node. */
+const built = (text: string, options: WorkloadOptions = {}): Contender => ({
+  ...contender(text),
+  workload: workload.poisson(1000, { payload: 1024, ...options }),
+});
+
+const warnedOf = (...contenders: Contender[]): string =>
+  fairnessWarnings([contenders])
+    .map(({ message }) => message)
+    .join("\n");
+
+slow(
+  "a builder's default that handicaps a contender is named, but the same value is accepted if it is stated",
+  () => {
+    const spread = { clients: ["node 0", "node 1", "node 2"] };
+    assert.match(
+      warnedOf(built("raft"), built("epaxos", { keys: 9 }), built("mencius")),
+      /^.*one node, so epaxos and mencius cannot spread.*$/,
+    );
+    assert.match(warnedOf(built("raft"), built("epaxos", spread)), /^.*every write conflicts in epaxos.*$/);
+    assert.equal(warnedOf(built("raft"), built("epaxos", { clients: "leader", keys: 1 })), "");
+    assert.equal(warnedOf(built("raft", { reads: 1 }), built("epaxos", { clients: "leader", reads: 1 })), "");
+  },
+);
+
+slow("a scenario's defaults handicap no contender", () => {
+  assert.equal(warned("raft", "multi-paxos", "zab", "epaxos", "mencius", "multi-raft", "abd"), "");
+  assert.equal(warned("etcd", "zookeeper"), "");
+  assert.equal(warned("multi-raft nodes=3", "multi-raft nodes=6"), "");
 });
 
 test("one system is checked only if its size varies", () => {
-  assert.equal(warned("multi-raft rate=5/s", "multi-raft rate=9/s"), "");
-  assert.match(warned("multi-raft nodes=3", "multi-raft nodes=6"), /^.*only one shard of multi-raft.*$/);
+  assert.equal(warnedOf(built("multi-raft"), built("multi-raft")), "");
+  assert.match(
+    warnedOf(built("multi-raft nodes=3"), built("multi-raft nodes=6")),
+    /^.*only one shard of multi-raft.*$/,
+  );
 });
 
 slow("different copies, durability, and read guarantees are stated where they matter", () => {
   assert.match(
-    warned("raft", "zab", "chain"),
+    warned("raft", "zab", "chain nodes=2"),
     /copies of each value \(3 in raft and zab, against 2 in chain\)/,
   );
   assert.match(
@@ -53,7 +77,7 @@ slow("different copies, durability, and read guarantees are stated where they ma
     warned("raft readShare=0.5", "zab readShare=0.5"),
     /linearizable in raft, against .* session in zab/,
   );
-  assert.equal(warned("raft", "chain nodes=4", "primary-backup"), "");
+  assert.equal(warned("raft", "chain", "primary-backup"), "");
   assert.equal(warned("raft nodes=3", "raft nodes=5"), "");
 });
 

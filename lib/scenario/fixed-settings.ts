@@ -1,8 +1,10 @@
 /** Chooses the settings that a result's setup line states. */
 
+import type { Settings } from "../core/settings/setting-texts.ts";
 import { RUN_SETTINGS, sharedRow } from "../core/settings/shared-settings.ts";
 import { calibrationOf } from "../core/spec/calibration.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
+import { originOf } from "../core/spec/origin.ts";
 import { realSites } from "../core/spec/real-sites.ts";
 import { type Dimension, formatTyped, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { hasFlag } from "../protocols/declarations.ts";
@@ -18,6 +20,17 @@ const MAX_LENGTH = 100;
 function isNotable({ key, name, text }: UsedSetting): boolean {
   const row = name === undefined && text !== "closed" ? sharedRow(key) : undefined;
   return row !== undefined && (row.decisive ?? text !== row.default);
+}
+
+/** The settings whose usual defaults describe the plainest workload. */
+const PLAIN_LOAD = ["readShare", "keys", "clients"];
+
+/** Whether a default is the plainest one, or follows from the name of the testbed or the product. */
+function goesWithoutSaying(name: string, text: string, stated: Settings, { system }: SimulateInput): boolean {
+  const row = sharedRow(name);
+  if (row === undefined || name === "nodes") return false;
+  const isOfProduct = originOf(system, "settings").product?.preset.includes(name) === true;
+  return "testbed" in stated || isOfProduct || (PLAIN_LOAD.includes(name) && text === row.default);
 }
 
 /** Whether a replication protocol's own setting is its read mode and clients read, or a timeout and something fails. */
@@ -57,7 +70,10 @@ export function implementationNotes(name: string, input: SimulateInput): string[
   const { protocol, system, workload } = input;
   const { withDisk, acrossSites, withConflicts } =
     protocol.traits?.(system.settings, system.network.placement.length).notes ?? {};
-  const isAtLeader = Number(system.settings.batchMax) > 1 && system.settings.batchAt === "leader";
+  const isAtLeader =
+    Number(system.settings.batchMax) > 1 &&
+    system.settings.batchAt === "leader" &&
+    originOf(system, "settings").product === undefined;
   const hasConflicts =
     workload.clients.length > 1 && (workload.popularity !== undefined || workload.keys === 1);
   return [
@@ -132,8 +148,7 @@ export function fixedSettings(
         "/s",
       );
       const isShort = text.length <= MAX_LENGTH && !text.includes("\n");
-      const isImplied =
-        "testbed" in stated && name !== "nodes" && !(name in stated) && sharedRow(name) !== undefined;
+      const isImplied = !(name in stated) && goesWithoutSaying(name, text, stated, inputs[0]);
       return {
         name,
         text: isShort ? text : "…",

@@ -33,11 +33,11 @@ test("a sharded store's default key space follows the keys and the servers", () 
     const { system, workload } = read("sharded-store", ...settings);
     return [workload.keys, system.settings.keySpace, system.settings.slots];
   };
-  assert.deepEqual(sizes(), [8, 8, 64]);
+  assert.deepEqual(sizes(), [1e6, 1e6, 64]);
   assert.deepEqual(sizes("keys=4"), [4, 8, 64]);
   assert.deepEqual(sizes("servers=2", "keys=1000"), [1000, 1000, 64]);
-  assert.deepEqual(sizes("servers=32"), [32, 32, 64]);
-  assert.deepEqual(sizes("nodes=33"), [32, 32, 64]);
+  assert.deepEqual(sizes("servers=32", "keys=1"), [1, 32, 64]);
+  assert.deepEqual(sizes("keySpace=200"), [200, 200, 64]);
   assert.deepEqual(sizes("servers=100", "placement=ring", "keys=500"), [500, 500, 100]);
   assert.deepEqual(sizes("keys=100", "keySpace=200"), [100, 200, 64]);
 });

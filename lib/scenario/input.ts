@@ -16,7 +16,7 @@ import { withNodeNumbers, withReplicas, withStatedPaths } from "./deployment.ts"
 import { readFaults } from "./fault-text.ts";
 import { readLoad } from "./load.ts";
 import { readCpu, readDisk, readMachineOverrides, readNetwork } from "./machines.ts";
-import { nodesFor } from "./nodes.ts";
+import { masterNotes, nodesFor, withMasters } from "./nodes.ts";
 import { readPrices } from "./prices.ts";
 import { withProcessFacts } from "./processes/input.ts";
 import type { UsedSetting } from "./setting-reader.ts";
@@ -56,6 +56,7 @@ function attachNotes({ settings }: SystemSpec, { key, path, notes }: TableFile):
 /**
  * Parses the settings, by name or as `key=value` strings, and the faults for a protocol.
  *
+ * @param common the default workload of a sweep of several systems
  * @throws UsageError for a setting that is unknown, repeated, or has no effect
  * @throws DomainError for an invalid value
  */
@@ -65,14 +66,17 @@ export function readSimulateInput(
   faults: readonly string[] = [],
   where = "simulate",
   product?: Product,
+  common: Settings = {},
 ): SimulateInput {
   const given = settingsOf(where, texts);
-  const merged = mergeSettings(where, protocol, given, faults, product);
+  const merged = mergeSettings(where, protocol, given, faults, product, common);
   const { reader, stated, own, paths, tables, hasTestbed } = merged;
-  const links = hasTestbed
-    ? testbedNetwork(reader, protocol, own)
-    : readNetwork(reader, (usual) => nodesFor(protocol, own, usual));
-  const network = withReplicas(protocol, own, links);
+  const { masters = 0 } = protocol;
+  const defaultNodes = (usual: number): number => nodesFor(protocol, own, usual + masters) - masters;
+  const servers = hasTestbed
+    ? testbedNetwork(reader, protocol, defaultNodes)
+    : readNetwork(reader, defaultNodes);
+  const network = withReplicas(protocol, own, withMasters(servers, masters));
   const machines = { network, cpu: readCpu(reader), disk: readDisk(reader) };
   const others = readMachineOverrides(reader);
   const leaderIn = reader.text("leaderIn");
@@ -112,7 +116,7 @@ export function readSimulateInput(
     ...(reader.has("place") ? roleSites(protocol, system) : []),
     ...reader.notes,
   ];
-  const noted = withAttachedNotes(withNotes(system, "network", onTestbed));
+  const noted = withAttachedNotes(withNotes(system, "network", [...masterNotes(protocol), ...onTestbed]));
   const input = {
     protocol,
     system: noted,

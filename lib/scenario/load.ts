@@ -6,6 +6,7 @@ import { type PopularitySpec, popularity } from "../core/random/key-popularity.t
 import { namesIn } from "../core/settings/names-in.ts";
 import { readParameter } from "../core/settings/parameters.ts";
 import { readSettings, type Settings } from "../core/settings/setting-texts.ts";
+import { NEAR_EVERY_NODE, NEAR_LEADER } from "../core/settings/shared/load.ts";
 import { domainOf, LOAD_SETTINGS } from "../core/settings/shared-settings.ts";
 import { changes } from "../core/spec/features.ts";
 import { fileNotes, noteFile } from "../core/spec/file-notes.ts";
@@ -70,8 +71,11 @@ export function readLoad(reader: SettingReader, system: SystemSpec, paired?: Par
   reader.text("ycsb");
   const isDefault = (key: LoadKey, text: string): boolean =>
     !reader.has(key) && reader.defaultFor(key) === text;
-  return withUnstated(atLoad(reader, system, readRequests(reader, system, paired)), {
-    clients: isDefault("clients", "leader"),
+  const requests = readRequests(reader, system, paired);
+  const readsCrossLink =
+    requests.reads > 0 && [NEAR_LEADER, NEAR_EVERY_NODE].includes(reader.text("clients") ?? "");
+  return withUnstated(atLoad(reader, system, readsCrossLink ? { ...requests, readsCrossLink } : requests), {
+    clients: isDefault("clients", NEAR_LEADER),
     keys: isDefault("keys", "1"),
   });
 }
@@ -200,10 +204,20 @@ function readArrivals(
 
 type Clients = readonly (string | ClientSpec)[];
 
+/** Lists the nodes that have the role of the first one, apart from masters. */
+function serversOf({ protocol, network: { placement }, settings }: SystemSpec): number[] {
+  const { role, masters = 0 } = protocolNamed(protocol);
+  return [...placement.keys()].filter(
+    (node) => node < placement.length - masters && role?.(node, settings) === role?.(0, settings),
+  );
+}
+
 function readClients(reader: SettingReader, system: SystemSpec): Clients {
   const { sites, placement } = system.network;
   const nodes = placement.map((_, node) => `node ${node}`);
-  const text = reader.text("clients") ?? "leader";
+  const text = reader.text("clients") ?? NEAR_LEADER;
+  if (text === NEAR_LEADER) return ["leader"];
+  if (text === NEAR_EVERY_NODE) return serversOf(system).map((node) => nodes[node]);
   if (text === "every node") return nodes;
   if (text === "every site") return [...sites];
   if (/^\d+$/.test(text) && !sites.includes(text))
@@ -221,6 +235,8 @@ function readClients(reader: SettingReader, system: SystemSpec): Clients {
       throw unknownName(reader.where, "client location", location, [
         "leader",
         "every node",
+        NEAR_LEADER,
+        NEAR_EVERY_NODE,
         ...nodes,
         ...sites,
       ]);

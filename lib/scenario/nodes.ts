@@ -1,9 +1,10 @@
-/** Infers the number of nodes from the other settings when `nodes` is not set. */
+/** Infers the number of nodes from the other settings when `nodes` is not set, and adds the masters. */
 
 import { DomainError, succeeds } from "../core/errors.ts";
 import { LIMITS } from "../core/limits.ts";
 import type { Settings } from "../core/settings/setting-texts.ts";
 import { networks } from "../core/spec/networks.ts";
+import type { NetworkSpec } from "../core/spec/system.ts";
 import { hasFlag } from "../protocols/declarations.ts";
 import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
@@ -53,3 +54,17 @@ export function nodesFor(protocol: AnyProtocol, own: Settings, defaultCount: num
   if (accepts(protocol, { ...own, ...capped }, defaultCount)) return defaultCount;
   return counts.find((nodes) => nodes > limit) ?? defaultCount;
 }
+
+/** Adds the masters, which `nodes` and `place` do not count, at the site of the first node. */
+export const withMasters = (network: NetworkSpec, masters: number): NetworkSpec =>
+  masters === 0
+    ? network
+    : {
+        ...network,
+        placement: [...network.placement, ...new Array<number>(masters).fill(network.placement[0])],
+      };
+
+export const masterNotes = ({ name, masters }: AnyProtocol): string[] =>
+  masters
+    ? [`${name} has ${masters} more ${masters === 1 ? "node that stores" : "nodes that store"} no data`]
+    : [];

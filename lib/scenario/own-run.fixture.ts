@@ -2,18 +2,20 @@
 import assert from "node:assert/strict";
 import type { OwnProtocol } from "../protocols/registry.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../simulation/timed/run.ts";
+import { settingsOf } from "./input.ts";
 import { readSystem } from "./systems.ts";
 
 export const FIVE_SITES = "rtts=20ms,60ms,100ms,160ms";
 
-/** Runs 20 requests, one per second. Returns the run, and the latencies of the successful ones in ms. */
+/** Runs 20 requests, one per second, by default on ideal links. Returns the run, and the latencies of the successful ones in ms. */
 export function runOwn(
   { protocol }: OwnProtocol,
   settings: readonly string[] = [],
   faults: readonly string[] = [],
   options: Partial<SimulateOptions> = {},
 ): RunResult & { readonly latencies: number[] } {
-  const { system, workload } = readSystem("test", protocol.name, settings, faults);
+  const given = { transport: "ideal", ...settingsOf("test", settings) };
+  const { system, workload } = readSystem("test", protocol.name, given, faults);
   const load = { ...workload, arrivals: { process: "deterministic", rate: 1 } } as const;
   const run = simulateRun(protocol, system, load, {
     seed: 1,

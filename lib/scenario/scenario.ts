@@ -2,7 +2,7 @@
 
 import { inspect } from "../charts/display-symbols.ts";
 import { show, UsageError } from "../core/errors.ts";
-import { readSettings } from "../core/settings/setting-texts.ts";
+import { readSettings, type Settings, without } from "../core/settings/setting-texts.ts";
 import { RUN_SETTINGS } from "../core/settings/shared-settings.ts";
 import type { Calibration } from "../core/spec/calibration.ts";
 import { withOrigin } from "../core/spec/origin.ts";
@@ -27,6 +27,7 @@ import { isCountSetting } from "./processes/trials.ts";
 import { questionDefaults } from "./question-defaults.ts";
 import { withFewerRequests } from "./rare-requests.ts";
 import { withFits } from "./settings/calibration.ts";
+import { commonLoad } from "./settings/common-load.ts";
 import { checkSweptNames, resolvedAt, settingsOver } from "./settings/computed-settings.ts";
 import { readSeed, runOptionsOf } from "./settings/run-settings.ts";
 import { withUnitless } from "./settings/stated-values.ts";
@@ -352,6 +353,14 @@ function setupOfDesigns(
 const isRunSetting = (system: string, key: string): boolean =>
   Object.hasOwn(RUN_SETTINGS, key) && !Object.hasOwn(protocolOf(system).parameters, key);
 
+/** Writes settings as on the command line, in the units that they have in a system. */
+function textsFor(system: string, settings: PointShape): Settings {
+  const units = dimensionsOf([system]);
+  return Object.fromEntries(
+    Object.entries(settings).map(([key, value]) => [key, typedText(value, units[key])]),
+  );
+}
+
 function readPoint({ systems, designs, settings, faults }: Described, point: PointShape): SimulateInput {
   const { [SYSTEM]: label = Object.keys(designs ?? {})[0] ?? systems[0], ...swept } = point;
   const { [SYSTEM]: system = label, ...own } = designs?.[String(label)] ?? {};
@@ -368,11 +377,12 @@ function readPoint({ systems, designs, settings, faults }: Described, point: Poi
   // With one system, a point that names another one is a design of `difference`, and its settings are its own.
   const shared = systems.length > 1 ? { ...settings, ...swept } : name === systems[0] ? {} : settings;
   const foreign = Object.keys(shared).filter((key) => !hasSetting(name, key) && ownersOf(key).length > 0);
-  const units = dimensionsOf([name]);
-  const texts = Object.entries({ ...settings, ...swept, ...own })
-    .filter(([key]) => !foreign.includes(key))
-    .map(([key, value]) => [key, typedText(value, units[key])]);
-  const input = readSystem("scenario", name, Object.fromEntries(texts), faults);
+  const texts = without(textsFor(name, { ...settings, ...swept, ...own }), foreign);
+  const contenders = systems.map((one, i) => ({
+    protocol: protocolOf(one),
+    stated: textsFor(one, { ...settings, ...swept, ...Object.values(designs ?? {})[i] }),
+  }));
+  const input = readSystem("scenario", name, texts, faults, commonLoad(contenders));
   const isShared = systems.indexOf(name) !== systems.lastIndexOf(name);
   const isCompared = new Set([name, ...systems]).size > 1;
   const notes = foreign.map((key) => `${key} applies only to ${ownersOf(key).join(", ")}`);

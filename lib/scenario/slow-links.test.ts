@@ -7,7 +7,15 @@ import { simulateRun } from "../simulation/timed/run.ts";
 import { specsOf } from "./specs.fixture.ts";
 
 /** Two nodes, between which a value takes 1 ms to transmit and 2 ms to be acknowledged. */
-const PAIR = { nodes: 2, rtt: "2ms", bandwidth: "800Mbit/s", payload: "100kB", cpuReceive: 0, cpuSend: 0 };
+const PAIR = {
+  transport: "ideal",
+  nodes: 2,
+  rtt: "2ms",
+  bandwidth: "800Mbit/s",
+  payload: "100kB",
+  cpuReceive: 0,
+  cpuSend: 0,
+};
 
 function run(settings: Record<string, string | number>, faults: string[] = [], operations = 3) {
   const specs = specsOf("raft", { ...PAIR, arrivals: "deterministic", rate: 1, ...settings }, faults);

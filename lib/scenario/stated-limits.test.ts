@@ -49,12 +49,17 @@ test("a result warns if the clients at a node would fill the link that they bypa
   };
   // The replies to reads, and the writes that stay at a node, are each 800 Mbit/s.
   const bandwidth = "400 Mbit/s";
-  const reads = await loadOf("zookeeper", { bandwidth, readShare: 1 });
+  const reads = await loadOf("zookeeper", { bandwidth, readShare: 1, clients: "leader" });
   const writes = await loadOf("crdt", { bandwidth, clients: "node 0" });
   for (const load of [reads, writes]) assert.ok(Math.abs(load / 2 - 1) < 0.03, String([reads, writes]));
-  assert.equal(await loadOf("zookeeper", { bandwidth: "1 Gbit/s", readShare: 1 }), 0);
+  assert.equal(await loadOf("zookeeper", { bandwidth: "1 Gbit/s", readShare: 1, clients: "leader" }), 0);
   // The CPU spends 33 µs on a read, and the link would need 400 µs.
-  const full = await loadOf("zookeeper", { bandwidth: "1 Gbit/s", readShare: 1, measure: "capacity" });
+  const full = await loadOf("zookeeper", {
+    bandwidth: "1 Gbit/s",
+    readShare: 1,
+    clients: "leader",
+    measure: "capacity",
+  });
   assert.ok(Math.abs(full / (400 / 33) - 1) < 0.05, String(full));
   assert.equal(await loadOf("zookeeper", { bandwidth, readShare: 1, testbed: "lan" }), 0);
 });

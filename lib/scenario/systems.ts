@@ -84,6 +84,7 @@ export function checkSettingNames(
  * Builds the system, the workload, and the run options from settings, by name or as `key=value` strings.
  *
  * @param where the caller's name, for errors
+ * @param common the default workload of a sweep of several systems
  * @throws UsageError for an unknown system, or a setting that is unknown, repeated, or has no effect
  * @throws DomainError for an invalid value
  */
@@ -92,15 +93,16 @@ export function readSystem(
   name: string,
   texts: readonly string[] | Settings,
   faults: readonly string[] = [],
+  common: Settings = {},
 ): SimulateInput {
   const { settings, origin } = calibrated(name, settingsOf(where, texts));
-  if (origin === undefined) return readStated(where, name, settings as Settings, faults);
+  if (origin === undefined) return readStated(where, name, settings as Settings, faults, common);
   const units = dimensionsOf([name]);
   const all = Object.entries(settings).map(([key, value]) => [
     key,
     typeof value === "number" ? formatQuantity(value, units[key] ?? "one", 12) : value,
   ]);
-  const input = readStated(where, name, Object.fromEntries(all), faults);
+  const input = readStated(where, name, Object.fromEntries(all), faults, common);
   const system = withOrigin(input.system, "protocol", { calibration: origin });
   return { ...input, system };
 }
@@ -116,23 +118,30 @@ export function calibrated(
   return { settings: { ...others, ...values }, origin };
 }
 
-function readStated(where: string, name: string, stated: Settings, faults: readonly string[]): SimulateInput {
+function readStated(
+  where: string,
+  name: string,
+  stated: Settings,
+  faults: readonly string[],
+  common: Settings,
+): SimulateInput {
   const protocol = protocolOf(name);
   if (isDescriptionFile(name)) {
     // Read the file first, so that a missing file is reported as such.
     fileText(name);
     if ("services" in stated) throw new UsageError(`${where}: services must be set once, got it twice`);
-    return readSimulateInput(protocol, { services: name, ...stated }, faults, where);
+    return readSimulateInput(protocol, { services: name, ...stated }, faults, where, undefined, common);
   }
   const product = productIndex.get(name);
-  if (product === undefined) return readSimulateInput(protocol, stated, faults, where);
+  if (product === undefined) return readSimulateInput(protocol, stated, faults, where, undefined, common);
   const { given, config } = productSettings(product, stated);
   checkSettingNames(where, name, Object.keys(given));
-  const input = readSimulateInput(protocol, given, faults, where, product);
+  const input = readSimulateInput(protocol, given, faults, where, product, common);
   const preset = fromProduct(
     input.system,
     product,
     describing(withServerCount(where, protocol, input.stated)),
+    true,
     config,
   );
   const account =

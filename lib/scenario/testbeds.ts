@@ -2,14 +2,12 @@
 
 import { deterministic, meanOf } from "../core/distributions.ts";
 import { DomainError, UsageError } from "../core/errors.ts";
-import type { Settings } from "../core/settings/setting-texts.ts";
 import { networks } from "../core/spec/networks.ts";
 import { numberedNames } from "../core/spec/real-sites.ts";
 import { siteLinksOf } from "../core/spec/site-links.ts";
 import type { NetworkSpec, SystemSpec } from "../core/spec/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { readLan, readMatrix, readNetwork, readNodes, readPlacement, readSiteLinks } from "./machines.ts";
-import { nodesFor } from "./nodes.ts";
 import type { SettingReader } from "./setting-reader.ts";
 
 /** Round-trip time between clients and their nearest server, in seconds. */
@@ -26,18 +24,19 @@ export const serverSetting = ({ role, masters, parameters }: AnyProtocol): strin
     ? ["servers", "brokers"].find((key) => key in parameters)
     : undefined;
 
-/** Reads a testbed's network. `nodes` and `place` count the servers, and the masters join the first one's site. */
-export function testbedNetwork(reader: SettingReader, protocol: AnyProtocol, own: Settings): NetworkSpec {
-  const { masters = 0 } = protocol;
+/** Reads a testbed's network, without the masters. */
+export function testbedNetwork(
+  reader: SettingReader,
+  protocol: AnyProtocol,
+  defaultNodes: (usual: number) => number,
+): NetworkSpec {
   if (reader.has("oneWay"))
     throw new UsageError(`${reader.fileOf("oneWay") ?? reader.where}: oneWay has no effect with a testbed`);
-  const servers = serverNetwork(reader, (usual) => nodesFor(protocol, own, usual + masters) - masters);
+  const servers = serverNetwork(reader, defaultNodes);
   const { length } = servers.placement;
   if (length > MAX_SERVERS)
     throw new DomainError(`${reader.where}: nodes must be <= ${MAX_SERVERS} with a testbed, got ${length}`);
-  if (serverSetting(protocol) !== undefined) return servers;
-  const network = withOwnSites(servers);
-  return { ...network, placement: [...network.placement, ...new Array<number>(masters).fill(0)] };
+  return serverSetting(protocol) === undefined ? withOwnSites(servers) : servers;
 }
 
 function serverNetwork(reader: SettingReader, defaultNodes: (usual: number) => number): NetworkSpec {
@@ -117,7 +116,7 @@ function withOwnSites(network: NetworkSpec): NetworkSpec {
 }
 
 /**
- * Notes the nodes that `nodes` does not count, and the settings of a testbed's file that have no effect.
+ * Notes the roles that `nodes` does not count, and the settings of a testbed's file that have no effect.
  *
  * @throws UsageError if the nodes have several roles, and the protocol does not say which of them are servers
  */
@@ -134,11 +133,5 @@ export function testbedNotes(
       `${reader.where}: a testbed cannot place the roles of ${name} (${roles.join(", ")}); state the network and clients instead`,
     );
   const placed = `${name} places its roles (${roles.join(", ")}) at the sites in turn; nodes sets only its ${servers}`;
-  return [
-    ...(servers === undefined ? [] : [placed]),
-    ...(masters
-      ? [`${name} has ${masters} more ${masters === 1 ? "node that stores" : "nodes that store"} no data`]
-      : []),
-    ...reader.idle,
-  ];
+  return [...(servers === undefined ? [] : [placed]), ...reader.idle];
 }

@@ -130,7 +130,7 @@ test("Nagle's algorithm works on shared links", () => {
 
 test("TCP's options are validated", () => {
   assert.throws(
-    () => specsOf("raft", { packetLoss: 0.01 }),
+    () => specsOf("raft", { transport: "ideal", packetLoss: 0.01 }),
     /packetLoss has no effect without transport=tcp/,
   );
   assert.throws(() => run({ transport: "quic" }), /unknown transport "quic"/);

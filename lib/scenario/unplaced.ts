@@ -11,7 +11,7 @@ import type { SimulateInput } from "./input.ts";
 import { refuseRunSettings } from "./question-defaults.ts";
 import { testbedOf } from "./settings/merge.ts";
 import type { Described } from "./source.ts";
-import { protocolOf, SYSTEM } from "./systems.ts";
+import { SYSTEM } from "./systems.ts";
 
 /**
  * Builds the system on a network with every candidate and every site of clients, and returns the sites that may get nodes.
@@ -36,7 +36,6 @@ export function readUnplaced(
       `place: ${fixed} must not be set, because the search chooses among the sites of rttMatrix`,
     );
   refuseRunSettings("place", Object.keys(stated), "the search chooses its own runs");
-  const protocol = protocolOf(String(system));
   const { testbed, file } = testbedOf("place", { testbed: String(stated["testbed"] ?? "none") });
   const hasTestbed = testbed !== undefined;
   const all: PointShape = { ...file?.settings, ...stated };
@@ -63,9 +62,8 @@ export function readUnplaced(
   });
   const isEverywhere = located === "every site";
   const { candidates, known } = sitesOf(table, sites, isEverywhere ? null : String(located), excluded);
-  const total = servers + (hasTestbed ? 0 : (protocol.masters ?? 0));
   const place = known.map(
-    (site, i) => `"${site}"=${i < candidates.length ? Math.ceil((total - i) / candidates.length) : 0}`,
+    (site, i) => `"${site}"=${i < candidates.length ? Math.ceil((servers - i) / candidates.length) : 0}`,
   );
   const clients = isEverywhere ? sites.map((site) => `"${site}"`).join() : located;
   const input = read(

@@ -201,8 +201,7 @@ export class SweepRun<P extends PointShape> {
     );
     const why = parts.hasDefaultModels ? definition.presets?.whyNoModel : undefined;
     const { rows, compared, ...ofModels } = finishComparison(simulated, parts.compared, modeled, why);
-    const own = ofModels.notes.filter(({ code }) => code !== "solver" || !parts.closedForms);
-    const notes = [...(facts.notes ?? []), ...own];
+    const notes = [...(facts.notes ?? []), ...ofModels.notes];
     const study = compared === parts.compared ? this.study : this.copy({ compared }).study;
     return new StudyResult<P>(
       study,

@@ -113,7 +113,7 @@ const MAX_ENDPOINTS_SHOWN = 6;
 /**
  * Extends the default metrics with client-side latencies.
  *
- * If clients are remote, or software delays their requests, they wait longer than the commit takes, so the client
+ * If clients are remote, read through a link, or software delays their requests, they wait longer than the commit takes, so the client
  * latency goes first. If the workload has several roles, or the system has a few endpoints, the latency of each is appended. If no point has
  * clients, the protocol's own metric replaces the latencies.
  *
@@ -174,7 +174,8 @@ function clientsWaitLonger({
   readonly workload: WorkloadSpec;
 }): boolean {
   try {
-    return delaysRequests(system) || hasRemoteClients(system, workload);
+    const waitsForValues = workload.readsCrossLink === true && system.network.egress !== null;
+    return delaysRequests(system) || waitsForValues || hasRemoteClients(system, workload);
   } catch {
     return false;
   }

@@ -1,8 +1,6 @@
 /** Completes the comparison of a finished sweep: fits constants, prints equations, and explains missing models. */
 
-import { hasClients } from "../../core/spec/no-clients.ts";
 import type { Note } from "../../core/warning.ts";
-import { HOW_TO_DERIVE, isSolver } from "../../formula/solvers.ts";
 import { comparableLines } from "../../measure/comparison/comparable-sweeps.ts";
 import {
   type CompareSpec,
@@ -113,23 +111,6 @@ function unusedNotes(compared: readonly CompareSpec[], measures: readonly Measur
   });
 }
 
-/** Names the default models of requests that call numeric routines, and so cannot be printed. */
-function solverNotes(rows: readonly StudyRow[], compared: readonly CompareSpec[]): Note[] {
-  const isUsed = (id: string): boolean =>
-    rows.some(
-      ({ workload, comparisons }) =>
-        "rate" in workload.arrivals &&
-        hasClients(workload) &&
-        comparisons.some(({ model, verdict }) => model === id && verdict),
-    );
-  const ids = compared.flatMap(({ model, protocols }) =>
-    protocols && isSolver(model) && isUsed(model.id) ? model.id : [],
-  );
-  if (ids.length === 0 || compared.some(({ protocols }) => !protocols)) return [];
-  const subject = ids.length === 1 ? "The model is a numeric solver" : "The models are numeric solvers";
-  return [{ code: "solver", text: `${subject}; ${HOW_TO_DERIVE}` }];
-}
-
 /** @param why explains a missing default model. It is absent if the user chose the models. */
 export function finishComparison(
   rows: readonly StudyRow[],
@@ -140,11 +121,7 @@ export function finishComparison(
   const notes = [
     ...compared.flatMap((spec) => [...equationNotes(spec), ...bitNotes(spec, rows)]),
     ...(why
-      ? [
-          ...missingNotes(rows, measures, why),
-          ...comparableNotes(rows, measures),
-          ...solverNotes(rows, compared),
-        ]
+      ? [...missingNotes(rows, measures, why), ...comparableNotes(rows, measures)]
       : unusedNotes(compared, measures)),
   ];
   return compared.reduce<Compared>(

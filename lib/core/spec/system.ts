@@ -275,6 +275,8 @@ export interface WorkloadSpec {
   /** Key access distribution. Uniform if absent. */
   readonly popularity?: PopularitySpec;
   readonly clients: readonly ClientSpec[];
+  /** Present if the values that clients at a node read cross that node's outgoing link, without a delay after it. */
+  readonly readsCrossLink?: true;
   /** Client timeout in seconds, after which the outcome is unknown. If null, clients wait forever. */
   readonly timeout: number | null;
   /**

@@ -74,6 +74,6 @@ test("a notebook's parameters reach the simulation even if no slider was moved, 
   const code = exploredNotebook(readState("system=echo"), [100])
     .cells.map(({ source }) => source)
     .join("\n");
-  assert.match(code, /scenario\(protocol, {\s+transport: "ideal",\s+work,/);
+  assert.match(code, /scenario\(protocol, {\s+transport: "tcp",\s+work,/);
   assert.deepEqual(ratesUpTo(122_000).slice(-2), [100_000, 110_000]);
 });

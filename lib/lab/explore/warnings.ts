@@ -5,7 +5,6 @@ const LONGER = "choose Open as notebook for longer runs";
 
 /** Explore's message for each such warning, by code. */
 const MESSAGES: Readonly<Record<string, string>> = {
-  "ideal-transport": "links are ideal here, and the result over TCP would differ",
   "free-conflicts": "all clients use one node here, so their requests hardly ever conflict",
   "hidden-staleness": "equal, constant delays can hide stale reads",
   lockstep: "the users move in lockstep, so the same requests share every batch or fsync",

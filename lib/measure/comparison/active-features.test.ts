@@ -105,7 +105,12 @@ const declaring = (fields: object): AnyModel =>
   defineModel({ ...models.rttPlusFsync, ...fields } as never) as never;
 
 test("a model ignores every active feature that it does not cover, without the details", () => {
-  const { system, workload } = caseOf("raft", { cores: 2, fsync: "1 ms", diskBandwidth: "1 Gbit/s" });
+  const { system, workload } = caseOf("raft", {
+    cores: 2,
+    fsync: "1 ms",
+    diskBandwidth: "1 Gbit/s",
+    transport: "ideal",
+  });
   const named = (model: AnyModel): string[] => unrepresented(model, system, workload);
   const links = ["payload size", "egress bandwidth", "ingress bandwidth"];
   assert.deepEqual(named(declaring({ covers: [] })), [...links, "cpu", "disk", "heartbeats"]);

@@ -368,7 +368,7 @@ test("an overloaded pool that follows the load divides the requests by speed", (
 
 test("the flow of two-phase commit covers many keys only if all groups participate", () => {
   const inputs = (participants: number): unknown => {
-    const described = scenario("two-phase-commit", { nodes: 10, replicas: 3, keys: 2, participants });
+    const described = scenario("two-phase-commit", { nodes: 9, replicas: 3, keys: 2, participants });
     return twoPhaseCommitFlow.fromSystem?.(described.system(), described.workload());
   };
   assert.ok(inputs(3));

@@ -73,8 +73,9 @@ export function spreadDemand({ system, workload }: Probed): number {
   return spreadRatio({ system, workload: { ...workload, keys } }, "demand");
 }
 
-/** Whether the default clients burden one node with work that clients at every node would spread. */
-export const wouldSpreadLoad = (probed: Probed): boolean => spreadDemand(probed) < 1 / NOTABLE_CHANGE;
+/** Whether the default clients burden one node with work that clients at every node would spread. A leader's work stays. */
+export const wouldSpreadLoad = (probed: Probed): boolean =>
+  protocolNamed(probed.system.protocol).entry !== "leader" && spreadDemand(probed) < 1 / NOTABLE_CHANGE;
 
 /** Requests never compete for a key or a lock, only because they all enter at one node, which orders them. */
 export const freeConflicts: Rule = {

@@ -77,7 +77,7 @@ interface Guarantee {
   readonly name: string;
   /** Describes a contender's guarantee. Returns undefined if it is unknown or does not matter to the workload. */
   readonly of: (one: Contender) => string | undefined;
-  readonly remedy: (contenders: readonly Contender[], allowsTestbed: boolean) => string;
+  readonly remedy: (contenders: readonly Contender[]) => string;
 }
 
 function diskUse(one: Contender): string | undefined {
@@ -130,10 +130,7 @@ const GUARANTEES: readonly Guarantee[] = [
   {
     name: "copies of each value",
     of: (one) => traitsOf(one.system).copies?.toString(),
-    remedy: (all, allowsTestbed) =>
-      allowsTestbed && all.some((one) => protocolOf(one).masters) && new Set(all.map(nodesOf)).size === 1
-        ? "set a testbed, such as testbed=lan, so that nodes does not count masters"
-        : "give each its own nodes or replicas in a design",
+    remedy: () => "give each its own nodes or replicas in a design",
   },
   {
     name: "durability",
@@ -178,11 +175,7 @@ const GUARANTEES: readonly Guarantee[] = [
 ];
 
 /** Describes how the contenders at one point differ in a guarantee. Returns nothing if they do not. */
-function difference(
-  { name, of, remedy }: Guarantee,
-  contenders: readonly Contender[],
-  allowsTestbed: boolean,
-): Warning[] {
+function difference({ name, of, remedy }: Guarantee, contenders: readonly Contender[]): Warning[] {
   // Designs of one protocol differ only where the user made them differ.
   if (new Set(contenders.map(({ system }) => system.protocol)).size < 2) return [];
   const each = contenders.map(of);
@@ -192,7 +185,7 @@ function difference(
     const parts = values.map((value) => `${value} in ${namesOf(named.filter((_, i) => each[i] === value))}`);
     return `the systems differ in ${name} (${parts.join(", against ")})`;
   };
-  const message = `${statement(contenders)}; ${remedy(contenders, allowsTestbed)}`;
+  const message = `${statement(contenders)}; ${remedy(contenders)}`;
   const finding = statement(titled(contenders));
   return [warningOf("unequal-guarantees", message, { finding })];
 }
@@ -230,9 +223,7 @@ export function fairnessWarnings(
     return warningOf("handicap", `by default, ${effect(namesOf(affected))}; set ${remedy}`, { finding });
   });
   const slow = points.flatMap(slowReads).slice(0, 1);
-  const differences = GUARANTEES.flatMap((one) =>
-    points.flatMap((at) => difference(one, at, allowsTestbed)).slice(0, 1),
-  );
+  const differences = GUARANTEES.flatMap((one) => points.flatMap((at) => difference(one, at)).slice(0, 1));
   let costs: string[] = [];
   for (const at of points) if (costs.length === 0) costs = unequalCosts(at, showsCapacity);
   const unequal = `the systems differ in ${costs.join(", and in ")}; this can change their ranking by throughput, so state one value for all`;

@@ -108,7 +108,7 @@ function countedMasters({ name, parameter, value, system }: Size): Warning | und
   const { masters = 0 } = protocolNamed(system.protocol);
   const isCounted = masters > 0 && system.network.placement.length === nodes;
   if (!isCounted || traitsOf(system).copies !== nodes - masters) return undefined;
-  const message = `nodes includes ${counted(masters, "master")} without data, so ${name} keeps the data on only ${counted(nodes - masters, "node")} at nodes=${nodes}; with a testbed, nodes counts the copies`;
+  const message = `nodes includes ${counted(masters, "master")} without data, so ${name} keeps the data on only ${counted(nodes - masters, "node")} at nodes=${nodes}; in a scenario, nodes counts the copies`;
   return warningOf("counted-masters", message);
 }
 

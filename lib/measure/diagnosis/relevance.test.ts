@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import type { Warning } from "../../core/warning.ts";
-import { readSystem } from "../../scenario/systems.ts";
+import { products } from "../../products/system.ts";
 import { LATENCY_NAMES, readMetric } from "../metrics/metrics.ts";
 import { concerns, noteConcerns, type ShownStatistic, shownStatistics, warningsAbout } from "./relevance.ts";
 import { CLOSED, PLAIN } from "./runs.fixture.ts";
@@ -35,8 +36,8 @@ test("a warning concerns the metrics of its code or its own list, and otherwise 
 });
 
 test("a disk without a given speed concerns the throughput only in a closed loop", () => {
-  const { system, workload: load } = readSystem("test", "etcd", []);
-  const disks = settingWarnings(system, load).filter(({ message }) => message.includes("your disk"));
+  const system = products.etcd({ network: networks.lan({ nodes: 3, rtt: 1e-3 }) });
+  const disks = settingWarnings(system, OPEN.workload).filter(({ code }) => code === "instant-disk");
   const isShown = (shown: ShownStatistic[]): boolean => warningsAbout(disks, shown).length > 0;
   assert.deepEqual(beside(isShown), ["clientLatency", "clientLatency.p99", "capacity"]);
   assert.deepEqual(beside(isShown, CLOSED), METRICS.slice(0, 4));

@@ -179,6 +179,7 @@ export const station: Protocol<typeof parameters, StationNode, StationMessage> =
     nodes: 1,
     rtt: "0 s",
     bandwidth: "none",
+    transport: "ideal",
     rate: "800 1/s",
     payload: "0 B",
     cpuSend: "0 s",

@@ -4,9 +4,11 @@
  * A replica replies to its own clients once it has executed their requests. Real clients wait for f + 1
  * matching replies. Here, even Byzantine replicas reply only after executing, so the first reply is correct.
  */
+
 import type { NumberParameter } from "../../core/settings/parameters.ts";
 import { StateMachine } from "../../semantics/state-machine.ts";
 import type { Context, MessageShape, Operation } from "../../simulation/protocol.ts";
+import { LEADERLESS } from "../usual-load.ts";
 
 /** Returns f, the number of Byzantine nodes tolerated, which is the largest f with 3f + 1 <= `nodes`. */
 export const maxFaulty = (nodes: number): number => Math.floor((nodes - 1) / 3);
@@ -45,7 +47,7 @@ export const signatureSettings = {
 
 /** Protocol fields shared by all BFT protocols. */
 export const bftDefaults = {
-  defaults: { nodes: 4 },
+  defaults: { nodes: 4, ...LEADERLESS },
   entry: "any",
   traits: (_: unknown, nodes: number) => ({ copies: nodes }),
   maxByzantine: maxFaulty,

@@ -15,6 +15,7 @@
  * Leaves out: Sloppy quorums and hinted handoff (see `dynamo-store`), and Merkle trees, which would reduce
  * anti-entropy traffic.
  */
+
 import { DomainError } from "../../core/errors.ts";
 import type { ValuesOf } from "../../core/settings/parameters.ts";
 import { majority } from "../../core/spec/system.ts";
@@ -22,6 +23,7 @@ import type { Context, NodeId, Operation, Protocol, SystemFacts } from "../../si
 import { headerBytesSetting } from "../consensus/settings.ts";
 import { stalenessMeasures } from "../measure-shapes.ts";
 import { countSetting, nodeCountSetting, timeSetting } from "../setting-shapes.ts";
+import { LEADERLESS } from "../usual-load.ts";
 import {
   beginAntiEntropy,
   bytesOf,
@@ -213,6 +215,7 @@ export const quorumStore: Protocol<
   parameters,
   nodeLimit: "fleetNodes",
   rules: quorumStoreRules,
+  defaults: LEADERLESS,
   entry: "any",
   traits: ({ replicas, read, write }) => ({
     copies: replicas,

@@ -2,7 +2,7 @@
  * Merges the sources of a simulation's settings. From the weakest to the strongest, they are:
  *
  * 1. the defaults in the table of shared settings
- * 2. the protocol's defaults
+ * 2. the protocol's defaults, a disk for a product that syncs, and the common workload of a comparison
  * 3. a built-in testbed, and the defaults that other settings or faults imply
  * 4. a product's costs and defaults
  * 5. a testbed's file
@@ -13,9 +13,10 @@
 
 import { checkNames, UsageError, unknownName } from "../../core/errors.ts";
 import { only, type Settings, without } from "../../core/settings/setting-texts.ts";
+import { USUAL_FSYNC } from "../../core/settings/shared/machine.ts";
 import { MACHINE_SETTINGS, SHARED_KEYS, sharedRow } from "../../core/settings/shared-settings.ts";
 import { hasExtension } from "../../core/words.ts";
-import { type Product, simulationSettings, skipsDisk } from "../../products/product.ts";
+import { type Product, simulationSettings, skipsDisk, waitsForDisk } from "../../products/product.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { sharedSettingsOf } from "../../simulation/shared-settings.ts";
@@ -50,6 +51,7 @@ export function mergeSettings(
   given: Settings,
   faults: readonly string[],
   product?: Product,
+  common: Settings = {},
 ): MergedSettings {
   const { parameters } = protocol;
   const profile = profileOf(protocol);
@@ -69,6 +71,8 @@ export function mergeSettings(
   const { own: read, tables } = withFiles(protocol, ownStated, shared.replay);
   const own = withDescription(where, protocol, read, paths, shared.cores);
   const implied = {
+    ...(product && waitsForDisk(product, counted) && { fsync: USUAL_FSYNC }),
+    ...common,
     ...testbedDefaults(protocol, testbed, shared),
     ...impliedHardware(where, shared),
     ...impliedLoad(where, shared),

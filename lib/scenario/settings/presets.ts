@@ -1,11 +1,12 @@
 /** The defaults that the settings `testbed` and `ycsb` select. */
 import type { Settings } from "../../core/settings/setting-texts.ts";
+import { USUAL_FSYNC } from "../../core/settings/shared/machine.ts";
 
 const EVERY_TESTBED = {
   within: "0.2 ms",
   transport: "tcp",
   framing: "ethernet",
-  fsync: "0.5 ms",
+  fsync: USUAL_FSYNC,
   keys: "1000000",
   clients: "every site",
   // Closed-loop users would otherwise move in lockstep.

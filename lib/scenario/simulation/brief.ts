@@ -6,7 +6,7 @@ import { fittedNotes } from "../../core/spec/calibration.ts";
 import { learnedPart } from "../../measure/metrics/learned-metrics.ts";
 import { readMetric, SCALAR_NAMES } from "../../measure/metrics/metrics.ts";
 import { faultNotes } from "../../results/fault-text.ts";
-import { setupNotes } from "../../results/setup.ts";
+import { briefSetupNotes } from "../../results/setup.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import { readRecoveryMetric } from "../../simulation/recovery-metric-names.ts";
 import { readGroupMetric } from "../../simulation/request-groups.ts";
@@ -49,5 +49,5 @@ export function briefMetrics(
 export const setupLines = (input: SimulateInput, stated: Settings): string[] => [
   ...faultNotes([input]),
   ...fittedNotes([input]),
-  ...setupNotes(fixedSettings([input], stated)),
+  ...briefSetupNotes(fixedSettings([input], stated)),
 ];

@@ -329,7 +329,7 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
     this.chargeReply(bytes);
     const commit = this.clock - clients.reachedBy(operation, this.clock);
     const place = clients.placeOf(operation);
-    if (clients.places[place].colocated === this.self) {
+    if (clients.places[place].colocated === this.self && !this.isValueOnLink(operation)) {
       if (this.sized === true) this.network.bypassEgress(this.self, bytes);
       // The handler runs ahead of the event queue, so the client's timeout may be due but not yet processed.
       if (clients.timeout < Number.POSITIVE_INFINITY && clients.isLate(operation, this.clock)) return;
@@ -338,6 +338,11 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
       return;
     }
     this.toClient(ANSWER, place, -1, operation, bytes, value, commit);
+  }
+
+  /** Whether the reply to an operation uses the node's link even if the client is at that node. */
+  private isValueOnLink({ kind }: Operation): boolean {
+    return kind === "read" && (this.clients as Clients).readsCrossLink && this.network.hasLimit(this.self);
   }
 
   private readBytes({ bytes, span }: Operation): number {
@@ -369,10 +374,11 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
     value: number,
     commit: number,
   ): void {
-    const isColocated = (this.clients as Clients).places[place].colocated === this.self;
+    const isNear = (this.clients as Clients).places[place].colocated === this.self;
+    const isColocated = isNear && !(type === ANSWER && this.isValueOnLink(operation));
     const arrival = isColocated
       ? this.clock
-      : this.network.send(this.self, this.nodes + place, bytes, this.clock, this.replyDelay());
+      : this.network.send(this.self, this.nodes + place, bytes, this.clock, this.replyDelay(), 0, isNear);
     const slot = this.slots.take(type, place, from, operation, commit, value);
     if (this.tracer !== null) this.setTrace(slot, isColocated ? this.tracer.current : this.traceSend(true));
     const { connections } = this.network;

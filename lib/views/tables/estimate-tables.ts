@@ -183,7 +183,7 @@ export function resultTable(
   const unjudged = unjudgedNotes(result);
   const ofLoad = [...unjudged, ...busiest].map(({ text }) => text);
   const notes = [...new Set([...tableNotes(result, references), ...ofLoad, ...more])];
-  const method = [...shownNotes(result, references), ...unjudged];
+  const method = [...shownNotes(result, references), ...unjudged, ...busiest];
   const screen = screenNotes(result, method, notes, verbose, references);
   return new TextTable(columns, transposed(columns), recordsOf(lines), notes, { forPrint, screen });
 }

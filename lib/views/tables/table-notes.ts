@@ -5,7 +5,6 @@ import { type Note, notesOn } from "../../core/warning.ts";
 import type { ComparableModel } from "../../measure/comparison/comparison.ts";
 import { ignoredBy } from "../../measure/comparison/comparison.ts";
 import { typedName } from "../../measure/comparison/ignored-settings.ts";
-import { hasInferredCoverage, omissionVerb } from "../../measure/comparison/inferred-coverage.ts";
 import { modelLabel } from "../../measure/comparison/model-names.ts";
 import { noteConcerns, omissionsAbout, shownStatistics } from "../../measure/diagnosis/relevance.ts";
 import { warningSentences } from "../../measure/diagnosis/warning-text.ts";
@@ -72,6 +71,7 @@ export function runNotes(rows: readonly StudyRow[], results: readonly ResultData
       code: "intervals",
       text,
       brief: `${levelText(results[0])} confidence intervals over ${samplesText(rows)}`,
+      onScreen: `± ${levelText(results[0])} confidence intervals over ${samplesText(rows)}; ${seedText(results)}`,
     },
     ...notesOn("control-variates", controlled > 0 ? [control] : []),
     ...loadNotes(rows),
@@ -124,22 +124,19 @@ export function notesOf(
     const differs = rows.some((row) =>
       row.comparisons.some((one) => one.model === model.id && one.verdict === "differs"),
     );
-    // A short formula omits nearly everything, which matters only where it fails.
-    const named =
-      differs || !hasInferredCoverage(spec)
-        ? omissionsAbout([...missing], metrics ?? map.map(({ reference }) => reference))
-        : [];
+    // A model omits many things, which matters only where it fails.
+    const named = differs
+      ? omissionsAbout([...missing], metrics ?? map.map(({ reference }) => reference))
+      : [];
     const shown = named.map((name) =>
-      differs && name === "in-order links" ? `${name} (order=datagram has none)` : name,
+      name === "in-order links" ? `${name} (order=datagram has none)` : name,
     );
-    const ignored =
-      named.length === 0
-        ? ""
-        : `; the model ${differs ? "ignores" : omissionVerb(model)} ${shown.join(", ")}`;
+    const ignored = named.length === 0 ? "" : `; the model ignores ${shown.join(", ")}`;
     notes.push({
       code: "tolerance",
       model: model.id,
       text: `${nameOf(model)}: tolerance ${stated}${ignored}`,
+      ...(!differs && { onScreen: `tolerance ${stated}` }),
     });
   }
   notes.push(...failureNotes(rows));

@@ -46,7 +46,7 @@ export interface SweepFlags extends NamedSweepFlags, MeasurementFlags {
 }
 
 /** Hint printed when `--out` is not given. */
-const NO_FILES_HINT = "No files were written. Use --out FOLDER to write the report, charts, and tables.";
+const NO_FILES_HINT = "More: --verbose, --model derived, --out FOLDER (report and charts)";
 
 /** The seed and run options given on the command line. */
 export interface RunArguments {

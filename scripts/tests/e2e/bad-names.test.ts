@@ -176,7 +176,7 @@ test("settings that would have no effect are rejected", async () => {
     [simulate("raft", "place=Tokyo=1"), 2, "simulate: place has no effect without rttMatrix"],
     [simulate("raft", "runs=6", "precision=0.1"), 2, "simulate: precision has no effect with runs"],
     [
-      simulate("raft", "bandwidth=none", "payload=1 KiB"),
+      simulate("raft", "hardware=ideal", "payload=1 KiB"),
       1,
       "study: payload 1 KiB has no effect without a bandwidth or a CPU time per byte; set one of them, or remove the payload",
     ],

@@ -95,7 +95,7 @@ test("the latency model waits for the same standbys as PostgreSQL", () => {
     ["ANY 1 (s1, s3)", 0.02],
     ["FIRST 2 (s3, s2, s1)", 0.02],
   ] as const) {
-    const given = { rtts: "40 ms,10 ms,20 ms", rate: "1/s", synchronous_standby_names: names };
+    const given = { rtts: "40 ms,10 ms,20 ms", rate: "1/s", fsync: "none", synchronous_standby_names: names };
     const { system, workload } = inputOf("postgres", given);
     const inputs = primaryBackupLatency.fromSystem?.(system, workload);
     assert.ok(inputs);

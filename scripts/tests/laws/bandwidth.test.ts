@@ -187,12 +187,16 @@ test("a copy of 100 MB at 100 Mbit/s is slowed from the time at which the receiv
   }
 });
 
-const copy = simulation("copy", { nodes: 2, bandwidth: "100 Mbit/s", duration: "200 s" }, (sim) => {
-  sim.onNode(0, function* () {
-    yield* sim.call(1, sim.sleep(0), { bytes: 100e6 });
-    sim.result("done", sim.now);
-  });
-});
+const copy = simulation(
+  "copy",
+  { transport: "ideal", nodes: 2, bandwidth: "100 Mbit/s", duration: "200 s" },
+  (sim) => {
+    sim.onNode(0, function* () {
+      yield* sim.call(1, sim.sleep(0), { bytes: 100e6 });
+      sim.result("done", sim.now);
+    });
+  },
+);
 
 slow(
   "a copy of 100 MB takes 1 + 7 × 10 s if its link drops to a tenth after 1 s, or else a warning says why not",

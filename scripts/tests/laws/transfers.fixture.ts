@@ -19,7 +19,7 @@ export function transfer(
   ingress = SPEED,
 ) {
   const { nodes = 4, ...stated } = settings;
-  const own = { nodes: Number(nodes), bandwidth: "100 Mbit/s", duration: "2000 s" };
+  const own = { nodes: Number(nodes), bandwidth: "100 Mbit/s", transport: "ideal", duration: "2000 s" };
   const copies = simulation("copies", own, (sim) => {
     for (const [i, [from, to, start, bytes]] of list.entries())
       sim.onNode(from, function* () {

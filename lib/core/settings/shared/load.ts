@@ -1,6 +1,10 @@
 /** Settings for the clients and their requests. */
 import { COUNT, DURATION, FRACTION, PERIOD, type Rows } from "./row.ts";
 
+/** The locations of clients that reach a node without delay, but receive values through its link. */
+export const NEAR_LEADER = "near leader";
+export const NEAR_EVERY_NODE = "near every node";
+
 export const LOAD_SETTINGS = {
   arrivals: {
     replaces: ["users", "replay", "schedule"],
@@ -119,9 +123,9 @@ export const LOAD_SETTINGS = {
     listOf: "one",
     byName: true,
     decisive: true,
-    default: "leader",
+    default: NEAR_LEADER,
     meaning:
-      'client locations, which share the load equally or by weight (Tokyo=3,Dallas=1): leader, "node 2", "every node", a site, or "every site"; none means no clients',
+      'client locations, which share the load equally or by weight (Tokyo=3,Dallas=1): a site, "every site", or on a node (leader, "node 2", "every node"); "near leader" and "near every node" add no delay either, but the values that they read cross the link; none means no clients',
   },
   timeout: {
     ...PERIOD,

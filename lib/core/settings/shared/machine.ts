@@ -5,6 +5,9 @@ import { COUNT, DURATION, FRACTION, PERIOD, type Rows } from "./row.ts";
 /** Payload bytes per Ethernet packet. */
 export const PACKET = 1448;
 
+/** The duration of a disk write on the testbeds, and in a product that syncs. */
+export const USUAL_FSYNC = "0.5 ms";
+
 const BOOLEAN = ["true", "false"] as const;
 const BANDWIDTH = { dimension: "bandwidth", above: 0 } as const;
 const CPU_TIME = { ...DURATION, perNode: "cpu" } as const;
@@ -12,8 +15,7 @@ const CPU_TIME = { ...DURATION, perNode: "cpu" } as const;
 export const MACHINE_SETTINGS = {
   testbed: {
     shadowable: true,
-    meaning:
-      "defaults that favor no protocol: lan, zones, regions, or a JSON file of settings; nodes then counts the servers that hold data",
+    meaning: "a deployment with remote clients and disks: lan, zones, regions, or a JSON file of settings",
   },
   calibration: {
     shadowable: true,
@@ -34,7 +36,7 @@ export const MACHINE_SETTINGS = {
     replaces: ["place", "rtts"],
     decisive: true,
     default: "3",
-    meaning: "number of nodes, connected by identical links",
+    meaning: "number of nodes, connected by identical links; a master without data comes on top",
   },
   rtt: {
     ...DURATION,
@@ -121,8 +123,9 @@ export const MACHINE_SETTINGS = {
   transport: {
     choices: ["ideal", "tcp"],
     shadowable: true,
+    default: "tcp",
     meaning:
-      "tcp interleaves a node's connections, adds packet headers, and limits each connection by its window; ideal (the default) sends whole messages in turn",
+      "tcp interleaves a node's connections, adds packet headers, and limits each connection by its window; ideal sends whole messages in turn, and is implied by hardware=ideal and order=datagram",
   },
   tcpWindow: {
     dimension: "size",
@@ -151,7 +154,7 @@ export const MACHINE_SETTINGS = {
   linkSharing: {
     choices: ["fifo", "fair"],
     meaning:
-      "how a node's connections share its outgoing link: one whole message after another (fifo, the default), or interleaved (fair, the default with transport=tcp)",
+      "how a node's connections share its outgoing link: interleaved (fair, the default with transport=tcp), or one whole message after another (fifo)",
   },
   extendTimeouts: {
     choices: BOOLEAN,
@@ -167,7 +170,8 @@ export const MACHINE_SETTINGS = {
   hardware: {
     choices: ["ideal"],
     shadowable: true,
-    meaning: "ideal makes CPU time and bandwidth free, except for the costs that you or a product state",
+    meaning:
+      "ideal makes CPU time and bandwidth free and the transport ideal, except for the costs that you or a product state",
   },
   cpuReceive: {
     ...CPU_TIME,

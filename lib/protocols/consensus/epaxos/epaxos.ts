@@ -37,10 +37,12 @@
  * Recovery is in `recovery.ts` and `try-pre-accept.ts`, timeouts in `timeouts.ts`, execution in
  * `execution.ts` and `pending.ts`, and checkpoints and garbage collection in `checkpoints.ts`.
  */
+
 import { DomainError } from "../../../core/errors.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { fastPathMeasures, timeToCommit } from "../../measure-shapes.ts";
 import { overdue } from "../../overdue.ts";
+import { BY_KEY, LEADERLESS } from "../../usual-load.ts";
 import { batcherFor } from "../batching.ts";
 import { acknowledgeWrites, commandOf, hasOneKey, keyAccesses } from "../commands.ts";
 import { type Carrier, repeatsValue, withCommits } from "../commit-messages.ts";
@@ -261,6 +263,7 @@ export const epaxos: Protocol<typeof parameters, EPaxosNode, EPaxosMessage, EPax
   parameters,
   nodeLimit: "groupNodes",
   rules: epaxosRules,
+  defaults: { ...LEADERLESS, ...BY_KEY },
   entry: "any",
   traits: ({ execution, fastVotes }, nodes) => ({
     copies: nodes,

@@ -27,6 +27,7 @@ import { DomainError } from "../../../core/errors.ts";
 import { majority } from "../../../core/spec/system.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
+import { BY_KEY, LEADERLESS } from "../../usual-load.ts";
 import { batcherFor } from "../batching.ts";
 import { commandOf } from "../commands.ts";
 import { broadcastWithCommits, withCommits } from "../commit-messages.ts";
@@ -182,6 +183,7 @@ export const mencius: Protocol<typeof parameters, MenciusNode, MenciusMessage, M
     parameters,
     nodeLimit: "groupNodes",
     rules: menciusRules,
+    defaults: { ...LEADERLESS, ...BY_KEY },
     entry: "any",
     traits: ({ execution }, nodes) => ({
       copies: nodes,

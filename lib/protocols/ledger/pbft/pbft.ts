@@ -111,6 +111,8 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
   parameters,
   nodeLimit: "groupNodes",
   ...bftDefaults,
+  // One primary orders all requests, so its clients stay there.
+  defaults: { nodes: bftDefaults.defaults.nodes },
   rules: pbftRules,
   derive: (settings, { longestRtt }) => ({
     ...settings,

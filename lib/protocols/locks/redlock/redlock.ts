@@ -24,6 +24,7 @@ import { atLeastOnePer } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { lockMeasures } from "../../measure-shapes.ts";
 import { Calls, Group } from "../../parts/calls.ts";
+import { LEADERLESS } from "../../usual-load.ts";
 import { lockDemand } from "../lock-use.ts";
 import { acquired, attempt, begin, finishWork, seen, used, write } from "./client.ts";
 import {
@@ -122,7 +123,7 @@ export const redlock: Protocol<typeof parameters, RedlockNode, RedlockMessage, W
   leavesOut: "lock extension; replicated masters; contacting the masters sequentially",
   parameters,
   nodeLimit: "fleetNodes",
-  defaults: { rate: "50 1/s" },
+  defaults: { rate: "50 1/s", ...LEADERLESS },
   rules: redlockRules,
   entry: "any",
   refuses: true,

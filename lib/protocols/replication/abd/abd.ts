@@ -18,6 +18,7 @@
  * it. A tag consists of a counter and the ID of the write operation. Because each operation acts as a
  * separate writer, a node does not need to remember its writes across a crash.
  */
+
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import { majority } from "../../../core/spec/system.ts";
@@ -26,6 +27,7 @@ import type { Context, NodeId, Operation, Protocol } from "../../../simulation/p
 import { isBusy, isDue } from "../../consensus/retransmission.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { nodeCountSetting, timeoutSetting } from "../../setting-shapes.ts";
+import { LEADERLESS } from "../../usual-load.ts";
 
 const parameters = {
   replicas: nodeCountSetting(
@@ -250,6 +252,7 @@ export const abd: Abd = {
   parameters,
   nodeLimit: "fleetNodes",
   rules: abdRules,
+  defaults: LEADERLESS,
   entry: "any",
   traits: ({ replicas }) => ({ copies: replicas }),
   answers: ({ writeBack }) => (writeBack === "off" ? "eventual" : "register"),

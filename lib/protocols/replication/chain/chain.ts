@@ -18,12 +18,14 @@
  * for types and rules, `server.ts` for updates and reconfiguration, `queries.ts` for queries, and `master.ts`
  * for the master.
  */
+
 import { SlidingLog } from "../../../core/collections/sliding-log.ts";
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import { total } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { batcherFor, newBatching } from "../../consensus/batching.ts";
 import { commandOf, operationsOf } from "../../consensus/commands.ts";
+import { BY_KEY, LEADERLESS } from "../../usual-load.ts";
 import { detectFailures, handleRenewal, newMaster, promote } from "./master.ts";
 import { query, releaseReads, renewLease } from "./queries.ts";
 import {
@@ -294,6 +296,7 @@ export const chain: ChainProtocol = {
   leavesOut: "incremental state transfer; replication of the master",
   parameters,
   nodeLimit: "groupNodes",
+  defaults: ({ chains }) => (Number(chains) > 1 ? { ...LEADERLESS, ...BY_KEY } : {}),
   rules: chainRules,
   entry: "any",
   executes: true,

@@ -13,7 +13,9 @@
  * version query to the tail (§2.3). Read throughput therefore scales with the chain's length when writes are
  * rare. Under heavy writes, each read costs the tail one small message.
  */
+
 import { partOf } from "../../../simulation/custom-metrics.ts";
+import { BY_KEY, LEADERLESS } from "../../usual-load.ts";
 import { type ChainProtocol, chain } from "./chain.ts";
 import {
   busiestServer,
@@ -39,6 +41,8 @@ export const craqRules: ChainRules = { ...chainRules, queried: pickQueryServer }
 export const craq: ChainProtocol = {
   ...chain,
   traits: ({ replicas, chains }) => ({ copies: replicas, shards: chains }),
+  // Every server answers reads, which wait only for the writes of their own key.
+  defaults: { ...LEADERLESS, ...BY_KEY },
   name: "craq",
   title: "CRAQ: chain replication with queries at any server",
   source: "Terrace & Freedman, Object Storage on CRAQ, ATC 2009",

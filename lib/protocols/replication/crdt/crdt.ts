@@ -14,11 +14,13 @@
  * Leaves out: Deltas smaller than a key, avoiding back-propagation of deltas (Enes et al., ICDE 2019), and
  * membership changes.
  */
+
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import { total } from "../../../simulation/custom-metrics.ts";
 import type { Context, NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { stalenessMeasures } from "../../measure-shapes.ts";
+import { LEADERLESS } from "../../usual-load.ts";
 import {
   areConsistent,
   type CrdtRules,
@@ -254,6 +256,7 @@ export const crdt: Protocol<typeof parameters, CrdtNode, CrdtMessage, Map<number
   parameters,
   nodeLimit: "fleetNodes",
   rules: crdtRules,
+  defaults: LEADERLESS,
   entry: "any",
   traits: (_, nodes) => ({ copies: nodes, isAsynchronous: true }),
   answers: "eventual",

@@ -14,6 +14,7 @@
  * Leaves out: Deletes and tombstones, virtual nodes, Merkle trees (which would reduce anti-entropy traffic),
  * and membership changes.
  */
+
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import { majority } from "../../../core/spec/system.ts";
 import { type OwnMeasure, partOf, perOther, total } from "../../../simulation/custom-metrics.ts";
@@ -21,6 +22,7 @@ import type { Context, NodeId, Protocol, SystemFacts } from "../../../simulation
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import { stalenessMeasures } from "../../measure-shapes.ts";
 import { nodeCountSetting, timeoutSetting } from "../../setting-shapes.ts";
+import { BY_KEY, LEADERLESS, measuresStaleness } from "../../usual-load.ts";
 import { checkQuorums, quorumStore } from "../quorum-store.ts";
 import { bytesOf, type Cell, mergeCell, repairHandlers } from "../quorum-store-repair.ts";
 import {
@@ -323,6 +325,8 @@ export const dynamoStore: Protocol<typeof parameters, DynamoNode, DynamoMessage,
   parameters,
   nodeLimit: "fleetNodes",
   rules: dynamoRules,
+  // Among many keys, a read hardly ever follows a recent write, so a study of stale reads keeps its single key.
+  defaults: ({ measure }) => ({ ...LEADERLESS, ...(!measuresStaleness(measure) && BY_KEY) }),
   entry: "any",
   traits: ({ replicas, read, write, conflicts }, nodes) => ({
     copies: replicas,

@@ -14,6 +14,7 @@
  * node itself. Group g runs on consecutive nodes starting at node g, and its first member leads it until
  * something fails.
  */
+
 import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Plain } from "../../../semantics/semantics.ts";
@@ -32,6 +33,7 @@ import { LOGS, logOf, logSetting } from "../../parts/logs.ts";
 import type { Part, PartReply } from "../../parts/part.ts";
 import { type Holder, type Own, partIn, type SharedDisk, withParts } from "../../parts/with-parts.ts";
 import { nodeCountSetting, timeoutSetting } from "../../setting-shapes.ts";
+import { BY_KEY, LEADERLESS } from "../../usual-load.ts";
 
 const parameters = {
   groups: nodeCountSetting(
@@ -157,6 +159,7 @@ const own: Own<typeof parameters, MultiRaftNode, MultiRaftMessage, object, unkno
   leavesOut: "splitting and moving groups, coalesced heartbeats",
   parameters,
   nodeLimit: "groupNodes",
+  defaults: { ...LEADERLESS, ...BY_KEY },
   entry: "any",
   traits: ({ replicas, groups }) => ({ copies: replicas, shards: groups }),
   calls: true,

@@ -13,6 +13,7 @@ import {
   serviceScvSetting,
   timeSetting,
 } from "../../setting-shapes.ts";
+import { BY_KEY } from "../../usual-load.ts";
 
 export const shardedStoreParameters = {
   placement: {
@@ -114,9 +115,8 @@ export function shardedStoreDefaults(given: Readonly<Record<string, unknown>>): 
   const servers =
     count(given["servers"]) || count(given["nodes"]) - count(given["routers"] ?? routers.default);
   const isRange = (given["placement"] ?? "range") === "range";
-  // Use several keys, because a single key would load only one server.
-  const keys = Math.max(keySpace.default, isRange && given["keySpace"] === undefined ? servers : 0);
-  const stored = Math.max(keys, count(given["keys"]));
+  const keys = count(given["keySpace"]) || BY_KEY.keys;
+  const stored = Math.max(count(given["keys"]) || keys, isRange ? servers : 0);
   return {
     keys,
     ...(stored > keySpace.default ? { keySpace: stored } : {}),

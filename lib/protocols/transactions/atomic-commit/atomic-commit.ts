@@ -19,12 +19,14 @@
  * records. The variant's presumption determines the outcome of a transaction that the coordinator has no
  * record of.
  */
+
 import { IdSet } from "../../../core/collections/id-set.ts";
 import { counted } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { isBusy } from "../../consensus/retransmission.ts";
 import { blockingMeasures } from "../../measure-shapes.ts";
 import { Group } from "../../parts/calls.ts";
+import { LEADERLESS } from "../../usual-load.ts";
 import { beginBallot, phase1a, phase1b, phase2a, phase2b, recordVote, resolveInquiry } from "./acceptor.ts";
 import * as coordinator from "./coordinator.ts";
 import { countsOf, settledAlone } from "./outcome.ts";
@@ -148,6 +150,7 @@ export const atomicCommit: Protocol<typeof parameters, CommitNode, CommitMessage
   parameters,
   nodeLimit: "fleetNodes",
   rules: commitRules,
+  defaults: LEADERLESS,
   entry: "any",
   refuses: true,
   answers: "none",

@@ -16,9 +16,11 @@
  * An epoch's log record also lists the transactions executed since the previous record, which keeps replay
  * after a crash short.
  */
+
 import type { Protocol } from "../../../simulation/protocol.ts";
 import { lockWaitMeasures } from "../../measure-shapes.ts";
 import { overdue } from "../../overdue.ts";
+import { LEADERLESS } from "../../usual-load.ts";
 import { LockTable } from "../lock-table.ts";
 import { TRANSACTION_LOAD } from "../stores.ts";
 import { type CalvinRules, calvinRules } from "./rules.ts";
@@ -83,7 +85,7 @@ export const calvin: Protocol<typeof parameters, CalvinNode, CalvinMessage, Calv
     "replication (all nodes stall while one is down); transactions that must read to find their keys; disk-resident data",
   parameters,
   nodeLimit: "groupNodes",
-  defaults: { ...TRANSACTION_LOAD, clients: "every node" },
+  defaults: { ...TRANSACTION_LOAD, ...LEADERLESS },
   rules: calvinRules,
   entry: "any",
   calls: ["transaction"],

@@ -15,9 +15,11 @@
  * transaction commits when the primary lock is replaced by a version. A server with an expired lock queries
  * the primary and then rolls the lock forward or back. A transaction reads every key before writing it.
  */
+
 import { perOther } from "../../../simulation/custom-metrics.ts";
 import type { Protocol } from "../../../simulation/protocol.ts";
 import { anomalyShareMeasure, restartsMeasure } from "../../measure-shapes.ts";
+import { LEADERLESS } from "../../usual-load.ts";
 import { armTimeoutCheck, TRANSACTION_LOAD } from "../stores.ts";
 import { begin, order, reserved } from "../timestamp-oracle.ts";
 import * as client from "./client.ts";
@@ -102,7 +104,7 @@ export const percolator: Protocol<
   leavesOut: "replication of the table; notifications; predicates and range reads",
   parameters,
   nodeLimit: "fleetNodes",
-  defaults: { ...TRANSACTION_LOAD, clients: "every node" },
+  defaults: { ...TRANSACTION_LOAD, ...LEADERLESS },
   rules: percolatorRules,
   entry: "any",
   traits: () => ({ copies: 1 }),

@@ -13,10 +13,12 @@
  * The node that receives a request coordinates the saga, and logs only its start and end. After a crash, it
  * compensates every step of each unfinished saga, because it does not know which steps ran.
  */
+
 import { perOther, shareOf } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { isBusy } from "../../consensus/retransmission.ts";
 import { waitsSince } from "../../overdue.ts";
+import { LEADERLESS } from "../../usual-load.ts";
 import { act, finish } from "./service.ts";
 import {
   applyRecord,
@@ -175,6 +177,7 @@ export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, S
   parameters,
   nodeLimit: "fleetNodes",
   rules: sagaRules,
+  defaults: LEADERLESS,
   entry: "any",
   refuses: true,
   answers: "none",

@@ -28,6 +28,7 @@ import { Calls, Group } from "../../parts/calls.ts";
 import { LOGS, logOf } from "../../parts/logs.ts";
 import type { Part } from "../../parts/part.ts";
 import { type Own, type SharedDisk, settingsOfPart, withParts } from "../../parts/with-parts.ts";
+import { LEADERLESS } from "../../usual-load.ts";
 import { LockTable } from "../lock-table.ts";
 import { armTimeoutCheck, TRANSACTION_LOAD } from "../stores.ts";
 import * as client from "./client.ts";
@@ -125,7 +126,7 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
   leavesOut: "follower reads; reads far in the past; moving keys between groups",
   parameters,
   nodeLimit: "groupNodes",
-  defaults: { ...TRANSACTION_LOAD, rate: "100 1/s", runs: 5, operations: 5000 },
+  defaults: { ...TRANSACTION_LOAD, ...LEADERLESS, rate: "100 1/s", runs: 5, operations: 5000 },
   rules: spannerRules,
   entry: "any",
   masters: 1,

@@ -20,6 +20,7 @@
 import type { Protocol } from "../../../simulation/protocol.ts";
 import { anomalyShareMeasure, lockWaitMeasures, restartsMeasure } from "../../measure-shapes.ts";
 import { overdue } from "../../overdue.ts";
+import { LEADERLESS } from "../../usual-load.ts";
 import { chase, lockTimeout } from "../deadlocks.ts";
 import { LockTable } from "../lock-table.ts";
 import { armTimeoutCheck, TRANSACTION_LOAD } from "../stores.ts";
@@ -96,7 +97,7 @@ export const transactionStore: Protocol<typeof parameters, StoreNode, StoreMessa
   leavesOut: "predicates and range reads; replication",
   parameters,
   nodeLimit: "fleetNodes",
-  defaults: { ...TRANSACTION_LOAD, clients: "every node" },
+  defaults: { ...TRANSACTION_LOAD, ...LEADERLESS },
   rules: storeRules,
   entry: "any",
   traits: () => ({ copies: 1 }),

@@ -18,12 +18,14 @@
  * request prepares first, and sends its vote and the commit request in one message. A node that is not a
  * participant redirects the client.
  */
+
 import type { AnyProtocol, Protocol } from "../../../simulation/protocol.ts";
 import { blockingMeasures } from "../../measure-shapes.ts";
 import { Calls, Group } from "../../parts/calls.ts";
 import { LOGS, logOf } from "../../parts/logs.ts";
 import type { Part } from "../../parts/part.ts";
 import { type Own, type SharedDisk, withParts } from "../../parts/with-parts.ts";
+import { LEADERLESS } from "../../usual-load.ts";
 import { beginCommit, castVote, done, elsewhere, recover } from "./coordinator.ts";
 import { askVote, countsOf, decision, rejected, replied, request } from "./participant.ts";
 import {
@@ -87,6 +89,7 @@ const own: Own<typeof parameters, TwoPhaseNode, TwoPhaseMessage, Decisions, TwoP
   parameters,
   nodeLimit: "groupNodes",
   rules: twoPhaseRules,
+  defaults: LEADERLESS,
   entry: "any",
   masters: 1,
   traits: ({ replicas }) => ({ copies: replicas }),

@@ -46,6 +46,8 @@ const MIN_STARVED_SECONDS = 60;
 
 export class Clients extends Measuring {
   readonly places: readonly Place[];
+  /** See `WorkloadSpec.readsCrossLink`. */
+  readonly readsCrossLink: boolean;
   readonly path = new SamplePath();
   readonly marks = new SessionVersions();
   readonly answers = new CallReplies();
@@ -116,6 +118,7 @@ export class Clients extends Measuring {
       const address = system.network.placement.length + i;
       return { ...place, colocated: address, target: address, home: -1, runsHandlers: true };
     });
+    this.readsCrossLink = workload.readsCrossLink === true;
     this.tagCount = workload.tags?.length ?? 1;
     this.grow();
   }

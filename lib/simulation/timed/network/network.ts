@@ -270,8 +270,17 @@ export class Network {
    *
    * @param extra additional link delay for this message, in seconds. On a stream link, it also delays the
    *   messages behind it.
+   * @param isNear true if the receiver is right behind the sender's link, so that nothing propagates
    */
-  send(from: number, to: number, bytes: number, time: number, extra = 0, lane: Lane = 0): number {
+  send(
+    from: number,
+    to: number,
+    bytes: number,
+    time: number,
+    extra = 0,
+    lane: Lane = 0,
+    isNear = false,
+  ): number {
     if (this.traffic !== null) {
       const payload = bytes * this.copiesBetween(from, to);
       this.traffic.send(from, to, this.linkOf(from, to), payload, this.sentBytes(from, to, bytes));
@@ -315,7 +324,7 @@ export class Network {
       this.slow === null
         ? this.delayOn(link)
         : this.slow.delayAt(from * this.endpoints + to, left, this.distributionOf(link));
-    let arrival = left + this.between(from, to, delay) + extra;
+    let arrival = left + (isNear ? 0 : this.between(from, to, delay)) + extra;
     if (this.software !== null && from < this.nodes && to < this.nodes)
       arrival += this.software.time.sample(this.software.random);
     if (this.order !== null) {

@@ -1,0 +1,16 @@
+/** The default clients and keys of the systems that one node or one key would put at a disadvantage. */
+import { LOAD_SETTINGS, NEAR_EVERY_NODE } from "../core/settings/shared/load.ts";
+import type { UsualSettings } from "../simulation/shared-settings.ts";
+import { stalenessMeasures } from "./measure-shapes.ts";
+
+/** For a system without a single leader. */
+export const LEADERLESS = { clients: NEAR_EVERY_NODE } as const satisfies UsualSettings;
+
+/** For a system that orders or places requests by key. */
+export const BY_KEY = { keys: LOAD_SETTINGS.keys.max } as const satisfies UsualSettings;
+
+/** Whether the setting `measure` names a metric of stale reads. */
+export const measuresStaleness = (measure: unknown = ""): boolean =>
+  String(measure)
+    .split(",")
+    .some((name) => Object.hasOwn(stalenessMeasures, name.trim().split(".")[0]));
