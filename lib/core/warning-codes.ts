@@ -210,7 +210,7 @@ const BY_KIND = {
     ],
     "small-messages": [
       "the traffic of small values or of an idle product is approximate",
-      { scope: ["traffic"], caption, isCaveat: true },
+      { caption, isCaveat: true },
     ],
     "not-simulated": "the answer depends on a part of a product that is left out",
     "product-setting": ["a product's setting is only approximated", { separate }],

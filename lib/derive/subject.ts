@@ -159,6 +159,7 @@ const UNCOUNTED = {
     "packetLoss",
     "tcpSlowStart",
     "tcpWindow",
+    "tcpAckBytes",
     "pacing",
     "jitterPeriod",
     "notes",

@@ -20,10 +20,17 @@ const PER_BYTE = { cpuPerByte: "8.2e-9 s/B" };
 
 /** Bytes of a message without entries, in a packet capture of etcd 3.4.23. */
 const EMPTY_MESSAGE = 60;
-/** The streams between members are one-way, so each message causes a packet of this size in reverse. */
+/** The streams between members are one-way, so each packet causes one of this size in reverse. */
 const TCP_ACKNOWLEDGMENT = 90;
 
 const syncs = (setting: SettingLookup): boolean => setting("unsafe-no-fsync") === "false";
+
+/** Returns the bytes of the acknowledgment that a stated `headerBytes` includes, beyond an empty message. */
+function acknowledgmentIn(headerBytes: string): number {
+  if (headerBytes === "") return TCP_ACKNOWLEDGMENT;
+  const beyond = parseQuantity("etcd: headerBytes", headerBytes, "size") - EMPTY_MESSAGE;
+  return Math.max(0, Math.min(TCP_ACKNOWLEDGMENT, beyond));
+}
 
 export const etcd: Product = {
   name: "etcd",
@@ -80,14 +87,15 @@ export const etcd: Product = {
     ...sizeLimit("max-request-bytes", { default: "1572864", source: FLAGS }),
   },
   // ReadIndex since etcd 3.1 (etcd-io/etcd#6212). The server always sets raft.Config.CheckQuorum.
-  behavior: {
+  behavior: (setting) => ({
     reads: "readIndex",
     checkQuorum: "true",
     durableReplies: "true",
     // In etcd's raft, stepLeader calls bcastAppend whenever the commit index advances.
     commitMessages: "acknowledged",
     headerBytes: `${EMPTY_MESSAGE + TCP_ACKNOWLEDGMENT} B`,
-  },
+    tcpAckBytes: `${acknowledgmentIn(setting("headerBytes"))} B`,
+  }),
   simulated: [
     "writes through Raft, with batching and a disk write on each member",
     "replies that wait for the disks of the leader and of the client's member",

@@ -46,11 +46,12 @@ export function productWarnings(
   workload: WorkloadSpec,
   metrics: readonly string[],
   countsTraffic = false,
+  hasBusyLink = false,
 ): Warning[] {
   const { name = "", stated = {}, config } = originOf(system, "settings").product ?? {};
   const product = productIndex.get(name);
   if (product === undefined) return [];
-  const question = { system, workload, metrics, countsTraffic };
+  const question = { system, workload, metrics, countsTraffic, hasBusyLink };
   return [
     ...valueWarnings(product, stated, question),
     ...omissionWarnings(product, stated, question),

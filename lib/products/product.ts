@@ -60,6 +60,8 @@ export interface ProductQuestion {
   readonly metrics: readonly string[];
   /** Whether one of these metrics counts bytes or messages. */
   readonly countsTraffic: boolean;
+  /** Whether runs have shown that a busy link is the bottleneck. */
+  readonly hasBusyLink: boolean;
   readonly setting: SettingLookup;
 }
 

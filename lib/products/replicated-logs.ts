@@ -216,7 +216,7 @@ export const rabbitmq: Product = {
       when: (question) => mayLose(question, null),
     },
     instantDisk(() => true),
-    smallMessages("rabbitmq", "and the heartbeats that all nodes exchange, also under load"),
+    smallMessages("rabbitmq", "queue names, and the heartbeats that all nodes exchange, also under load"),
     {
       what: "partition handling",
       effect: "nodes in a minority keep their connections",

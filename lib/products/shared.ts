@@ -86,12 +86,11 @@ const VALUES_DOMINATE = 4000;
  * @param details the product's own omissions, as the end of a list
  */
 export const smallMessages = (product: string, details: string): Omission => ({
-  what: `separate TCP acknowledgments, messages that share a packet, ${details}`,
+  what: `separate TCP acknowledgments, ${details}`,
   code: "small-messages",
-  effect: `with payloads under 4 kB or no clients, real traffic can differ widely; to match one measurement, add its settings to npx protolab fit ${product} headerBytes --to sentDataRate=MEASURED`,
-  when: ({ workload, countsTraffic, setting }) =>
-    countsTraffic &&
-    setting("headerBytes") === "" &&
+  effect: `with payloads under 4 kB or no clients, real traffic and the throughput of a busy link can be much higher or lower; to match one measurement, add its settings to npx protolab fit ${product} headerBytes --to sentDataRate=MEASURED`,
+  when: ({ workload, countsTraffic, hasBusyLink, setting }) =>
+    (hasBusyLink || (countsTraffic && setting("headerBytes") === "")) &&
     (!hasClients(workload) || meanOf(workload.payload) < VALUES_DOMINATE),
 });
 

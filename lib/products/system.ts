@@ -4,7 +4,7 @@ import type { DistributionInput } from "../core/distributions.ts";
 import { CPU_SETTINGS } from "../core/settings/shared-settings.ts";
 import { type CpuOptions, cpu, disk as disks } from "../core/spec/machines.ts";
 import type { NetworkSpec, SystemSpec } from "../core/spec/system.ts";
-import { CONNECTION_CHOICES, connectionSettings } from "../core/spec/tcp.ts";
+import { CONNECTION_CHOICES, connectionSettings, tcpSettings } from "../core/spec/tcp.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { buildSystem, type Machines } from "../protocols/system.ts";
 import { etcd } from "./etcd.ts";
@@ -55,6 +55,7 @@ function productSystem(product: Product, given: ProductGiven): SystemSpec {
     if (Object.hasOwn(CPU_OPTION_KEYS, name)) costs[CPU_OPTION_KEYS[name]] = text;
     else if (Object.hasOwn(CONNECTION_CHOICES, name))
       network = withConnection(network, product.name, { [name]: text }, Object.hasOwn(words, name));
+    else if (name === "tcpAckBytes") network = withAcknowledgment(network, product.name, text, name in words);
     else settings[name] = text;
   const measured = Object.keys(costs).length === 0 ? undefined : cpu(costs as CpuOptions);
   // Some product settings, such as `synchronous_commit=off`, skip the disk write.
@@ -77,6 +78,18 @@ function withConnection(network: NetworkSpec, where: string, one: object, isStat
   // A missing network is reported when the system is built.
   if (typeof network !== "object") return network;
   return isStated ? { ...network, ...setting } : { ...setting, ...network };
+}
+
+/** Adds `tcpAckBytes` to a network. A product's default applies only to TCP, and yields to the network's own value. */
+function withAcknowledgment(
+  network: NetworkSpec,
+  where: string,
+  bytes: unknown,
+  isStated: boolean,
+): NetworkSpec {
+  const { transport = "ideal", tcpAckBytes: own, ...others } = network ?? {};
+  if (!isStated && (transport !== "tcp" || own !== undefined)) return network;
+  return { ...others, transport, ...tcpSettings(where, { transport, tcpAckBytes: bytes as string }) };
 }
 
 /**

@@ -1,12 +1,14 @@
 /** Tests the products' messages against real clusters, and the note on what their traffic leaves out. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { networks } from "../core/spec/networks.ts";
 import { sampleFiles } from "../input/sample-files.fixture.ts";
 import { settingWarnings } from "../measure/diagnosis/setup.ts";
 import { scenario } from "../scenario/scenario.ts";
 import { readSystem } from "../scenario/systems.ts";
 import { study } from "../study/study.ts";
 import { productIndex } from "./index.ts";
+import { products } from "./system.ts";
 
 type Given = Readonly<Record<string, string | number>>;
 
@@ -109,6 +111,59 @@ test("the traffic of small values or of an idle product comes with a note that n
   assert.equal(trafficNote("etcd", "commitLatency"), undefined);
   assert.equal(trafficNote("etcd", "dataRate", "payload=4kB"), undefined);
   assert.equal(trafficNote("etcd", "dataRate", "headerBytes=100B"), undefined);
+});
+
+const BEHIND_SLOW_LINK = {
+  ...SMALL_WRITES,
+  rtt: "0.1 ms",
+  keys: 100,
+  machine: "node 0: bandwidth=500 kbit/s",
+  operations: 400,
+  warmUp: 100,
+};
+
+test("etcd behind a full link serves as many small writes as the real one", async () => {
+  assertNear(await meanOf("etcd", "throughput", { ...BEHIND_SLOW_LINK, users: 8 }), 80, 0.1);
+});
+
+test("the note on small messages follows a busy link, and stays away from an idle one", async () => {
+  const isNoted = async (measure: string, given: Given): Promise<boolean> => {
+    const result = await study(scenario("etcd", { ...BEHIND_SLOW_LINK, measure, ...given } as never)).run(
+      RUN,
+    );
+    return /throughput of a busy link/.test(String(result.table()));
+  };
+  assert.ok(await isNoted("throughput", { users: 8 }));
+  assert.ok(await isNoted("clientLatency", { rate: "35/s" }));
+  assert.ok(!(await isNoted("clientLatency", { rate: "5/s" })));
+  assert.ok(!(await isNoted("throughput", { users: 8, payload: "8 kB" })));
+});
+
+test("etcd's acknowledgment is the part of headerBytes beyond an empty message, and needs TCP", () => {
+  const ackOf = (...texts: string[]): number | undefined =>
+    readSystem("test", "etcd", texts).system.network.tcpAckBytes;
+  const sizes = ["150B", "200B", "64B", "10B"].map((size) => ackOf("transport=tcp", `headerBytes=${size}`));
+  assert.deepEqual([ackOf("transport=tcp"), ...sizes], [90, 90, 90, 4, undefined]);
+  assert.equal(ackOf("transport=ideal"), undefined);
+  assert.throws(() => ackOf("transport=ideal", "tcpAckBytes=9B"), /tcpAckBytes has no effect without/);
+  const built = (transport: "tcp" | "ideal", given = {}): number | undefined =>
+    products.etcd({ network: networks.lan({ nodes: 3, rtt: 0.001, transport }), ...given }).network
+      .tcpAckBytes;
+  assert.deepEqual(
+    [built("tcp"), built("ideal"), built("tcp", { tcpAckBytes: "0 B" })],
+    [90, undefined, undefined],
+  );
+});
+
+test("the capacity of a link includes the packets that small messages share, also on a long path", async () => {
+  const far = { transport: "tcp", rtt: "400 ms", bandwidth: "20 Mbit/s", payload: "36 B", nodes: 2 };
+  // An append has 100 B, and 190 B in a packet of its own.
+  const capacity = await meanOf("raft", "capacity", {
+    ...far,
+    electionTimeoutMin: "5 s",
+    electionTimeoutMax: "9 s",
+  });
+  assertNear(capacity, 2.5e6 / (100 * (1538 / 1448)), 0.05);
 });
 
 test("vLLM says that its traffic omits the streamed answers", () => {

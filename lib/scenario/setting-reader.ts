@@ -33,6 +33,8 @@ export interface Sources {
   readonly replaced?: Settings;
   /** True if a product does not wait for the disk, whatever disks the settings describe. */
   readonly skipsDisk?: boolean;
+  /** True if any `tcpAckBytes` comes from a product, which also runs without TCP. */
+  readonly presetsAck?: boolean;
 }
 
 export class SettingReader {

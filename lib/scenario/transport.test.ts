@@ -59,9 +59,10 @@ slow("single packets are not split", () => {
     assert.equal(run({ ...small, ...links }, 30, "multi-paxos").latency, fifo);
 });
 
-test("packet headers lower the capacity", () => {
+test("packet headers lower the capacity, once for each full packet", () => {
   const small = { rtt: "14ms", egress: "1Mbit/s", payload: "256B", users: 20 };
-  near(run(small).throughput, 1e6 / (16 * (320 + 90)), 0.01);
+  near(run(small).throughput, 1e6 / (16 * 320 * (1 + 90 / 1448)), 0.01);
+  near(run({ ...small, transport: "ideal", framing: "ethernet" }).throughput, 1e6 / (16 * (320 + 90)), 0.01);
   near(run({ ...small, framing: "none" }).throughput, 1e6 / (16 * 320), 0.01);
 });
 

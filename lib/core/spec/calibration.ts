@@ -38,8 +38,8 @@ const REVISION = 2;
 /** Identifies the setup in which a metric is measured. A capacity does not depend on the load. */
 export function experimentOf(system: SystemSpec, workload: WorkloadSpec, metric: string): Experiment {
   const load = metric === "capacity" && { arrivals: null, load: undefined };
-  // The names of the sites imply `partOf`.
-  const network = { ...system.network, partOf: undefined };
+  // The names of the sites imply `partOf`, and a product's `headerBytes` implies its `tcpAckBytes`.
+  const network = { ...system.network, partOf: undefined, tcpAckBytes: undefined };
   const digest = digestOf(
     canonicalJson([
       { ...system, network },

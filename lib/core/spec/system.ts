@@ -85,6 +85,8 @@ export interface NetworkSpec {
   readonly transport?: "ideal" | "tcp";
   /** The most bytes that a TCP connection sends per round trip. Defaults to 3 MiB. */
   readonly tcpWindow?: number;
+  /** The part of each message between nodes that stands for its acknowledgment. A shared packet counts it once. */
+  readonly tcpAckBytes?: number;
   /** Whether new and idle TCP connections begin with a small window. False if absent. */
   readonly tcpSlowStart?: boolean;
   /** Probability that a TCP packet between nodes is lost and sent again. 0 if absent. */

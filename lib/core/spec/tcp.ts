@@ -5,7 +5,7 @@ import { DomainError, show, UsageError, unknownName } from "../errors.ts";
 import { checkNumber } from "../settings/parameters.ts";
 import { domainOf, MACHINE_SETTINGS, PACKET } from "../settings/shared-settings.ts";
 import { parseQuantity, type SizeInput } from "../units.ts";
-import type { NetworkSpec, WorkloadSpec } from "./system.ts";
+import type { NetworkSpec, SystemSpec, WorkloadSpec } from "./system.ts";
 
 export { PACKET };
 
@@ -62,26 +62,30 @@ export interface TcpOptions {
   readonly transport?: "ideal" | "tcp";
   /** The most bytes that a TCP connection sends per round trip. Defaults to 3 MiB. */
   readonly tcpWindow?: SizeInput;
+  /** The part of `headerBytes` that stands for a TCP acknowledgment, which a shared packet counts once. Defaults to 0. */
+  readonly tcpAckBytes?: SizeInput;
   /** Whether new and idle TCP connections begin with a small window. Defaults to false. */
   readonly tcpSlowStart?: boolean;
   /** Probability that a TCP packet between nodes is lost and sent again. Defaults to 0. */
   readonly packetLoss?: number;
 }
 
-export const TCP_OPTIONS = ["tcpWindow", "tcpSlowStart", "packetLoss"] as const;
+export const TCP_OPTIONS = ["tcpWindow", "tcpAckBytes", "tcpSlowStart", "packetLoss"] as const;
 export type TcpSettings = Pick<NetworkSpec, (typeof TCP_OPTIONS)[number]>;
 
 /** Validates and returns the options that need `transport: "tcp"`. */
 export function tcpSettings(where: string, given: TcpOptions): TcpSettings {
-  const { transport, tcpWindow, tcpSlowStart = false, packetLoss = 0 } = given;
+  const { transport, tcpWindow, tcpAckBytes = 0, tcpSlowStart = false, packetLoss = 0 } = given;
   const stated = TCP_OPTIONS.find((name) => given[name] !== undefined);
   if (stated !== undefined && transport !== "tcp")
     throw new UsageError(`${where}: ${stated} has no effect without transport=tcp`);
   if (typeof tcpSlowStart !== "boolean")
     throw new DomainError(`${where}: tcpSlowStart must be true or false, got ${show(tcpSlowStart)}`);
   const bytes = tcpWindow === undefined ? null : parseQuantity(`${where}: tcpWindow`, tcpWindow, "size");
+  const ack = parseQuantity(`${where}: tcpAckBytes`, tcpAckBytes, "size");
   return {
     ...(bytes === null ? {} : { tcpWindow: checkNumber(where, "tcpWindow", bytes, domainOf("tcpWindow")) }),
+    ...(checkNumber(where, "tcpAckBytes", ack, domainOf("tcpAckBytes")) > 0 ? { tcpAckBytes: ack } : {}),
     ...(tcpSlowStart ? { tcpSlowStart } : {}),
     ...(checkNumber(where, "packetLoss", packetLoss, domainOf("packetLoss")) > 0 ? { packetLoss } : {}),
   };
@@ -100,3 +104,14 @@ export function unsplitBytes(network: NetworkSpec): number {
 /** Returns the most bytes that a connection sends per round trip. */
 export const windowOf = ({ transport, tcpWindow = DEFAULT_WINDOW }: NetworkSpec): number =>
   transport === "tcp" ? tcpWindow : Number.POSITIVE_INFINITY;
+
+/** Returns the fraction of a typical message's bytes on the wire that it saves if a backlog fills the packets. */
+export function packetSavings({ network, settings }: SystemSpec, workload: WorkloadSpec): number {
+  const { transport, framing, tcpAckBytes = 0 } = network;
+  if (transport !== "tcp" || framing === undefined) return 0;
+  const { payload, overhead } = framing;
+  const bytes = meanOf(workload.payload) + Number(settings["headerBytes"] ?? 0);
+  const alone = bytes + overhead * Math.max(1, Math.ceil(bytes / payload));
+  const shared = Math.max(0, bytes - tcpAckBytes) * (1 + (overhead + tcpAckBytes) / payload);
+  return shared < alone ? 1 - shared / alone : 0;
+}

@@ -11,7 +11,7 @@ import { Cases, type ReproduceContext, type Reproduction, shifted } from "./case
 import type { Row } from "./measured-latency.ts";
 
 const NOTE =
-  "where it differs: TCP acknowledgments, messages that share a packet, and a product's background messages are not simulated";
+  "where it differs: TCP acknowledgments, packets shared on an idle link, and a product's background messages are not simulated";
 
 /** Clients contact node 0, so another node leads if they use a follower. */
 const leaderOf = (row: Row): number => (row["via"] === "follower" ? 1 : 0);

@@ -6,9 +6,11 @@
 import type { Feature } from "../../core/spec/features.ts";
 import { isActive } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { packetSavings } from "../../core/spec/tcp.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
 import { protocolIndex } from "../../protocols/index.ts";
+import { LINK_RESOURCES } from "../../simulation/timed/load-watch.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { fallsBehind, runSaturated, type SaturatedRun } from "./saturated-run.ts";
 import type { Saturation } from "./saturation-search.ts";
@@ -72,6 +74,8 @@ export function capacityByUtilization(
     if (load?.resources.some((resource) => fallsBehind(resource, result, users, system))) return null;
     const limit = load?.resources.find(({ batches }) => !batches);
     if (!limit?.utilization || operations.failed > 0) return null;
+    // A full link carries more small messages, because they then share packets.
+    if (LINK_RESOURCES.includes(limit.name) && packetSavings(system, run.workload) > MISS) return null;
     // By Little's law, users / utilization requests are in flight at the capacity.
     if (hasKeyConflicts && users / limit.utilization > MAX_KEYS_IN_USE * run.workload.keys) return null;
     const found = { run, limit, capacity: throughput / limit.utilization, isByLaw: true as const };

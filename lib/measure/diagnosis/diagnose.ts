@@ -20,7 +20,7 @@ import { RULES } from "./rules/index.ts";
 import { unboundedQuantities } from "./rules/processes.ts";
 import { hidesStarvation } from "./rules/starvation.ts";
 import { missedFault } from "./rules/timing.ts";
-import { maySaturate, settingWarnings } from "./setup.ts";
+import { hasBusyLink, maySaturate, settingWarnings } from "./setup.ts";
 import { hasMeans, type LoadState, type Runs, type Steadiness } from "./state.ts";
 import { transportTrials } from "./transport.ts";
 
@@ -117,6 +117,7 @@ export function diagnosisOf(e: Evidence): Diagnosis {
         workload,
         maySaturate(e),
         measures.map(({ measure }) => measure),
+        hasBusyLink(e),
       ),
       ...unseededWarnings(system.protocol),
       ...hardwareWarnings(system),

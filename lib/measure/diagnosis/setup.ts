@@ -15,12 +15,14 @@ import { idleSettings } from "../../protocols/idle-settings.ts";
 import { findProtocol, protocolNamed } from "../../protocols/index.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import { replySemanticsOf } from "../../simulation/protocol.ts";
+import { LINK_RESOURCES } from "../../simulation/timed/load-watch.ts";
 import { NOTABLE } from "../estimation/transport-trials.ts";
 import { metricInfo, metricTitle } from "../metrics/metrics.ts";
 import { ROUNDING } from "./demand.ts";
 import type { Evidence } from "./evidence.ts";
 import { NOTABLE_DISTANCE } from "./node-sweep.ts";
 import { ANY, CLIENTS, STREAMS } from "./regime.ts";
+import { mayLimit } from "./resources.ts";
 import { advising, type Rule } from "./rule.ts";
 import { hasMeans, NEGLIGIBLE } from "./state.ts";
 
@@ -30,18 +32,23 @@ import { hasMeans, NEGLIGIBLE } from "./state.ts";
  * @param maySaturate false if runs have shown that no resource is saturated. Some warnings need that
  *   evidence.
  * @param metrics the names of the requested metrics
+ * @param hasBusyLink whether runs have shown that a busy link is the bottleneck
  */
 export function settingWarnings(
   system: SystemSpec,
   workload: WorkloadSpec,
   maySaturate = true,
   metrics: readonly string[] = [],
+  hasBusyLink = false,
 ): Warning[] {
   const idle = idleSettings(system, workload, maySaturate).filter(({ isFromFile }) => !isFromFile);
   const messages = [...new Set(idle.map(({ message }) => message))];
-  const countsTraffic = metrics.some((name) => metricInfo(name, [system.protocol])?.watches === "traffic");
+  const traffic = metrics.filter((name) => metricInfo(name, [system.protocol])?.watches === "traffic");
+  // The bytes of small messages affect other metrics only through a busy link.
+  const scoped = (one: Warning): Warning =>
+    one.code === "small-messages" && !hasBusyLink ? { ...one, metrics: traffic } : one;
   return [
-    ...productWarnings(system, workload, metrics, countsTraffic),
+    ...productWarnings(system, workload, metrics, traffic.length > 0, hasBusyLink).map(scoped),
     ...messages.map((message): Warning => warningOf("idle-setting", message)),
   ];
 }
@@ -52,6 +59,10 @@ export const maySaturate = ({ regime, summaries, workload, isFull }: Evidence): 
   regime === "aborted" ||
   !["poisson", "deterministic", "closed"].includes(workload.arrivals.process) ||
   summaries.some(({ load }) => !load);
+
+/** Whether the resource that limits a point is a link, and is busy enough to do so. */
+export const hasBusyLink = ({ cause }: Pick<Evidence, "cause">): boolean =>
+  cause !== undefined && LINK_RESOURCES.includes(cause.name) && mayLimit(cause);
 
 const warning = (code: Rule["code"], regimes: Rule["regimes"], check: Rule["check"]): Rule => ({
   code,

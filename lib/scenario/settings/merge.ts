@@ -86,6 +86,7 @@ export function mergeSettings(
   const reader = new SettingReader(where, without(usual, replacedBy(shared)), shared, {
     replaced: without({ ...usual, ...file?.settings }, Object.keys(shared)),
     skipsDisk: product !== undefined && skipsDisk(product, counted),
+    presetsAck: product !== undefined && !("tcpAckBytes" in counted),
     ...(file && { file: file.path, inFile: without(inFile, Object.keys(user)) }),
   });
   const ownDefaults = {

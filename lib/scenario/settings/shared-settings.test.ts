@@ -25,6 +25,7 @@ const NEEDS: Readonly<Record<string, ScenarioSettings>> = {
   within: { testbed: "zones", nodes: 4 },
   siteBandwidth: { testbed: "zones" },
   tcpWindow: { transport: "tcp" },
+  tcpAckBytes: { transport: "tcp" },
   diskBandwidth: { fsync: "1 ms" },
   on: { arrivals: "on-off" },
   off: { arrivals: "on-off" },

@@ -29,7 +29,7 @@ import type { Tracer } from "./tracer.ts";
 
 // Copy the imported constants into local ones. V8 constant-folds local constants, but reloads an imported
 // binding on every use.
-const { ANSWER, INTS, MESSAGE, REFUSAL, THINKING, TRACE, WRITTEN } = slotColumns;
+const { ANSWER, INTS, MESSAGE, REALS, REFUSAL, SAVED, THINKING, TRACE, WRITTEN } = slotColumns;
 
 /** Implements `Context` for the timed engine. */
 export abstract class EngineContext extends EngineTimers implements Context<Settings, MessageShape> {
@@ -103,6 +103,7 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
     firstBit: number,
   ): void {
     const slot = this.slots.take(MESSAGE, to, this.self, message, bytes, firstBit);
+    this.slots.reals[slot * REALS + SAVED] = this.network.saved;
     if (this.tracer !== null) this.setTrace(slot, this.traceSend(false));
     const departure = this.network.connections?.latest ?? null;
     if (departure === null) this.queue.push(arrival, slot);

@@ -44,6 +44,7 @@ const {
   REQUEST,
   REQUEST_PASSED,
   RESUME,
+  SAVED,
   SENDING,
   TAKEN_IN,
   THINKING,
@@ -227,7 +228,7 @@ export class TimedEngine extends EngineClients {
   protected reachNic(slot: number, node: number): void {
     const { slots } = this;
     const at = slot * REALS;
-    const passed = this.network.receive(node, slots.reals[at + BYTES], slots.reals[at + FIRST_BIT], this.now);
+    const passed = this.passNic(slot, node);
     if (passed <= this.now) {
       this.reachCpu(slot, node, this.now);
       return;
@@ -236,6 +237,18 @@ export class TimedEngine extends EngineClients {
     slots.setType(slot, slots.type(slot) === MESSAGE ? PASSED : REQUEST_PASSED);
     slots.reals[at + FIRST_BIT] = this.now;
     this.queue.push(passed, slot);
+  }
+
+  /** Returns when a message or a request has passed through a node's NIC. */
+  private passNic(slot: number, node: number): number {
+    const { ints, reals, body } = this.slots;
+    const bytes = reals[slot * REALS + BYTES];
+    const firstBit = reals[slot * REALS + FIRST_BIT];
+    const from = ints[slot * INTS + FROM];
+    if (ints[slot * INTS + TYPE] !== MESSAGE || from >= this.nodes)
+      return this.network.receive(node, bytes, firstBit, this.now);
+    const lane = this.laneOf(body[slot] as MessageShape);
+    return this.network.receiveFrom(from, node, lane, bytes, firstBit, this.now, reals[slot * REALS + SAVED]);
   }
 
   /** Fast path that delivers a message in one step: no ingress limit, a single core, and no tracing. */

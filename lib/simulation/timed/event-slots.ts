@@ -93,7 +93,9 @@ export const INTS = 4;
 export const BYTES = 0;
 /** When the message's first bit reaches the NIC. Other event types store their own time or value here. */
 export const FIRST_BIT = 1;
-export const REALS = 2;
+/** The bytes that a message saves on the wire by sharing a packet. */
+export const SAVED = 2;
+export const REALS = 3;
 
 /**
  * Initial values for fields whose arrays grow. The constructor then replaces them by growing once. V8 treats
@@ -125,6 +127,7 @@ export class EventSlots {
     ints[slot * INTS + FROM] = from;
     reals[slot * REALS] = bytes;
     reals[slot * REALS + FIRST_BIT] = firstBit;
+    reals[slot * REALS + SAVED] = 0;
     this.body[slot] = body;
     return slot;
   }

@@ -104,11 +104,12 @@ export const SAMPLED_AT = [0, 0.5, 0.75, 1] as const;
 export const samplesFor = (batches: number): readonly number[] =>
   batches === 1 ? SAMPLED_AT : Array.from({ length: 4 * batches + 1 }, (_, i) => i / (4 * batches));
 export const SITE_LINK = "link between sites";
+const NODE_LINKS = ["outgoing link", "incoming link"];
+export const LINK_RESOURCES: readonly string[] = [...NODE_LINKS, SITE_LINK];
 /** Names of the resources that the engine manages. */
 export const MACHINE_RESOURCES: readonly string[] = [
   "CPU",
-  "outgoing link",
-  "incoming link",
+  ...NODE_LINKS,
   "disk bandwidth",
   "TCP window",
   "disk",

@@ -134,6 +134,13 @@ export const MACHINE_SETTINGS = {
     meaning:
       "with transport=tcp: the most bytes that a connection sends per round trip; defaults to 3 MiB, as in Linux",
   },
+  tcpAckBytes: {
+    dimension: "size",
+    min: 0,
+    shadowable: true,
+    meaning:
+      "with transport=tcp: the part of headerBytes that stands for an acknowledgment, which a shared packet counts once",
+  },
   tcpSlowStart: {
     choices: BOOLEAN,
     shadowable: true,

@@ -156,6 +156,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     const message = this.protocol.closed as MessageShape;
     const arrival = this.network.send(node, other, 0, this.now);
     const slot = this.slots.take(MESSAGE, other, node, message, 0, arrival - this.network.transmission);
+    this.slots.reals[slot * slotColumns.REALS + slotColumns.SAVED] = this.network.saved;
     if (this.tracer !== null) this.setTrace(slot, -1);
     this.sent++;
     this.queue.push(arrival, slot);

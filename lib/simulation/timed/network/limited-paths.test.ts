@@ -27,14 +27,14 @@ function pathsWith(isFair: boolean): {
     siteLinks: new SiteLinks(network, spec, Int32Array.of(0, 0, 1, 0)),
     egressBusy: Float64Array.of(4, 1, 0),
     secondsPerByte: (): number => 1 / 8,
-    sentBytes: (_from: number, _to: number, bytes: number): number => bytes,
     changesOf: (): BandwidthChanges => new BandwidthChanges(),
   };
   const paths = new LimitedPaths(links, isFair);
   if (paths.joint instanceof FairJointLimits) paths.joint.alarm = () => {};
   return {
     paths,
-    send: (from, to, inTurn, connection) => paths.send(connection ?? null, from, to, 8, 0, inTurn, 1, 1, 0),
+    send: (from, to, inTurn, connection) =>
+      paths.send(connection ?? null, from, to, 8, 8, 0, inTurn, 1, 1, 0),
   };
 }
 

@@ -13,7 +13,6 @@ interface Links {
   readonly siteLinks: SiteLinks | null;
   readonly egressBusy: Float64Array;
   secondsPerByte(node: number): number;
-  sentBytes(from: number, to: number, bytes: number): number;
   changesOf(node: number): BandwidthChanges;
 }
 
@@ -37,6 +36,7 @@ export class LimitedPaths {
    * Sends a message at `time`, and returns when its last bit is expected to leave.
    *
    * @param connection the connection that has released the message, or null if it needs none
+   * @param sent the bytes that the message takes on a link, with packet headers and resent packets
    * @param inTurn when the last bit would leave a plain FIFO link
    * @param own the message's transmission time on the sender's link
    * @param usual that time without faults
@@ -46,6 +46,7 @@ export class LimitedPaths {
     from: number,
     to: number,
     bytes: number,
+    sent: number,
     time: number,
     inTurn: number,
     own: number,
@@ -70,7 +71,7 @@ export class LimitedPaths {
     const transfer: Transfer = {
       from,
       connection: key,
-      bytes: links.sentBytes(from, to, bytes),
+      bytes: sent,
       time,
       turn: Math.max(time, inTurn - own),
       site: route?.link ?? null,

@@ -5,6 +5,7 @@ import { randomStreams } from "../../../core/random/random.ts";
 import type { NetworkSpec, NodeMachine } from "../../../core/spec/system.ts";
 import { near } from "../../../models/queueing/checks.fixture.ts";
 import { Network } from "./network.ts";
+import type { Traffic } from "./traffic.ts";
 
 /** Three nodes and a client that are 1 s apart. The nodes send and receive 1,000 B/s. */
 function networkWith(changes: Partial<NetworkSpec> = {}, machines: NodeMachine[] = []): Network {
@@ -79,4 +80,61 @@ test("a TCP window holds back a node's messages, but not a client's", () => {
   const tcp = { transport: "tcp", tcpWindow: 10_000, egress: null, ingress: null } as const;
   // Three windows leave 2 s apart.
   nearAll([networkWith(tcp).send(0, 1, 30_000, 0), networkWith(tcp).send(3, 1, 30_000, 0)], [5, 1]);
+});
+
+/** Packets have 100 B of data and 10 B of headers. */
+const TCP = { transport: "tcp", framing: { payload: 100, overhead: 10 } } as const;
+
+/** Sends messages from node 0, and returns the bytes that each takes on its link. */
+function onWire(network: Network, messages: readonly (readonly [to: number, bytes: number, at: number])[]) {
+  return messages.map(([to, bytes, at]) => {
+    const before = network.egressBusy[0];
+    network.send(0, to, bytes, at);
+    return Math.round(1000 * (network.egressBusy[0] - before));
+  });
+}
+const burst = (count: number, bytes: number, to = 1) =>
+  Array.from({ length: count }, () => [to, bytes, 0] as const);
+
+test("messages that wait on one TCP connection fill its packets, but not one that has begun to leave", () => {
+  assert.deepEqual(onWire(networkWith(TCP), burst(7, 40)), [50, 50, 40, 50, 40, 40, 50]);
+  assert.deepEqual(onWire(networkWith(TCP), burst(4, 150)), [170, 170, 160, 170]);
+  const late = (at: number): number => onWire(networkWith(TCP), [...burst(2, 40), [1, 40, at]])[2];
+  assert.deepEqual([late(0.049), late(0.051)], [40, 50]);
+});
+
+test("a packet is not shared with another connection, a client, or a large message, or without TCP", () => {
+  const third = (network: Network, to: number, bytes = 40): number =>
+    onWire(network, [...burst(2, 40), [to, bytes, 0]])[2];
+  assert.equal(third(networkWith(TCP), 2), 50);
+  assert.equal(third(networkWith(TCP), 1, 450), 500);
+  assert.equal(third(networkWith({ framing: TCP.framing }), 1), 50);
+  assert.deepEqual(onWire(networkWith(TCP), burst(3, 40, 3)), [50, 50, 50]);
+  assert.deepEqual(onWire(networkWith(TCP), [...burst(2, 40), [1, 450, 0], [1, 40, 0]]).slice(2), [500, 50]);
+});
+
+test("a shared packet counts its acknowledgment once", () => {
+  const network = networkWith({ ...TCP, tcpAckBytes: 30 });
+  assert.deepEqual(onWire(network, burst(5, 70)), [80, 80, 40, 80, 40]);
+});
+
+test("a waiting packet stays open when drained queues are forgotten", () => {
+  const network = networkWith(TCP);
+  onWire(network, burst(2, 40));
+  network.pass(0.01);
+  assert.deepEqual(onWire(network, [[1, 40, 0.01]]), [40]);
+});
+
+test("messages that wait at an incoming link share packets, and both ends count the same bytes", () => {
+  const network = networkWith({ ...TCP, egress: 8e6 });
+  network.countTraffic(true);
+  const ends = [0, 1, 2, 3].map((i) => {
+    const arrival = network.send(0, 1, 30, i / 1000);
+    return network.receiveFrom(0, 1, 0, 30, network.firstBit, arrival, network.saved);
+  });
+  nearAll(ends, [1.04, 1.08, 1.11, 1.14]);
+  const { sent, received } = (network.traffic as Traffic).totals(2, 0, () => 1);
+  assert.deepEqual([sent.bytes[0], received.bytes[1], network.traffic?.bySites?.[0]], [140, 140, 140]);
+  assert.deepEqual([sent.framing[0], received.framing[1]], [20, 20]);
+  near(network.egressBusy[0], 140e-6);
 });

@@ -8,6 +8,7 @@
  * `BookedIngress`).
  * Clients have unlimited bandwidth. `Connections` adds links that are shared fairly, windows, and pacing.
  * `SiteLinks` adds the bandwidth between sites. Where several of these limits apply, `JointLimits` sets the rate.
+ * Over TCP, `OpenPackets` lets waiting messages between nodes share packets.
  */
 
 import type { Distribution } from "../../../core/distributions.ts";
@@ -25,10 +26,11 @@ import { Connections } from "./connections.ts";
 import type { Alarm } from "./fair-rates.ts";
 import { IdleGaps } from "./idle-gaps.ts";
 import { FairJointLimits, FifoJointLimits } from "./joint-limits.ts";
-import type { Lane } from "./lanes.ts";
+import { connectionKey, type Lane } from "./lanes.ts";
 import { LimitedPaths } from "./limited-paths.ts";
 import { ROUNDING } from "./limits.ts";
 import { LinkOrder } from "./link-order.ts";
+import { type OpenPackets, openPackets } from "./open-packets.ts";
 import { simpleDelays } from "./simple-delays.ts";
 import { SiteLinks } from "./site-links.ts";
 import { SlowDelays } from "./slow-delays.ts";
@@ -63,6 +65,8 @@ export class Network {
   firstBit = 0;
   /** When the last bit of that message leaves its sender. On a shared link, this is a lower bound. */
   leavesAt = -0;
+  /** The bytes that this message saves on the wire by sharing a packet. */
+  saved = -0;
   /**
    * Breakdown of the last `send`, for latency attribution: egress queueing, transmission, and propagation.
    * The initial -0 makes V8 store a double from the start. Otherwise, the first wait would deoptimize `send`.
@@ -130,6 +134,9 @@ export class Network {
   private readonly packet: number;
   /** Header bytes per packet. */
   private readonly perPacket: number;
+  /** The packets that wait at outgoing and at incoming links. Null unless TCP packets can wait there. */
+  private readonly packets: OpenPackets | null;
+  private readonly incomingPackets: OpenPackets | null;
   /** The mean number of times that a packet is sent until it is not lost. */
   private readonly copies: number;
   /** The idle periods of each node's incoming link. Empty if no such link is limited. */
@@ -174,6 +181,8 @@ export class Network {
     this.paths = new LimitedPaths(this, isShared);
     this.limited = hasLimit || spec.ingress !== null || isHeld;
     this.ingressLimited = spec.ingress !== null || this.perNode !== null;
+    this.packets = hasLimit ? openPackets(spec) : null;
+    this.incomingPackets = this.ingressLimited ? openPackets(spec) : null;
     this.gaps = this.ingressLimited ? spec.placement.map(() => new IdleGaps()) : [];
     this.ordered = spec.order === "stream";
     this.hasFixedTimeouts = spec.extendTimeouts === false;
@@ -281,10 +290,12 @@ export class Network {
     lane: Lane = 0,
     isNear = false,
   ): number {
-    if (this.traffic !== null) {
-      const payload = bytes * this.copiesBetween(from, to);
-      this.traffic.send(from, to, this.linkOf(from, to), payload, this.sentBytes(from, to, bytes));
-    }
+    // The requests and replies of one location belong to different clients, so they share no packets.
+    const packets = from < this.nodes && to < this.nodes ? this.packets : null;
+    this.saved = packets === null ? 0 : packets.add(from, connectionKey(to, lane), bytes, time);
+    const sent = this.sentBytes(from, to, bytes, this.saved);
+    if (this.traffic !== null)
+      this.traffic.send(from, to, this.linkOf(from, to), bytes * this.copiesBetween(from, to), sent);
     let left = time;
     let transmission = 0;
     const perByte = this.secondsPerByte(from);
@@ -295,7 +306,7 @@ export class Network {
     if (perByte > 0 && from < this.nodes) {
       const free = this.egressFree[from];
       if (free > left) left = free;
-      usual = this.sentBytes(from, to, bytes) * perByte;
+      usual = sent * perByte;
       transmission = this.changes?.[from]?.stretch(left, usual) ?? usual;
       if (transmission !== usual) lead = this.leadOf(from, to, bytes, left, usual);
       countedFrom = left + lead;
@@ -312,13 +323,15 @@ export class Network {
     if (isTracked || this.siteLinks !== null) {
       const connection = isTracked ? connections.release(from, to, bytes, time, lane) : null;
       const { paths } = this;
-      left = paths.send(connection, from, to, bytes, time, left, transmission, usual, lane);
+      left = paths.send(connection, from, to, bytes, sent, time, left, transmission, usual, lane);
       if (lead > 0 && connections?.latest && paths.transmission === transmission)
         connections.latest.lead = lead;
       transmission = paths.transmission;
       this.longest = Math.max(this.longest, transmission, paths.backlogEnd - time);
       this.egressWait = Math.max(0, left - time - transmission);
     }
+    if (packets !== null && this.egressWait > ROUNDING)
+      packets.waitsUntil(from, connectionKey(to, lane), time + this.egressWait);
     const link = this.linkOf(from, to);
     const delay =
       this.slow === null
@@ -357,6 +370,8 @@ export class Network {
   pass(now: number): void {
     this.order?.pass(now);
     this.secondOrder?.pass(now);
+    this.packets?.pass(now);
+    this.incomingPackets?.pass(now);
     for (const link of this.siteLinks?.links.values() ?? []) link.pass(now);
     const { joint } = this.paths;
     if (joint instanceof FifoJointLimits) joint.pass(now);
@@ -386,8 +401,8 @@ export class Network {
   }
 
   /** Returns the bytes that a message takes on the sender's link, including packet headers and resent packets. */
-  sentBytes(from: number, to: number, bytes: number): number {
-    return this.wireBytes(bytes) * this.copiesBetween(from, to);
+  sentBytes(from: number, to: number, bytes: number, saved = 0): number {
+    return (this.wireBytes(bytes) - saved) * this.copiesBetween(from, to);
   }
 
   /** Returns how often a packet is sent on average. Only those between nodes can be lost. */
@@ -445,13 +460,47 @@ export class Network {
     return left + this.between(from, to, this.delayOn(this.linkOf(from, to)));
   }
 
-  /** Passes a message through the receiver's NIC and returns when its last bit has been received. */
-  receive(to: number, bytes: number, firstBit: number, lastBit: number): number {
-    if (this.traffic !== null && to < this.nodes) this.traffic.receive(to, bytes, this.wireBytes(bytes));
+  /**
+   * Like `receive`, for a message between nodes. Real TCP keeps the backlog of a full incoming link at the sender, so
+   * the messages that wait here share packets too, and the sender has sent that much less.
+   * @param saved the value of `saved` after the message was sent
+   */
+  receiveFrom(
+    from: number,
+    to: number,
+    lane: Lane,
+    bytes: number,
+    firstBit: number,
+    lastBit: number,
+    saved: number,
+  ): number {
+    const packets = this.incomingPackets;
+    if (packets === null) return this.receive(to, bytes, firstBit, lastBit, saved);
+    const key = connectionKey(from, lane);
+    const most = Math.max(saved, packets.add(to, key, bytes, lastBit));
+    if (most > saved) {
+      const unsent = (most - saved) * this.copies;
+      this.egressBusy[from] -= unsent * this.secondsPerByte(from);
+      this.traffic?.takeBack(from, to, this.linkOf(from, to), unsent);
+    }
+    const done = this.receive(to, bytes, firstBit, lastBit, most);
+    if (done <= lastBit) return done;
+    const start = done - (this.wireBytes(bytes) - most) * (this.perNode?.ingress[to] ?? this.ingressPerByte);
+    if (start > lastBit + ROUNDING) packets.waitsUntil(to, key, start);
+    return done;
+  }
+
+  /**
+   * Passes a message through the receiver's NIC and returns when its last bit has been received.
+   * @param saved the bytes that it saves by sharing a packet
+   */
+  receive(to: number, bytes: number, firstBit: number, lastBit: number, saved = 0): number {
+    const onWire = this.wireBytes(bytes) - saved;
+    if (this.traffic !== null && to < this.nodes) this.traffic.receive(to, bytes, onWire);
     const perByte = this.perNode === null ? this.ingressPerByte : this.perNode.ingress[to];
     if (perByte === 0 || to >= this.nodes) return lastBit;
     const changes = this.changes?.[to];
-    const usual = this.wireBytes(bytes) * perByte;
+    const usual = onWire * perByte;
     const time = changes === undefined ? usual : usual / changes.speedAt(firstBit);
     const free = this.ingressFree[to];
     const horizon = lastBit - this.longest;
@@ -460,7 +509,7 @@ export class Network {
       (bytes > ONE_PIECE && lastBit - firstBit > time + ROUNDING && firstBit > horizon - ROUNDING) ||
       (changes !== undefined && changes.steadyUntil(firstBit) < Math.max(free, lastBit) + time)
     )
-      return this.receiveBooked(to, this.wireBytes(bytes), perByte, firstBit, lastBit);
+      return this.receiveBooked(to, onWire, perByte, firstBit, lastBit);
     const start = free > firstBit ? free : firstBit;
     const rest = free > firstBit ? this.gaps[to].fill(firstBit, time) : time;
     const passed = start + rest;

@@ -19,6 +19,7 @@ import {
   INTS,
   MESSAGE,
   REALS,
+  SAVED,
   SENDING,
   TO,
   TRACE,
@@ -152,6 +153,7 @@ export class SmallMessages {
     const bytes = slots.reals[slot * REALS + BYTES];
     const firstBit = slots.reals[slot * REALS + FIRST_BIT];
     const moved = slots.take(MESSAGE, to, from, slots.body[slot], bytes, firstBit - seconds);
+    slots.reals[moved * REALS + SAVED] = slots.reals[slot * REALS + SAVED];
     slots.body[slot] = null;
     slots.setType(slot, DEAD);
     queue.push(arrival - seconds, moved);

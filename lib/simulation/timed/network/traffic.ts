@@ -73,6 +73,16 @@ export class Traffic {
     if (to >= this.nodes) this.receive(to, size, onWire);
   }
 
+  /** Subtracts the headers that a message between nodes has turned out not to need. */
+  takeBack(from: number, to: number, pair: number, headers: number): void {
+    const { sent, crossed } = this.counts;
+    for (const { bytes, framing } of this.siteOf[from] === this.siteOf[to] ? [sent] : [sent, crossed]) {
+      bytes[from] -= headers;
+      framing[from] -= headers;
+    }
+    if (this.bySites !== null) this.bySites[pair] -= headers;
+  }
+
   receive(to: number, size: number, onWire: number): void {
     this.add(this.counts.received, to, size, onWire);
   }
