@@ -428,3 +428,7 @@ export function formatTyped(value: number, dimension: Dimension, significant = 3
     ? formatQuantity(value, dimension, significant)
     : `${value / UNITS.size[unit]} ${unit}`;
 }
+
+/** Formats the value of a setting for a sentence, with a size in the unit that the user typed. */
+export const formatStated = (value: number, dimension: Dimension, significant = 3): string =>
+  (dimension === "size" ? formatTyped : formatInline)(value, dimension, significant);

@@ -1,5 +1,5 @@
 /** Collects the warnings of a result's rows and labels them with their points. */
-import { formatInline } from "../core/units.ts";
+import { formatStated } from "../core/units.ts";
 import type { Warning } from "../core/warning.ts";
 import { isRequestLoss } from "../measure/diagnosis/caveats.ts";
 import { concerns, shownStatistics, warningsAbout } from "../measure/diagnosis/relevance.ts";
@@ -14,7 +14,7 @@ import type { StudyRow } from "./row.ts";
 export function valueText(result: Pick<ResultData, "study">, name: string, value: PointValue): string {
   if (typeof value !== "number") return String(value);
   const dimension = result.study.unitOf(name);
-  return dimension === "one" ? `${value}` : formatInline(value, dimension);
+  return dimension === "one" ? `${value}` : formatStated(value, dimension);
 }
 
 export function pointText(

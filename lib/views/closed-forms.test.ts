@@ -37,7 +37,7 @@ test("the text counts a formula's own verdicts, and a refutation comes before th
   assert.match(textOf("agrees", "undecided"), /agrees at 1 of 2 points and is undecided at 1\./);
   assert.match(
     textOf("agrees", "differs"),
-    /^Closed forms of Raft:\nNo short formula holds .* at 1 of 2 points\.\n {2}wait/,
+    /^Closed forms of Raft:\nNo short formula holds .* at 1 of 2 points, which is overloaded only in the model\.\n {2}wait/,
   );
   assert.match(textOf(), /does not measure commitLatency/);
 });

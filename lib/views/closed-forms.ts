@@ -6,7 +6,7 @@ import { latexText } from "../core/latex-text.ts";
 import { counted } from "../core/words.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
 import type { ResultData } from "../results/result-data.ts";
-import { largestErrorText } from "./largest-error.ts";
+import { causesText, largestErrorText } from "./largest-error.ts";
 
 const ORIGIN =
   "Derived from separate probes of the simulator, and not fitted to this sweep. Agreement is no independent evidence.";
@@ -55,7 +55,7 @@ function verdictOf({ rows }: ResultData, { model }: ClosedForm, metric: string):
     ? `The formula gives only the mean of ${metric}. There it`
     : `The formula for ${metric}`;
   const text = isRefuted
-    ? `No short formula holds for ${metric} in this range: this one differs at ${count("differs")} ${of}${by}.`
+    ? `No short formula holds for ${metric} in this range: this one differs at ${count("differs")} ${of}${causesText(rows, judged)}${by}.`
     : `${subject} agrees at ${count("agrees")} ${of}${open}${by}.`;
   return { text, isRefuted };
 }

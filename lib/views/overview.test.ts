@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { withTypesetFormulas } from "../charts/export/typeset.ts";
 import { formula, scenario, study } from "../index.ts";
+import { slow } from "../slow.fixture.ts";
 
 const RUN = { seed: 1, runs: 5, operations: 100, warmUp: 20, workers: 1, progress: false };
 const LINKS = {
@@ -45,4 +46,23 @@ test("a utilization is in percent for people, and a fraction in CSV", () => {
 
 test("the findings cover the points that the figure shows", () => {
   assert.match(result.overview({ at: { rate: [100] }, x: "rate" }).findings[0], /differs at 1 of 1 point;/);
+});
+
+slow("a finding says that the points at which a formula differs are overloaded", async () => {
+  const swept = raft.sweep({ nodes: [3, 21] }).compareWith("commitLatency = 3 ms");
+  const [latency] = (await swept.run(RUN)).overview().findings;
+  assert.match(
+    latency,
+    /differs at 2 of 4 points, which are overloaded; its largest error in a steady state/,
+  );
+});
+
+slow("a capacity is shown without the load of the runs below it", async () => {
+  const swept = study(scenario("raft")).sweep({ nodes: [3, 5] });
+  const { figure, findings } = (await swept.run({ ...RUN, runs: 2, measure: "capacity" })).overview();
+  assert.doesNotMatch(JSON.stringify(figure.layout), /utilization/);
+  assert.deepEqual(
+    findings.map((line) => line.split(":")[0]),
+    ["Capacity"],
+  );
 });

@@ -17,7 +17,7 @@ import type { ResultData } from "../results/result-data.ts";
 import type { StudyRow } from "../results/row.ts";
 import { withShownModels } from "../results/shown-models.ts";
 import { closedFormsHtml, closedFormsText, type Typeset } from "./closed-forms.ts";
-import { largestErrorText } from "./largest-error.ts";
+import { causesText, largestErrorText } from "./largest-error.ts";
 import { capitalized } from "./plots/figure-text.ts";
 import { defaultLoad, hasLoadPlot, type LoadPlotOptions, loadPlot } from "./plots/load-plot.ts";
 import { leadingMetric, rowsAt, studyPlot } from "./plots/main-figure.ts";
@@ -34,12 +34,13 @@ export interface Overview {
 }
 
 /** Says how one model fared at some points. */
-function judgment(name: string, found: readonly Comparison[], points: number): string {
+function judgment(name: string, found: readonly Comparison[], rows: readonly StudyRow[]): string {
   const count = (verdict: string): number => found.filter((one) => one.verdict === verdict).length;
-  const of = `of ${counted(points, "point")}`;
+  const of = `of ${counted(rows.length, "point")}`;
   const error = largestErrorText(found);
   const largest = error ? `; its ${error}` : "";
-  if (count("differs") > 0) return `${name} differs at ${count("differs")} ${of}${largest}`;
+  if (count("differs") > 0)
+    return `${name} differs at ${count("differs")} ${of}${causesText(rows, found)}${largest}`;
   const undecided = count("undecided") > 0 ? `, and is undecided at ${count("undecided")}` : "";
   return `${name} agrees at ${count("agrees")} ${of}${undecided}${largest}`;
 }
@@ -54,7 +55,7 @@ function findingOn(result: ResultData, rows: readonly StudyRow[], metric: string
   const judged = rows.flatMap(({ comparisons }) =>
     comparisons.filter(({ measure, verdict }) => measure === metric && verdict !== null),
   );
-  const each = [...groupBy(judged, nameOf)].map(([name, found]) => judgment(name, found, rows.length));
+  const each = [...groupBy(judged, nameOf)].map(([name, found]) => judgment(name, found, rows));
   const title = metric === UTILIZATION ? "load" : studyMetric("overview", metric, rows).title;
   return each.length === 0 ? [] : [`${capitalized(title)}: ${each.join(". For comparison, ")}.`];
 }
@@ -66,7 +67,8 @@ export function findingsOf(
   const metrics = [...new Set([y ?? leadingMetric(given), load ?? []].flat())];
   const result = withShownModels(withLoadModels(given, metrics));
   const rows = rowsAt(result, at);
-  const busiest = busiestText(rows);
+  // The runs that measure a load are not those that find a capacity.
+  const busiest = metrics.join() === "capacity" ? undefined : busiestText(rows);
   return [
     ...metrics.flatMap((metric) => findingOn(result, rows, metric)),
     ...(busiest ? [`${busiest}.`] : []),

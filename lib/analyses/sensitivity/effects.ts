@@ -2,7 +2,7 @@
  * One-at-a-time sensitivity: the change in a metric as one parameter spans its range and the others stay at
  * their base values.
  */
-import { formatQuantity } from "../../core/units.ts";
+import { formatTyped } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { mergeWarnings } from "../../measure/diagnosis/warning-text.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
@@ -51,7 +51,7 @@ const BASE_POINT = 0;
 /** Collects the warnings of the points that `pointsOf` lists, labeled by point. */
 export function warningsOf(parameters: readonly UncertainParameter[], outcomes: Outcomes): Warning[] {
   const labels = parameters.flatMap(({ name, from, to, dimension }) =>
-    [from, to].map((value) => `${name} ${formatQuantity(value, dimension)}`),
+    [from, to].map((value) => `${name} ${formatTyped(value, dimension)}`),
   );
   return mergeWarnings(
     ["the base values", ...labels].map((label, point) => ({

@@ -6,7 +6,7 @@ import { DEFAULT_TITLE } from "../../charts/figure-text.ts";
 import { type TornadoEnd, tornadoFigure } from "../../charts/figures/tornado.ts";
 import { withPrintUnits } from "../../charts/text.ts";
 import { checkNames, unknownName } from "../../core/errors.ts";
-import { formatQuantity } from "../../core/units.ts";
+import { formatTyped } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { spanText } from "../../measure/diagnosis/span-text.ts";
 import { unlabeled, warningSentences } from "../../measure/diagnosis/warning-text.ts";
@@ -270,7 +270,7 @@ export class SensitivityAnswer extends BaseResult implements Result<ParameterEff
 
   private valueText(name: string, value: PointValue): string {
     const dimension = this.facts.parameters.find((one) => one.name === name)?.dimension ?? "one";
-    return typeof value === "number" ? formatQuantity(value, dimension) : String(value);
+    return typeof value === "number" ? formatTyped(value, dimension) : String(value);
   }
 
   /** Returns a tornado chart with one bar per parameter and the longest bar on top. */

@@ -1,5 +1,5 @@
 /** Formats values of the parameter being sized: `11 servers`, `rate = 269/s`, `leaderIn = Frankfurt`. */
-import { type Dimension, formatInline } from "../../core/units.ts";
+import { type Dimension, formatStated } from "../../core/units.ts";
 import type { PointValue } from "../../measure/planning/points.ts";
 
 /** The parameter being sized. */
@@ -18,7 +18,7 @@ const isCount = ({ name, dimension }: SizedParameter, value: PointValue): boolea
   dimension === "one" && typeof value === "number" && Number.isInteger(value) && /^[a-z]+s$/.test(name);
 
 const plain = ({ dimension }: SizedParameter, value: PointValue): string =>
-  typeof value === "number" && dimension !== "one" ? formatInline(value, dimension) : String(value);
+  typeof value === "number" && dimension !== "one" ? formatStated(value, dimension) : String(value);
 
 /** Formats a value with the parameter's name: `11 servers`, `1 server`, `rate = 269/s`. */
 export function valueText(sought: SizedParameter, value: PointValue): string {

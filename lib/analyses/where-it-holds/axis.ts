@@ -1,7 +1,7 @@
 /** Reads the `over` option of a search: the parameters, their ranges, and the values to try. */
 import type { AxisInput } from "../../charts/axis.ts";
 import { DomainError, show, UsageError } from "../../core/errors.ts";
-import { type Dimension, formatInline, parseQuantity } from "../../core/units.ts";
+import { type Dimension, formatStated, parseQuantity } from "../../core/units.ts";
 import { columnUnit } from "../../views/tables/text-table.ts";
 import { dimensionOf } from "../sensitivity/ranges.ts";
 import { parseRange } from "../sizing/candidates.ts";
@@ -163,7 +163,7 @@ export function rangeAxis(
 
 /** Formats a value with its unit, such as `38 KiB` or `7200/s`. */
 export const quantityText = (value: number, dimension: Dimension, significant = 3): string =>
-  formatInline(value, dimension, Number.isInteger(value) && dimension === "one" ? 15 : significant);
+  formatStated(value, dimension, Number.isInteger(value) && dimension === "one" ? 15 : significant);
 
 /** Formats two values with enough digits to tell them apart, such as `between 72 ms and 73 ms`. */
 export function bracketText(a: number, b: number, dimension: Dimension): string {

@@ -4,8 +4,10 @@ import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { slowestSiteLink } from "../../core/spec/site-links.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { recurringSystem } from "../capacity/saturated-run.ts";
-import { GENERAL_NAMES } from "../metrics/metrics.ts";
+import { GENERAL_NAMES, referenceText } from "../metrics/metrics.ts";
 import type { CompareSpec } from "./comparison.ts";
+import { omittedLimit } from "./omitted-limits.ts";
+import type { Metrics } from "./operational-laws.ts";
 
 /** Fraction of a round trip from which a value's time on a link between sites rules a model out. */
 const SLOW_LINK = 0.05;
@@ -42,17 +44,22 @@ function slowsDown({ network }: SystemSpec, { arrivals, payload }: WorkloadSpec)
  * Names a feature that a model ignores and that can change the latency several times over. If there is such a
  * feature, a model that was selected by default is not compared with the simulation. A model that the user
  * chose is always compared.
+ *
+ * @param outputs the model's outputs, or null if it is unstable
  */
 export function majorGap(
   { map }: CompareSpec,
   ignored: readonly string[],
   workload: WorkloadSpec,
-  isStable: boolean,
+  outputs: Metrics | null,
   system: SystemSpec,
 ): string | undefined {
   // A model of a recovery time, or of a protocol's own metric, may describe the fault without reading it.
   const isOfRequests = map.some(({ reference }) => GENERAL_NAMES.includes(reference.measure));
   const isOfCapacity = map.some(({ reference }) => reference.measure === "capacity");
+  const predicted = Object.fromEntries(
+    map.map(({ reference, output }) => [referenceText(reference), outputs?.[output] ?? Number.NaN]),
+  );
   const feelsFaults = isOfRequests || (isOfCapacity && Boolean(recurringSystem(system).faults?.length));
   if (feelsFaults && ignored.includes("faults")) return "faults";
   if (
@@ -63,12 +70,14 @@ export function majorGap(
   if (isOfRequests && ignored.includes("delays by pair of nodes")) return "delays by pair of nodes";
   const ofPool = Object.keys(POOL_SETTINGS).find((name) => ignored.includes(name));
   if (ofPool !== undefined) return POOL_SETTINGS[ofPool];
+  const limit = isOfRequests || isOfCapacity ? omittedLimit(ignored, system, workload, predicted) : undefined;
+  if (limit !== undefined) return limit;
   if (ignored.includes("disk")) return "disk writes";
   if (ignored.includes("one fsync per record")) return "disks without group commit";
   if (ignored.includes("forwarding")) return "forwarding to the leader";
   if (ignored.includes("concurrent proposers")) return "collisions of concurrent proposers";
   if (ignored.includes("users who share a batch") && fillsBatches(system, workload))
     return "users who fill a batch before its delay ends";
-  if (!isStable && ignored.some(isBatching)) return "the batches that form at this rate";
+  if (outputs === null && ignored.some(isBatching)) return "the batches that form at this rate";
   return workload.reads > 0 && ignored.some((name) => /^reads?\b/.test(name)) ? "these reads" : undefined;
 }

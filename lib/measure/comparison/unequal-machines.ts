@@ -2,8 +2,10 @@
 
 import { deterministic } from "../../core/distributions.ts";
 import { withEqualMachines } from "../../core/spec/equal-machines.ts";
+import type { Declaring } from "../../core/spec/features.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { majority, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
+import { unrepresented } from "../../protocols/declarations.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { placeOf } from "../../simulation/timed/clients/places.ts";
 import { IDLE_RATE, type Metrics } from "./operational-laws.ts";
@@ -108,6 +110,14 @@ export function dependsOnHardware(system: SystemSpec, names: readonly string[], 
     if (common === null || other === null) return common !== other;
     return names.some((name) => Math.abs(Math.log(other[name] / common[name])) > Math.log(DECISIVE));
   });
+}
+
+/** Whether an override has a cost that the common hardware lacks and the model omits, so that `on` cannot show it. */
+export function addsOmittedCost(model: Declaring, system: SystemSpec, workload: WorkloadSpec): boolean {
+  const common = unrepresented(model, system, workload);
+  return variantsOf(system).some((variant) =>
+    unrepresented(model, variant, workload).some((feature) => !common.includes(feature)),
+  );
 }
 
 /** Whether the hardware of an override could be much busier than the named load of the common hardware. */

@@ -9,7 +9,7 @@ import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { hasPerByteCost } from "../../core/spec/machines.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
-import { formatQuantity } from "../../core/units.ts";
+import { formatQuantity, formatTyped } from "../../core/units.ts";
 import { productIndex } from "../../products/index.ts";
 import { givenOf } from "../../protocols/given-settings.ts";
 import { idleSettings } from "../../protocols/idle-settings.ts";
@@ -331,7 +331,7 @@ function rejectUnusedPayload(system: SystemSpec, { payload }: WorkloadSpec): voi
   if (mean === 0 || charged) return;
   throw new IdleError(
     ["payload"],
-    `study: payload ${formatQuantity(mean, "size")} has no effect without a bandwidth or a CPU time per byte; set one of them, or remove the payload`,
+    `study: payload ${formatTyped(mean, "size")} has no effect without a bandwidth or a CPU time per byte; set one of them, or remove the payload`,
   );
 }
 

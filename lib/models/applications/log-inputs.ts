@@ -2,6 +2,7 @@
 import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { sharesLinks } from "../../core/spec/tcp.ts";
 import { readMachines } from "../consensus/commit-inputs.ts";
 
 export const WHERE = "logCommitLatency";
@@ -23,9 +24,8 @@ export function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
   const { protocol, settings, network, disk } = system;
   if (protocol !== "log") throw new DomainError(`${WHERE}: protocol must be log, got ${show(protocol)}`);
   const { arrivals, clients, reads, payload, keys } = workload;
-  const { partitions, brokers, replicas, acks, linger, batchSize, inFlight } = settings as Readonly<
-    Record<string, number | string>
-  >;
+  const { partitions, brokers, replicas, acks, linger, batchSize, inFlight, consumers } =
+    settings as Readonly<Record<string, number | string>>;
   const producer = /^node (\d+)$/.exec(clients[0].at);
   if (clients.length > 1 || producer === null || !("rate" in arrivals))
     throw new DomainError(
@@ -37,6 +37,7 @@ export function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
     );
   const ackingReplicas = acks === "all" ? Number(replicas) : 1;
   const { mean } = distributionFrom(payload);
+  const fitting = Math.min(1e6, mean > 0 ? Number(batchSize) / mean : 1e6);
   const used = Math.min(Number(partitions), keys);
   const { cpuReceive, cpuSend, headerBytes, egressPerByte, ingressPerByte } = readMachines(system, workload);
   const perByte = Math.max(egressPerByte, ingressPerByte);
@@ -52,12 +53,19 @@ export function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
     recordTime: acks === "none" ? 0 : mean * (1 + overhead / packet) * perByte,
     fsync: disk === null || acks === "none" ? 0 : distributionFrom(disk.fsync).mean,
     brokers: Math.min(used, Number(brokers)),
-    copies: Number(replicas) - 1 + Math.min(1, Number(settings.consumers)),
+    copies: Number(replicas) - 1 + Math.min(1, Number(consumers)),
     arrivalRate: (arrivals.rate * (1 - reads)) / used,
     partitions: Math.ceil(used / Number(brokers)),
     inFlight: Number(inFlight),
     linger: Number(linger),
-    batchLimit: mean > 0 ? Math.ceil(Number(batchSize) / mean) : 1e6,
+    batchLimit: Math.max(1, Math.floor(fitting)),
+    closedBy: fitting > 1 && !Number.isInteger(fitting) ? ("next" as const) : ("last" as const),
+    // On a FIFO link, a consumer's fetch carries all batches that were in flight together.
+    ahead: sharesLinks(network) || ackingReplicas > 1 || consumers === 0 ? 0 : Number(inFlight) - 1,
+    consumerTime:
+      Number(consumers) > 0
+        ? Math.ceil(used / Number(consumers)) * Number(settings.work) * Number(settings.recordsPerRequest)
+        : 0,
     leaderTrip: acks === "none" ? 0 : trip(Number(producer[1]), 0),
     followerTrips: Array.from({ length: ackingReplicas }, (_, i) => trip(0, i) + Math.max(0, i - 1) * turn),
   };

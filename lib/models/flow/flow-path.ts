@@ -374,7 +374,8 @@ export class FlowPath {
       } else if ("answer" in action) {
         spend(replyTime(costs), 0);
         transmit(replyBytes(costs), 0, this.remoteShare);
-        this.answer = { node, moment: afterWork(at, cpu, 0), egress: port - cpu };
+        const queue = stations.egress(node, this.turns[turn].trigger.sender);
+        this.answer = { node, moment: afterWork(at, cpu, 0), egress: port - cpu + queue };
       } else if ("compute" in action) spend(action.compute, 0, 0);
       else if ("execute" in action) {
         at = this.afterCommands(at, turn, action.execute, held);

@@ -14,7 +14,7 @@ const ASSUMED: Readonly<Record<string, Readonly<Record<string, unknown>> | undef
   "flexible-paxos": AT_LEADER,
   "pig-paxos": AT_LEADER,
   "fast-paxos": UNBATCHED,
-  epaxos: { ...UNBATCHED, thrifty: false, execution: "per-key" },
+  epaxos: { ...UNBATCHED, thrifty: false, execution: "per-key", visitTime: 0 },
   mencius: { ...UNBATCHED, execution: "in-order", answerWhen: "applied" },
   zab: UNBATCHED,
   chain: UNBATCHED,

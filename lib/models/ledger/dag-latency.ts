@@ -22,6 +22,8 @@ const COMMON = {
 } as const;
 /** Round trips of a header, a vote, and a certificate, if Nagle's algorithm holds each back for one round trip. */
 const HELD_ROUND = 3 * 1.5;
+/** Fraction of a round of Narwhal from which its signatures delay requests by more than a few percent. */
+const MAX_SIGNING = 0.25;
 const MEAN_DELAYS = "every link and disk has its mean delay";
 
 /** Returns the highest utilization of any node's CPU, link, or disk, or of a limit that takes `perRequest` seconds. */
@@ -174,11 +176,15 @@ export const narwhalLatency = defineCycleModel({
   reads: ["narwhal"],
   fromSystem(system, workload) {
     const { rule, batchSize, batchDelay, headerSize, headerDelay, noDelay } = system.settings;
-    const {
-      signTime: _,
-      verifyTime: __,
-      ...read
-    } = readSignedInputs("narwhalLatency", "narwhal", system, workload);
+    const { signTime, verifyTime, ...read } = readSignedInputs("narwhalLatency", "narwhal", system, workload);
+    // For each header, a node verifies it, a vote, and a certificate, and signs a vote.
+    const nodes = read.oneWay.length;
+    const perHeader = signTime + 2 * verifyTime + nodes * Number(system.settings.certificateTime);
+    requireThat(
+      "narwhalLatency",
+      nodes * perHeader <= MAX_SIGNING * Number(headerDelay),
+      "signatures must take a small part of a round, because the model omits their CPU time",
+    );
     requireThat(
       "narwhalLatency",
       noDelay === true || HELD_ROUND * longestRtt(system.network, "nodes") <= Number(headerDelay),

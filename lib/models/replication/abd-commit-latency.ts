@@ -19,7 +19,7 @@ import {
   sendAll,
 } from "../flow/message-flow.ts";
 import { ANY_OPERATIONS } from "../readers/coverage.ts";
-import { READS, readRegisterInputs } from "./register-inputs.ts";
+import { asRead, asWrite, READS, readRegisterInputs } from "./register-inputs.ts";
 
 /**
  * Returns the message flow of one quorum round. A request goes to every replica, and each replica runs the
@@ -97,8 +97,8 @@ export const abdCommitLatency = defineFlowModel({
   },
   flows: (nodes, { replicas, reads, writeBack }) =>
     Array.from({ length: nodes }, (_, at) => [
-      flowAt(at, replicas || nodes, 1 - reads, false, true),
-      flowAt(at, replicas || nodes, reads, true, writeBack === "always"),
+      asWrite(reads, flowAt(at, replicas || nodes, 1 - reads, false, true)),
+      asRead(reads, flowAt(at, replicas || nodes, reads, true, writeBack === "always")),
     ]).flat(),
   requires: ["replicas <= size(oneWay)"],
   view: "0",

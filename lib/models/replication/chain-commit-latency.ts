@@ -12,6 +12,7 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { NumberInput } from "../../formula/model.ts";
 import { EXECUTION, type Execution, executing, readExecution } from "../flow/commit-costs.ts";
 import { defineFlowModel } from "../flow/flow-model.ts";
+import { requireModeledOptions } from "../flow/log-options.ts";
 import { type Action, type Flow, forwardTo, HEADER, OPERATION, ringFrom } from "../flow/message-flow.ts";
 import { readRegisterInputs, writesAndReads } from "./register-inputs.ts";
 
@@ -81,6 +82,12 @@ const LAYOUT = {
 
 function readLayout(where: string, protocol: string, system: SystemSpec, workload: WorkloadSpec) {
   const { replicas, chains } = system.settings;
+  // These times occupy a server's one worker, which is a queue apart from its CPU.
+  requireModeledOptions(where, system, {
+    ...(workload.reads < 1 && { updateTime: 0 }),
+    ...(workload.reads < 1 && replicas !== 1 && { applyTime: 0 }),
+    ...(workload.reads > 0 && { queryTime: 0 }),
+  });
   return {
     ...readRegisterInputs(where, protocol, system, workload),
     ...readExecution(system),

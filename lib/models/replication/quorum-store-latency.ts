@@ -15,7 +15,7 @@ import {
 } from "../flow/message-flow.ts";
 import { ANY_OPERATIONS } from "../readers/coverage.ts";
 import { round } from "./abd-commit-latency.ts";
-import { READS, readRegisterInputs, ringShares } from "./register-inputs.ts";
+import { asRead, asWrite, READS, readRegisterInputs, ringShares } from "./register-inputs.ts";
 
 const QUORUMS = {
   replicas: countInput("N", 3, "number of replicas of a key"),
@@ -43,12 +43,12 @@ function flowsAt(
     const [request, reply] = isRead ? [HEADER, value] : [value, HEADER];
     const sends = round(coordinator, replicas, request, reply, isRead ? [] : [{ persist: value }], "replies");
     const does = forwardTo(coordinator, at, reply, ANSWER);
-    return {
+    return (isRead ? asRead : asWrite)(reads, {
       at,
       share: share * (isRead ? reads : 1 - reads),
       does: forwardTo(at, coordinator, request, sends),
       quorums: [{ name: "replies", at: coordinator, needed: isRead ? read : write, does }],
-    };
+    });
   });
 }
 

@@ -40,10 +40,20 @@ export const READS = {
   meaning: "fraction of operations that are reads",
 } as const;
 
-/** Splits a fraction `share` of the operations into writes and reads. Only one of request and reply has the value. */
+/** Returns the flow of a write, whose value is in the request alone. `reads` is the workload's fraction of reads. */
+export const asWrite = (reads: number, flow: Flow): Flow => ({ ...flow, replyFactor: reads > 0 ? 0 : 1 });
+
+/** Returns the flow of a read, whose value is in the reply alone. */
+export const asRead = (reads: number, flow: Flow): Flow => ({
+  ...flow,
+  request: HEADER,
+  replyFactor: reads > 0 ? 1 / reads : 1,
+});
+
+/** Splits a fraction `share` of the operations into writes and reads. */
 export const writesAndReads = (reads: number, write: Flow, read: Flow, share = 1): Flow[] => [
-  { ...write, share: share * (1 - reads), replyFactor: reads > 0 ? 0 : 1 },
-  { ...read, share: share * reads, request: HEADER, replyFactor: reads > 0 ? 1 / reads : 1 },
+  asWrite(reads, { ...write, share: share * (1 - reads) }),
+  asRead(reads, { ...read, share: share * reads }),
 ];
 
 /** Adds reads that run `does` at the node of a write. Without reads, the write stays the only flow. */

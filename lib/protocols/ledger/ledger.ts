@@ -9,6 +9,7 @@ import type { NumberParameter } from "../../core/settings/parameters.ts";
 import { StateMachine } from "../../semantics/state-machine.ts";
 import type { Context, MessageShape, Operation } from "../../simulation/protocol.ts";
 import { LEADERLESS } from "../usual-load.ts";
+import { BlockUse } from "./block-use.ts";
 
 /** Returns f, the number of Byzantine nodes tolerated, which is the largest f with 3f + 1 <= `nodes`. */
 export const maxFaulty = (nodes: number): number => Math.floor((nodes - 1) / 3);
@@ -58,6 +59,7 @@ export const bftDefaults = {
   replicatedLog: {
     progress: ({ ledger }: { readonly ledger: Ledger }) => ({ applied: ledger.machine.writes }),
   },
+  resources: ({ ledger }: { readonly ledger: Ledger }) => [ledger.blocks.state],
   ready: () => true,
 } as const;
 
@@ -74,8 +76,14 @@ export class Ledger {
   machine = new StateMachine();
   /** The mempool: transactions that are known but not executed, by ID, oldest first. */
   readonly waiting = new Map<number, Operation>();
+  readonly blocks: BlockUse;
   /** Requests from local clients that await a reply. */
   private readonly clientRequests = new Map<number, Operation>();
+
+  /** @param limit the name of the limit on the transactions in progress */
+  constructor(limit?: string) {
+    this.blocks = new BlockUse(limit);
+  }
 
   /**
    * Accepts a client's request. Returns false if the request was already executed. In that case, the client
@@ -133,6 +141,12 @@ export class Ledger {
       this.waiting.delete(operation.id);
       this.replyToClient(operation.id, context);
     }
+  }
+
+  /** Executes a block of a chain whose blocks in progress hold at most `room` transactions, and measures their use. */
+  commit(operations: readonly Operation[], room: number, context: Replies & { localTime(): number }): void {
+    this.blocks.committed(operations.length, this.waiting.size, room, context.localTime());
+    this.execute(operations, context);
   }
 
   /** Installs a snapshot from a node that is ahead, and replies to the requests that it covers. */

@@ -2,7 +2,7 @@
 import { DataError, show } from "../../core/errors.ts";
 import { domainText, type NumberParameter } from "../../core/settings/numbers.ts";
 import { LOAD_SETTINGS, MACHINE_SETTINGS } from "../../core/settings/shared-settings.ts";
-import { formatInline } from "../../core/units.ts";
+import { formatStated } from "../../core/units.ts";
 import { type Case, numericSetting, settingAt } from "../../measure/comparison/bound-inputs.ts";
 import type { PointValue } from "../../measure/planning/points.ts";
 import { findProtocol } from "../../protocols/index.ts";
@@ -53,7 +53,7 @@ function rivalOf(
   const value = isNumber ? quantityOf(table, row, { ...source, unit }, isBare ? "one" : dimension) : 0;
   const scales = isBare && (max === 1 || !["one", "rate"].includes(dimension)) ? SCALES : [1];
   const agrees = scales.some((scale) => Math.abs(value * scale - own) <= (integer ? 0 : ROUNDING * own));
-  return agrees ? undefined : formatInline(own, dimension);
+  return agrees ? undefined : formatStated(own, dimension);
 }
 
 /** Returns a function that throws a `DataError` if a row contradicts a setting that the study does not sweep. */

@@ -52,8 +52,12 @@ function firstMeasured({ facts }: ResultData, ofLoad: boolean): string | undefin
   return found && referenceText(found);
 }
 
-/** Returns the load that a result shows by default, or undefined if its runs have measured none. */
+/**
+ * Returns the load that a result shows by default, or undefined if its runs have measured none. A capacity gets none,
+ * because it comes from other runs than the load does.
+ */
 export function defaultLoad(result: ResultData): string | undefined {
+  if (firstMeasured(result, false) === "capacity") return firstMeasured(result, true);
   const isMeasured = (metric: string): boolean => result.rows.some(({ measures }) => measures[metric]?.mean);
   return (
     firstMeasured(result, true) ??

@@ -9,10 +9,12 @@ import {
 import { orElse, show, UnstableError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import { inputAt } from "../../measure/comparison/bound-inputs.ts";
+import { judgedState } from "../../measure/comparison/verdicts.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import { type Curve, formulaAt, isFormula, outputFor } from "./curves.ts";
 import { pointLabel, valueLabel } from "./figure-text.ts";
 import { curveOf, denseSamples, type Sample } from "./model-curve.ts";
+import { type Witness, withoutRefutedLimits } from "./refuted-limits.ts";
 import { type Rival, rowsFor } from "./rival-models.ts";
 import {
   groupRows,
@@ -214,6 +216,16 @@ function modelTitles(
   return distinct.length === 0 ? [] : [{ title: distinct.join("” or “") }];
 }
 
+/** Describes a row at the position `at` on the axis of `x`, if its runs have decided whether it is overloaded. */
+function witnessOf({ study }: PlotRow, x: string, at: number): Witness[] {
+  if (study === undefined) return [];
+  const state = judgedState(study.row);
+  const served = x === "rate" ? study.row.measures["throughput"]?.mean : undefined;
+  return state === "steady" || state === "unstable"
+    ? [{ x: at, isOverloaded: state === "unstable", served }]
+    : [];
+}
+
 /**
  * Samples the model of one line. It is evaluated between the swept values only if no other parameter changes
  * along the line, because the values of that parameter would be unknown there.
@@ -254,7 +266,9 @@ function modelOf(
     reach,
     isClusterSize: CLUSTER_SIZES.includes(x),
   };
-  const curve = curveOf(isFree && along === undefined ? denseSamples(given, axis, sampleAt) : given, "y");
+  const whole = curveOf(isFree && along === undefined ? denseSamples(given, axis, sampleAt) : given, "y");
+  const witnesses = dependsOnXOnly ? [] : rows.flatMap((row) => witnessOf(row, x, positionOf(row)));
+  const curve = { ...whole, model: withoutRefutedLimits(whole.model, witnesses, [...byValue.keys()]) };
   const swept = given.flatMap(({ prediction }) => prediction.outputs?.y ?? []);
   // A model that applies to only one point of a line would be a stray dash.
   if (categories === null && curve.model.length === 1 && curve.modelGaps.length > 1)

@@ -237,7 +237,7 @@ test("the figure and its method give a saturation point in the same unit", async
     system: server(),
     workload: (p) => workload.poisson(10 + nudge(p)),
   })
-    .sweep({ payload: [2 ** 20, 2 ** 22] })
+    .sweep({ payload: [2 ** 20, 3 * 2 ** 20] })
     .compareWith(mm1, {
       ...AS_FAST,
       inputs: (p) => ({ arrivalRate: 10, serviceTime: p.payload / 31_250_000 }),

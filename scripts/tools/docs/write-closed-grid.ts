@@ -72,7 +72,7 @@ async function judged(
     .catch((error: unknown) => {
       if (!isRejection(error)) throw error;
       console.log(error.message);
-      return plain.run({ ...options, measure: "commitLatency,utilization" });
+      return plain.run({ ...options, measure: ["commitLatency", "utilization"] });
     });
   console.log(String(result.closedForms));
   return result.facts.measures.flatMap(({ measure: metric }) =>

@@ -7,10 +7,12 @@ import {
   announcing,
   type CommitCosts,
   commitInputs,
+  EXECUTION,
   executing,
   executingEarlier,
   FREE_COMMITS,
   readCommitCosts,
+  readExecution,
   syncing,
 } from "../../flow/commit-costs.ts";
 import {
@@ -38,6 +40,8 @@ import {
 } from "../../flow/message-flow.ts";
 import { ANY_OPERATIONS } from "../../readers/coverage.ts";
 import {
+  asRead,
+  asWrite,
   READS,
   readRegisterInputs,
   readWholeValues,
@@ -86,7 +90,7 @@ function logged(
   voters: readonly number[],
   needed: number,
   entry: Carried,
-  costs: LeaderCosts = FREE_COMMITS,
+  costs: LeaderCosts,
   far: readonly number[] = [],
   further: readonly Action[] = [],
 ): Flow {
@@ -296,9 +300,9 @@ export const routedCommitLatency = defineFlowModel({
       return confirmedReads({ at, share: reads }, voters, needed, serve, toQuorum, held, arrivalRate * reads);
     };
     return ringFrom(0, nodes, nodes).flatMap((at) => [
-      logged(at, 1 - reads - withBulk, voters, needed, OPERATION, costs, far),
-      logged(at, withBulk, voters, needed, OPERATION, costs, far, catchUp),
-      ...readsAt(at),
+      asWrite(reads, logged(at, 1 - reads - withBulk, voters, needed, OPERATION, costs, far)),
+      asWrite(reads, logged(at, withBulk, voters, needed, OPERATION, costs, far, catchUp)),
+      ...readsAt(at).map((flow) => asRead(reads, flow)),
     ]);
   },
   requires: ["leader < size(oneWay)", "quorum <= size(oneWay)"],
@@ -318,20 +322,22 @@ export const multiRaftLatency = defineFlowModel({
   title: "Commit latency of sharded consensus groups (Multi-Raft)",
   cites: ["Huang et al. 2020, §3"],
   assumes: ["group g runs on consecutive nodes, and node g leads it, modulo the node count"],
-  covers: ["reads", "requests timed by replies"],
+  covers: ["reads", "requests timed by replies", "cost of execution"],
   own: {
     groups: countInput("G", 1, "number of groups"),
     replicas: countInput("N", 3, "number of nodes per group"),
     keys: countInput("K", 1, "number of keys, which are assigned to the groups in turn"),
     reads: READS,
+    ...EXECUTION,
   },
-  flows(nodes, { groups, replicas, keys, reads }) {
+  flows(nodes, { groups, replicas, keys, reads, cpuExecute }) {
+    const costs = { ...FREE_COMMITS, cpuExecute };
     const led = new Array<number>(Math.min(nodes, groups, keys)).fill(0);
     for (const [group, share] of ringShares(keys, groups).entries()) led[group % nodes] += share;
     return ringFrom(0, nodes, nodes).flatMap((at) =>
       led.flatMap((share, leader) => {
         const [write, read] = [OPERATION, HEADER].map((entry) =>
-          logged(at, share, ringFrom(leader, replicas, nodes), majority(replicas), entry),
+          logged(at, share, ringFrom(leader, replicas, nodes), majority(replicas), entry, costs),
         );
         return reads > 0 ? writesAndReads(reads, write, read, share) : write;
       }),
@@ -342,6 +348,7 @@ export const multiRaftLatency = defineFlowModel({
   reads: "multi-raft",
   fromSystem: (system, workload) => ({
     ...readRegisterInputs("multiRaftLatency", "multi-raft", system, workload),
+    ...readExecution(system),
     reads: workload.reads,
     groups: Number(system.settings.groups),
     replicas: Number(system.settings.replicas),

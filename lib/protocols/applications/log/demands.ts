@@ -33,6 +33,12 @@ export function consumerDemand(
   return [{ resource: "busiest consumer", utilization, isConstant: true }];
 }
 
+/** Names a producer's slots for requests in flight, with the size that limits what each one carries. */
+export function slotsName({ inFlight, batchSize, requestBytes }: Settings, isByRequest: boolean): string {
+  const size = isByRequest ? `max.request.size=${requestBytes}` : `batch.size=${batchSize}`;
+  return `producer's limit of ${inFlight} request${inFlight === 1 ? "" : "s"} in flight (${size})`;
+}
+
 /**
  * Estimates the demand on a producer's requests in flight. A request carries at most one batch of a partition, and
  * holds its slot until the replicas that `acks` requires have stored it.
@@ -60,10 +66,9 @@ export function producerDemand(
   // Requests to the busiest broker per write, if full batches or full requests limit their size.
   const byBatch = Math.max(1 / used, hottestKey) / perBatch;
   const byRequest = Math.ceil(used / brokers) / used / Math.max(perBatch, requestBytes / payload);
-  const size = byRequest > byBatch ? `max.request.size=${requestBytes}` : `batch.size=${batchSize}`;
   return [
     {
-      resource: `producer's limit of ${inFlight} request${inFlight === 1 ? "" : "s"} in flight (${size})`,
+      resource: slotsName(settings, byRequest > byBatch),
       utilization: (Math.max(...writesInFlight) * Math.max(byBatch, byRequest)) / inFlight,
       isConstant: true,
       isUnsampled: true,

@@ -49,9 +49,9 @@ import {
   watch,
   watchInterval,
 } from "./controller.ts";
-import { consumerDemand, consumerOutage, producerDemand } from "./demands.ts";
+import { consumerDemand, consumerOutage, producerDemand, slotsName } from "./demands.ts";
 import { onCommit, onJoined } from "./group.ts";
-import { newOutbox, onMissing, onProduced, request, resend, sendBatches } from "./producer.ts";
+import { newOutbox, onMissing, onProduced, producerSlots, request, resend, sendBatches } from "./producer.ts";
 import { logRules } from "./rules.ts";
 import { parameters, type Settings } from "./settings.ts";
 import {
@@ -102,6 +102,7 @@ function newNode(ctx: Ctx, disk: Disk | null): LogNode {
     waiting: new Set(),
     requests: new Map(),
     nextRequest: 0,
+    slots: { label: slotsName(settings, false), busy: new Map() },
     readers: new Map(),
     queue: [],
     sharesSerial: 0,
@@ -347,6 +348,7 @@ export const log: Handlers = {
     ...producerDemand(settings, load, system),
   ],
   outage: consumerOutage,
+  resources: producerSlots,
   durable: {
     empty: () => new Map(),
     store: (disk, record) => store(disk, record as LogRecord),

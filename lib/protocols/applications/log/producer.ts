@@ -1,5 +1,7 @@
 /** The producer role of the replicated log. It runs on every node that receives client requests. */
+import type { ResourceState } from "../../../simulation/capacity.ts";
 import { type NodeId, type Operation, timerName } from "../../../simulation/protocol.ts";
+import { slotsName } from "./demands.ts";
 import type {
   Batch,
   Ctx,
@@ -96,16 +98,48 @@ function drain(node: LogNode, partitions: readonly number[], ctx: Ctx): Partitio
   return batches;
 }
 
+/** Returns the fraction of a container that some items take, if it holds only whole items of their mean size. */
+const fillOfItems = (items: number, bytes: number, room: number): number =>
+  bytes === 0 ? 0 : items / Math.max(items, Math.floor((room * items) / bytes));
+
+/** Returns how near a request is to its own largest size or to that of a batch, and records which one is nearer. */
+function fillOf({ slots }: LogNode, batches: readonly PartitionBatch[], { settings }: Ctx): number {
+  let ofBatch = 0;
+  let bytes = 0;
+  for (const { batch } of batches) {
+    ofBatch = Math.max(ofBatch, fillOfItems(batch.operations.length, batch.bytes, settings.batchSize));
+    bytes += batch.bytes;
+  }
+  const ofRequest = batches.length > 1 ? fillOfItems(batches.length, bytes, settings.requestBytes) : 0;
+  slots.label = slotsName(settings, ofRequest > ofBatch);
+  return Math.max(ofBatch, ofRequest);
+}
+
+/** Describes the slots to the broker that has used them most. */
+export function producerSlots({ slots: { label, busy }, outboxes }: LogNode): ResourceState[] {
+  const waiting = outboxes.reduce((sum, { operations }) => sum + operations.length, 0);
+  return [{ name: "limit of requests in flight", label, waiting, busy: Math.max(0, ...busy.values()) }];
+}
+
 function awaitReplies(node: LogNode, batches: readonly PartitionBatch[], to: NodeId, ctx: Ctx): void {
   const request = node.nextRequest++;
-  node.requests.set(request, { to, left: batches.length });
+  node.requests.set(request, {
+    to,
+    left: batches.length,
+    sentAt: ctx.localTime(),
+    fill: fillOf(node, batches, ctx),
+  });
   for (const { partition, batch } of batches)
     node.outboxes[partition].sent.set(batch.id, { batch, at: ctx.localTime(), to, request, attempt: 0 });
 }
 
 /** Removes a batch from its request. The request stays in flight until it has no batch left. */
-function release({ requests }: LogNode, { request }: Unacknowledged): void {
-  if (--(requests.get(request) as OpenRequest).left === 0) requests.delete(request);
+function release({ requests, slots }: LogNode, { request }: Unacknowledged, ctx: Ctx): void {
+  const open = requests.get(request) as OpenRequest;
+  if (--open.left > 0) return;
+  requests.delete(request);
+  const seconds = (open.fill * (ctx.localTime() - open.sentAt)) / ctx.settings.inFlight;
+  slots.busy.set(open.to, (slots.busy.get(open.to) ?? 0) + seconds);
 }
 
 /** Builds a batch of at most `most` bytes from the outbox. It always takes at least one operation. */
@@ -137,7 +171,7 @@ export function onProduced(node: LogNode, { batches }: Message<"produced">, ctx:
     const one = sent.get(id);
     if (one === undefined) continue;
     sent.delete(id);
-    release(node, one);
+    release(node, one, ctx);
     acknowledgeClients(node, one.batch, ctx);
     broker = one.to;
   }
@@ -176,9 +210,14 @@ export function onMissing(node: LogNode, { partition, id, attempt }: Message<"mi
 /** Resends a batch. For a new leader, it becomes a request of its own. */
 function sendAgain(node: LogNode, one: Unacknowledged, partition: number, leader: NodeId, ctx: Ctx): void {
   if (one.to !== leader) {
-    release(node, one);
+    release(node, one, ctx);
     one.request = node.nextRequest++;
-    node.requests.set(one.request, { to: leader, left: 1 });
+    node.requests.set(one.request, {
+      to: leader,
+      left: 1,
+      sentAt: ctx.localTime(),
+      fill: fillOf(node, [{ partition, batch: one.batch }], ctx),
+    });
   }
   one.at = ctx.localTime();
   one.to = leader;

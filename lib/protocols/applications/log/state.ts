@@ -218,7 +218,19 @@ export interface OpenRequest {
   readonly to: NodeId;
   /** Number of its batches that are not yet acknowledged. */
   left: number;
+  readonly sentAt: number;
+  /** The fraction of a full request that it carries. */
+  readonly fill: number;
 }
+
+/** The use of a producer's slots for requests in flight. */
+export interface Slots {
+  /** The name of the limit, which depends on the size that the last request came closer to. */
+  label: string;
+  /** By broker, the seconds for which all slots would have been taken if every request had been full. */
+  readonly busy: Map<NodeId, number>;
+}
+
 export interface Outbox {
   operations: Operation[];
   bytes: number;
@@ -289,6 +301,7 @@ export interface LogNode {
   readonly waiting: Set<number>;
   readonly requests: Map<number, OpenRequest>;
   nextRequest: number;
+  readonly slots: Slots;
   readonly readers: Map<number, Reader>;
   /**
    * Fetched records that await processing, grouped into consumer polls. Each poll has the offset at which it

@@ -63,7 +63,7 @@ function commit(node: Replica, last: Ref, context: Ctx): void {
   for (const { ref, writes } of path) {
     node.done = ref;
     node.counts.blocks++;
-    node.ledger.execute(writes, context);
+    node.ledger.commit(writes, (context.settings.chain + 1) * context.settings.blockLimit, context);
   }
   // A Byzantine node keeps old branches so that it can try to revive them.
   const kept = context.isByzantine ? 9 : 0;

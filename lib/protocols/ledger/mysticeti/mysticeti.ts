@@ -21,6 +21,7 @@ import { DomainError } from "../../../core/errors.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import { counted, observed } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
+import { blockDemand } from "../block-use.ts";
 import { bftDefaults, chargeSignatures, Ledger } from "../ledger.ts";
 import { equivocate } from "./byzantine.ts";
 import { type Block, type MysticetiRules, mysticetiRules, type Ref } from "./graph.ts";
@@ -283,6 +284,7 @@ export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, Myst
   ...bftDefaults,
   walkLength: 1000,
   rules: mysticetiRules,
+  demands: ({ blockLimit, roundDelay }, { rates }) => blockDemand(Math.max(...rates), blockLimit, roundDelay),
   check({ leaders }, nodes) {
     if (leaders > nodes)
       throw new DomainError(`mysticeti: leaders must be <= nodes (${nodes}), got ${leaders}`);

@@ -129,7 +129,7 @@ export function execute(node: Replica, context: Ctx): void {
   const before = node.last;
   for (let batch = node.committed.get(slotOf(node.last) + 1); batch; ) {
     node.committed.delete(batch.slot);
-    node.ledger.execute(batch.writes, context);
+    node.ledger.commit(batch.writes, context.settings.inFlight * context.settings.batchLimit, context);
     for (const { id } of batch.writes) node.proposedIds.delete(id);
     node.last = batch;
     node.counts.batches++;

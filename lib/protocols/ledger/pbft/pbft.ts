@@ -59,7 +59,7 @@ function store(disk: Disk, { accepted, prepared, ...last }: PbftRecord): void {
 }
 
 function boot({ self, nodes, rules }: Ctx, disk: Disk | null): Replica {
-  const ledger = new Ledger();
+  const ledger = new Ledger("limit of batches in flight");
   const { executed = null, ...last } = disk?.last ?? {
     view: 0,
     isChanging: false,

@@ -18,6 +18,7 @@ import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import { counted, observed } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Protocol } from "../../../simulation/protocol.ts";
 import { isSigned, signed, type Vote } from "../../parts/certificates.ts";
+import { blockDemand } from "../block-use.ts";
 import { bftDefaults, byzantineQuorum, chargeSignatures, maxFaulty } from "../ledger.ts";
 import { boot, emptyDisk, store } from "./disk.ts";
 import {
@@ -184,7 +185,7 @@ function startVoteTimeout(node: Replica, phase: Phase, context: Ctx): void {
 
 function decide(node: Replica, { block }: Proposal, context: Ctx): void {
   context.claim("block", block.height, block.id);
-  node.ledger.execute(block.writes, context);
+  node.ledger.commit(block.writes, context.settings.blockLimit, context);
   node.unsaved.blocks.push(block);
   node.counts.blocks++;
   context.ended("blockTime", block.id);
@@ -333,6 +334,7 @@ export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, Ten
     ...settings,
     resendDelay: settings.resendDelay || 3 * (longestRtt + write),
   }),
+  demands: ({ blockLimit, commitWait }, { rate }) => blockDemand(rate, blockLimit, commitWait),
   stay: ({ commitWait }) => commitWait,
   durable: {
     empty: emptyDisk,

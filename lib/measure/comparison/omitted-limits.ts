@@ -1,0 +1,62 @@
+/** Finds the service times, windows, and timers that a model omits and that decide the result at a point. */
+import { meanOf } from "../../core/distributions.ts";
+import { mayFillWindow } from "../../core/spec/features.ts";
+import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { windowOf } from "../../core/spec/tcp.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import { unsampledDemands } from "../planning/offered-load.ts";
+import type { Metrics } from "./operational-laws.ts";
+
+/** Utilization from which the wait for a single server adds a tenth to its time, as in an M/D/1 queue. */
+const QUEUES_FORM = 1 / 6;
+/** Fraction of a latency from which an omitted time takes half of the tolerance. */
+const NOTABLE = 0.05;
+/** Blocks' worth of users from which every block is full, whenever their replies arrive. */
+const FULL_BLOCKS = 4;
+
+/** Whether the CPU time of requests and replies, beyond that of other messages, adds much to a latency or a load. */
+function costsMore({ cpu }: SystemSpec, rate: number, latency: number): boolean {
+  const { receive, send, request = receive, reply = send } = cpu;
+  const seconds = meanOf(request) - meanOf(receive) + meanOf(reply) - meanOf(send);
+  return seconds > NOTABLE * latency || (seconds * rate) / cpu.cores > QUEUES_FORM;
+}
+
+/** Whether users return within the pause between blocks. Each then waits for a whole pause, not for half of one. */
+function keepsStep({ settings }: SystemSpec, { arrivals, clients }: WorkloadSpec): boolean {
+  return (
+    arrivals.process === "closed" &&
+    meanOf(arrivals.think) < Number(settings.commitWait ?? settings.roundDelay) &&
+    arrivals.clients < FULL_BLOCKS * Number(settings.blockLimit) * clients.length
+  );
+}
+
+/**
+ * Names such an omission, if there is one.
+ *
+ * @param ignored the features that the model omits
+ * @param predicted the model's predictions, by metric
+ */
+export function omittedLimit(
+  ignored: readonly string[],
+  system: SystemSpec,
+  workload: WorkloadSpec,
+  { capacity, throughput, commitLatency, clientLatency }: Metrics,
+): string | undefined {
+  const { arrivals, clients } = workload;
+  const rate = capacity || ("rate" in arrivals ? arrivals.rate : throughput);
+  const omits = (...features: string[]): boolean => features.some((one) => ignored.includes(one));
+  if (omits("cost of execution") && protocolNamed(system.protocol).executes) return "the cost of execution";
+  if (omits("cost of requests", "cpu") && costsMore(system, rate, commitLatency || clientLatency))
+    return "the cost of requests";
+  if (
+    omits("limited pipeline") &&
+    unsampledDemands(system, workload).some(({ utilization }) => utilization * rate > QUEUES_FORM)
+  )
+    return "a busy pipeline";
+  // `mayFillWindow` tests half of a window, and each location of clients may have its own connections.
+  if (omits("TCP window") && mayFillWindow(system, workload, 2 * clients.length * windowOf(system.network)))
+    return "a full TCP window";
+  return omits("requests timed by replies") && keepsStep(system, workload)
+    ? "users who keep step with the blocks"
+    : undefined;
+}

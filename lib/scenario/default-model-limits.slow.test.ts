@@ -1,0 +1,131 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { predict } from "../measure/comparison/comparison.ts";
+import { study } from "../study/study.ts";
+import { defaultModels, whyNoModel } from "./default-models.ts";
+import { type ScenarioSettings, scenario } from "./scenario.ts";
+
+function caseOf(name: string, settings: ScenarioSettings) {
+  const subject = study(scenario(name, settings));
+  return { point: {}, system: subject.systemAt({}), workload: subject.workloadAt({}) };
+}
+
+/** Returns the default model's prediction, which is Infinity if it is unstable, or undefined without a model. */
+function predicted(name: string, settings: ScenarioSettings, metric = "commitLatency"): number | undefined {
+  const at = caseOf(name, settings);
+  for (const spec of defaultModels([at], [metric])) {
+    const output = spec.map.find(({ reference }) => reference.measure === metric)?.output;
+    if (output !== undefined) return predict(spec, at).outputs?.[output] ?? Number.POSITIVE_INFINITY;
+  }
+  return undefined;
+}
+
+function assertNear(found: number | undefined, expected: number, tolerance: number): void {
+  assert.ok(Math.abs(Number(found) / expected - 1) <= tolerance, `${found} is not ${expected}`);
+}
+
+const LARGE_READS = { testbed: "lan", bandwidth: "1 Gbit/s", payload: "100 kB", readShare: 1 };
+
+test("the value of a read crosses the client's link once, and waits for it", () => {
+  assertNear(
+    predicted("raft", { ...LARGE_READS, reads: "lease", rate: 200 }, "clientLatency"),
+    1.17e-3,
+    0.06,
+  );
+});
+
+test("the request of a read carries no value, in any store", () => {
+  // Each takes one round of values, or none, before the reply.
+  for (const [name, settings, most] of [
+    ["raft", { reads: "readIndex" }, 0.4e-3],
+    ["quorum-store", { read: 1 }, 0.4e-3],
+    ["abd", { writeBack: "off" }, 1.5e-3],
+  ] as const)
+    assert.ok(Number(predicted(name, { ...LARGE_READS, ...settings, rate: 1 })) < most, name);
+});
+
+test("a leader's own hardware rules out the default model, also if the other machines are ideal", () => {
+  const ideal = { hardware: "ideal", rtt: "10 ms", payload: "100 kB", rate: 2 };
+  for (const hardware of ["egress=10 Mbit/s", "cpuSend=20 ms"])
+    assert.equal(predicted("raft", { ...ideal, machine: `node 0: ${hardware}` }), undefined, hardware);
+  assertNear(predicted("raft", { ...ideal, machine: "node 2: egress=10 Mbit/s" }), 0.01, 0.01);
+});
+
+test("a service time that the default model omits rules it out", () => {
+  const omitted: [string, ScenarioSettings, RegExp][] = [
+    ["chain", { updateTime: "1 ms" }, /updateTime must be 0/],
+    ["chain", { applyTime: "1 ms" }, /applyTime must be 0/],
+    ["craq", { queryTime: "1 ms", readShare: 0.5 }, /queryTime must be 0/],
+    ["epaxos", { visitTime: "1 ms" }, /visitTime must be 0/],
+    ["narwhal", { verifyTime: "10 ms" }, /signatures/],
+    ["narwhal", { certificateTime: "5 ms" }, /signatures/],
+    ["hotstuff", { cpuExecute: "500 us" }, /the cost of execution/],
+    ["transaction-store", { cpuRequest: "300 us", rate: 100 }, /the cost of requests/],
+    ["saga", { cpuRequest: "300 us", rate: 1000 }, /the cost of requests/],
+  ];
+  for (const [name, settings, reason] of omitted) {
+    assert.equal(predicted(name, settings), undefined, name);
+    assert.match(whyNoModel(caseOf(name, settings), "commitLatency"), reason);
+  }
+});
+
+test("a service time that no request meets, or that is small, keeps the default model", () => {
+  assert.equal(predicted("chain", { queryTime: "1 ms" }), predicted("chain", {}));
+  assert.ok(predicted("chain", { updateTime: "1 ms", applyTime: "1 ms", readShare: 1 }));
+  assert.ok(predicted("saga", { cpuRequest: "300 us", rate: 100 }));
+  assert.ok(predicted("narwhal", { verifyTime: "100 us" }));
+});
+
+test("the models of sharded groups and of a log have the time to execute and to consume", () => {
+  const groups = { rate: 1, groups: 1 };
+  const executing = predicted("multi-raft", { ...groups, cpuExecute: "200 us" });
+  assertNear(Number(executing) - Number(predicted("multi-raft", groups)), 200e-6, 0.01);
+  assertNear(predicted("log", { work: "2 ms", rate: 100 }, "capacity"), 500, 0.01);
+});
+
+test("a full TCP window, or users in step with the blocks, rule out a model that omits them", () => {
+  const far = { transport: "tcp", rtt: "100 ms", payload: "10 kB", batchSize: "1 MB", rate: 100 };
+  assert.ok(predicted("log", far));
+  assert.match(
+    whyNoModel(caseOf("log", { ...far, tcpWindow: "64 KiB" }), "commitLatency"),
+    /a full TCP window/,
+  );
+  assert.match(whyNoModel(caseOf("tendermint", { users: 2 }), "throughput"), /keep step with the blocks/);
+  assert.ok(predicted("tendermint", { users: 2, think: "10 s" }, "throughput"));
+  assertNear(predicted("tendermint", { users: 80, blockLimit: 5 }, "throughput"), 4.99, 0.01);
+});
+
+test("a record that does not fit closes a producer's batch, and waits in the next one", () => {
+  const large = { payload: "10 kB", transport: "ideal" };
+  assertNear(predicted("kafka", { ...large, rate: 1000 }), 1.617e-3, 0.02);
+  assertNear(predicted("kafka", { ...large, rate: 5000 }), 1.7e-3, 0.05);
+  assertNear(predicted("kafka", large, "capacity"), 5426, 0.03);
+  assertNear(predicted("kafka", { ...large, transport: "tcp", rate: 3000 }), 0.971e-3, 0.04);
+});
+
+const RUN = { seed: 1, workers: 1, progress: false, runs: 2, warmUp: 200, measure: "throughput" };
+
+test("an overloaded producer's requests in flight are fully used, and the warning has the size as typed", async () => {
+  const result = await study(scenario("kafka", { rate: 12_000 }))
+    .sweep({ payload: ["1 kB", "10 kB"] })
+    .run({ ...RUN, operations: 2000 });
+  const [, { bottleneck }] = result.rows;
+  assert.match(String(bottleneck?.resource), /limit of 5 requests in flight \(batch.size=16384\)/);
+  assertNear(bottleneck?.utilization?.mean, 1, 0.05);
+  assert.match(String(result.table()), /at payload 10 kB, /);
+});
+
+test("the column of the saturated resource names a full block, and only a full one", async () => {
+  for (const [name, settings, limit] of [
+    ["tendermint", { blockLimit: 5 }, "block limit"],
+    ["tendermint", { blockLimit: 5, commitWait: 0, rtt: "10 ms" }, "block limit"],
+    ["hotstuff", { blockLimit: 5 }, "block limit"],
+    ["mysticeti", { blockLimit: 2 }, "block limit"],
+    ["pbft", { batchLimit: 2, inFlight: 2, rtt: "10 ms" }, "limit of batches in flight"],
+  ] as const) {
+    const result = await study(scenario(name, settings))
+      .sweep({ users: [2, 80] })
+      .run({ ...RUN, operations: 1600 });
+    assert.match(String(result.table()), new RegExp(`\\n +2 .* nothing.*\\n +80 .* ${limit}`), name);
+  }
+});
