@@ -5,6 +5,8 @@
  * Source: S. Asmussen and P. W. Glynn, Stochastic Simulation, 2007, §III.4 and §III.5.
  */
 import { DomainError, show } from "../core/errors.ts";
+import { normalQuantile } from "../core/math/special.ts";
+import { sum } from "../core/math/sum.ts";
 import { checkEnough, checkLevel } from "./checks.ts";
 import { criticalValue } from "./critical-value.ts";
 import type { Interval } from "./interval.ts";
@@ -17,11 +19,23 @@ const MIN_TAIL_COUNT = 5;
 /** Factor that moves a value down by a few ulps, which turns the test "> x" into ">= x". */
 const JUST_BELOW = 1 - 2 ** -50;
 
-/** Returns the variance between runs of the fraction of values that are at least `edge`. */
-function shareVariance(runs: readonly Counts[], edge: number): number {
-  const shares = new Moments();
-  for (const part of runs) shares.add(part.fractionAbove(edge < 0 ? edge : edge * JUST_BELOW));
-  return shares.variance;
+/**
+ * Returns how far the true fraction of values that are at least `edge` may lie below and above that of the runs.
+ *
+ * Few runs hold most of a queue's slow requests, so their fractions are skewed, and a sample that lacks such runs has
+ * both a low mean and a low variance. The margin on the side of the long tail therefore gets the first term of the
+ * Cornish–Fisher expansion of Student's statistic, γ(2z² + 1)/(6√n) standard errors for a skewness γ. The other margin
+ * stays, because few runs estimate γ poorly.
+ */
+function marginsAt(runs: readonly Counts[], edge: number, level: number): [below: number, above: number] {
+  const shares = runs.map((run) => run.fractionAbove(edge < 0 ? edge : edge * JUST_BELOW));
+  const { mean, standardDeviation, count: n } = Moments.of(shares);
+  const cubes = sum(shares.map((share) => ((share - mean) / standardDeviation) ** 3));
+  const skewness = n > 2 && standardDeviation > 0 ? (n * cubes) / ((n - 1) * (n - 2)) : 0;
+  const shift = (skewness * (2 * normalQuantile((1 + level) / 2) ** 2 + 1)) / (6 * Math.sqrt(n));
+  const margin = (extra: number): number =>
+    ((criticalValue(level, n - 1) + Math.max(0, extra)) * standardDeviation) / Math.sqrt(n);
+  return [margin(-shift), margin(shift)];
 }
 
 function checkSections(where: string, runs: readonly Counts[], p: number): void {
@@ -52,13 +66,11 @@ export function sectionedQuantiles(
   const n = runs.length;
   return list.map((p) => {
     const bucket = merged.quantileBounds(p);
-    // Compute the between-run variance of the fraction of values above each edge of the quantile's histogram
-    // bucket. If the bucket holds many tied values, the two variances differ, so use the larger one.
-    const variance = Math.max(shareVariance(runs, bucket.low), shareVariance(runs, bucket.high));
-    const margin = criticalValue(level, n - 1) * Math.sqrt(variance / n);
-    const low =
-      p > margin ? merged.quantileBounds(p - margin).low : Math.min(0, merged.quantileBounds(0).low);
-    const { high } = merged.quantileBounds(Math.min(1, p + margin));
+    // If the quantile's histogram bucket holds many tied values, its edges give different margins. Use the larger ones.
+    const margins = [bucket.low, bucket.high].map((edge) => marginsAt(runs, edge, level));
+    const [below, above] = [0, 1].map((side) => Math.max(margins[0][side], margins[1][side]));
+    const low = p > below ? merged.quantileBounds(p - below).low : Math.min(0, merged.quantileBounds(0).low);
+    const { high } = merged.quantileBounds(Math.min(1, p + above));
     return { mean: merged.quantile(p), low, high, halfWidth: (high - low) / 2, level, n };
   });
 }

@@ -4,8 +4,9 @@ import fc from "fast-check";
 import { cases } from "../cases.fixture.ts";
 import { randomStreams } from "../core/random/random.ts";
 import { slow } from "../slow.fixture.ts";
+import { criticalValue } from "./critical-value.ts";
 import { type Interval, replicationInterval } from "./interval.ts";
-import { type PrecisionPlan, precisionPlan } from "./sequential.ts";
+import { levelAfterStopping, type PrecisionPlan, precisionPlan } from "./sequential.ts";
 
 /**
  * Follows a plan to completion on an endless sequence of values, and records the number of runs at each
@@ -30,7 +31,7 @@ test("stops at the first check at which the interval meets the precision", () =>
   const { values, looks, reason } = runPlan(plan, (i) => list[i]);
   assert.equal(reason, "precision reached");
   const within = (n: number) => {
-    const { mean, halfWidth } = replicationInterval(values.slice(0, n));
+    const { mean, halfWidth } = replicationInterval(values.slice(0, n), levelAfterStopping(0.95, n, 5));
     return halfWidth / mean <= 0.05 / 1.05;
   };
   assert.ok(within(values.length));
@@ -73,14 +74,21 @@ test("skips checkpoints that the variance shows to be too early", () => {
     next: 4,
     reason: "more replications",
   });
-  // With s = 0.481, t(6)·s/√7 = 0.445 is within the allowed 0.476. Using the current t(4) would wrongly skip
-  // 7.
-  assert.deepEqual(plan.decide([9.32, 10, 10.68, 10, 10]), {
-    done: false,
-    next: 2,
-    reason: "more replications",
-  });
+  // Seven runs still have four degrees of freedom, and t(4)·s/√7 is within the allowed 0.476 up to s = 0.454.
+  assert.equal(plan.decide([9.36, 10, 10.64, 10, 10]).next, 2);
+  assert.equal(plan.decide([9.35, 10, 10.65, 10, 10]).next, 4);
   assert.deepEqual(plan.decide([1, 1]), { done: false, next: 3, reason: "more replications" });
+});
+
+test("added runs halve the degrees of freedom, down to those of the first runs", () => {
+  const critical = (n: number, first: number): string =>
+    criticalValue(levelAfterStopping(0.95, n, first), n - 1).toFixed(3);
+  // These are t(4), t(4), t(6), t(20), and t(19).
+  assert.deepEqual(
+    [critical(7, 5), critical(9, 5), critical(13, 5), critical(41, 5), critical(25, 20)],
+    ["2.776", "2.776", "2.447", "2.086", "2.093"],
+  );
+  assert.deepEqual([levelAfterStopping(0.95, 5, 5), levelAfterStopping(0.9, 200, 200)], [0.95, 0.9]);
 });
 
 test("stops at maxReplications and reports that reason", () => {
@@ -117,18 +125,19 @@ slow("coverage at the stopping point is close to nominal, and the error is withi
   // Run values are normal, with a relative standard deviation of 0.3 (about 150 runs needed) or 0.08 (about
   // 12).
   for (const [deviation, minReplications, least] of [
-    [0.3, 5, 0.93],
-    [0.08, 5, 0.905],
-    [0.08, 10, 0.92],
+    [0.3, 5, 0.935],
+    [0.08, 5, 0.935],
+    [0.08, 10, 0.935],
   ]) {
     const stream = randomStreams(62).stream(`coverage ${deviation}`);
     const plan = precisionPlan({ precision: 0.05, minReplications, maxReplications: 10_000 });
-    const experiments = 1500;
+    const experiments = 5000;
     let covered = 0;
     let close = 0;
     for (let e = 0; e < experiments; e++) {
       const { values } = runPlan(plan, () => 1 + deviation * stream.normal());
-      const { low, high, mean } = replicationInterval(values);
+      const level = levelAfterStopping(0.95, values.length, minReplications);
+      const { low, high, mean } = replicationInterval(values, level);
       covered += low <= 1 && 1 <= high ? 1 : 0;
       close += Math.abs(mean - 1) <= 0.05 ? 1 : 0;
     }

@@ -5,21 +5,19 @@
  * workers, or completion order. A study starts `next` more runs, waits for all of them, and decides again.
  * The same seed therefore always stops at the same n.
  *
- * Data-dependent stopping reduces coverage, because it tends to stop when the half-width happens to be small.
- * The loss vanishes as the precision goes to 0 (Y. S. Chow and H. Robbins, On the asymptotic theory of
- * fixed-width sequential confidence intervals for the mean, Annals of Mathematical Statistics 36(2), 1965),
- * but matters in practice (A. M. Law and W. D. Kelton, Confidence intervals for steady-state simulations II,
- * Management Science 28(5), 1982). At 5% precision, this rule's measured coverage for a nominal 95% is:
+ * Such a rule tends to stop when the runs happen to agree, so the interval for a fixed number of runs would be too
+ * narrow (A. M. Law and W. D. Kelton, Confidence intervals for steady-state simulations II, Management Science 28(5),
+ * 1982). `levelAfterStopping` corrects it. At 5% precision, the measured coverage for a nominal 95% is then:
  *
- * - 92 to 94.5% for normally distributed run values, and at least 93.5% with `minRuns: 10`.
- * - 84 to 93% for exponentially distributed run values, worst at 10 to 40 runs. Longer runs reduce this skew.
+ * - 94 to 95% for normally distributed run values, against 92 to 95% without the correction.
+ * - 85 to 92% for exponentially distributed run values, of which five fixed runs cover 88%. Longer runs reduce this skew.
  *
- * Three measures limit the loss. There is a minimum number of runs. The total grows by at least a quarter
- * between checks. The rule also uses the stricter target halfWidth/|mean| <= precision/(1 + precision), which
- * bounds the error relative to the true mean rather than the estimate (Law 2015, §9.4.1). That bound held in
- * 95 to 99% of experiments with normal values.
+ * There is a minimum number of runs, and the total grows by at least a quarter between checks. The rule uses the
+ * target halfWidth/|mean| <= precision/(1 + precision), which bounds the error relative to the true mean rather than
+ * the estimate (Law 2015, §9.4.1).
  */
 import { checkNames, DomainError, show, UsageError } from "../core/errors.ts";
+import { studentCdf } from "../core/math/special.ts";
 import { checkEnough, checkInteger, checkLevel, type Series } from "./checks.ts";
 import { criticalValue } from "./critical-value.ts";
 import { DEFAULT_LEVEL, type Interval, replicationInterval } from "./interval.ts";
@@ -56,7 +54,8 @@ export interface PrecisionPlan {
   /** Decides whether to stop, given one value per run, in run order. */
   decide(values: Series): PrecisionDecision;
   /**
-   * Decides for several metrics at once. All intervals must come from the same runs and use the plan's level.
+   * Decides for several metrics at once. All intervals must come from the same runs, have the plan's level, and be
+   * corrected with `levelAfterStopping`.
    */
   decideAll(intervals: readonly Interval[]): PrecisionDecision;
 }
@@ -64,6 +63,24 @@ export interface PrecisionPlan {
 const MIN_RUNS = 5;
 const REACHED: PrecisionDecision = { done: true, next: 0, reason: "precision reached" };
 const LIMIT: PrecisionDecision = { done: true, next: 0, reason: "limit" };
+
+/**
+ * Returns the degrees of freedom of a variance from `n` runs, of which only the `first` were certain to be made.
+ *
+ * Stopping lowers the standard deviation of normal values by about 1/n of itself. Halving the degrees of freedom makes
+ * up for that, because a 95% critical value exceeds its limit by about 1.2/degrees. They never fall below those of the
+ * first runs, which a two-stage rule uses (C. Stein, Annals of Mathematical Statistics 16(3), 1945).
+ */
+const degreesAfterStopping = (n: number, first: number): number => Math.max(first - 1, (n - 1) / 2);
+
+/**
+ * Returns the nominal level at which Student's interval of `n` runs has the confidence `level`, if the runs themselves
+ * decided how many followed the `first`. Any interval that rests on the spread between runs can be computed at that level.
+ */
+export function levelAfterStopping(level: number, n: number, first: number): number {
+  if (n <= Math.max(first, 2)) return level;
+  return 2 * studentCdf(criticalValue(level, degreesAfterStopping(n, first)), n - 1) - 1;
+}
 
 function readTarget(given: PrecisionTarget): PrecisionPlan["target"] {
   const where = "precisionPlan";
@@ -107,11 +124,12 @@ function nextCheckpoint(n: number): number {
  * but does not go beyond 2n.
  */
 function nextTotal(target: PrecisionPlan["target"], n: number, intervals: readonly Interval[]): number {
-  const critical = (df: number) => criticalValue(target.level, df);
-  const now = critical(n - 1);
+  const critical = (runs: number): number =>
+    criticalValue(target.level, degreesAfterStopping(runs, target.minReplications));
+  const now = critical(n);
   const enough = (total: number) =>
     intervals.every((interval) => {
-      const shrunk = (interval.halfWidth * Math.sqrt(n / total) * critical(total - 1)) / now;
+      const shrunk = (interval.halfWidth * Math.sqrt(n / total) * critical(total)) / now;
       return shrunk <= allowedHalfWidth(target, interval);
     });
   // Count checkpoints from minReplications, so that they do not depend on earlier decisions.
@@ -147,7 +165,8 @@ export function precisionPlan(given: PrecisionTarget): PrecisionPlan {
     target,
     decide(values) {
       if (values.length < target.minReplications) return before(values.length);
-      return after(values.length, [replicationInterval(values, target.level)]);
+      const level = levelAfterStopping(target.level, values.length, target.minReplications);
+      return after(values.length, [replicationInterval(values, level)]);
     },
     decideAll(intervals) {
       const where = "precisionPlan.decideAll";

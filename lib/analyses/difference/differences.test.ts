@@ -18,3 +18,16 @@ test("if no run saw a failure, each point's own upper bound limits the differenc
   near(low, -upperBound(1000));
   near(high, upperBound(100));
 });
+
+test("a paired difference loses degrees of freedom to the runs that the stopping rule added", () => {
+  const pointOf = (step: number): PointOutcome => {
+    const summaries = Array.from({ length: 9 }, (_, i) =>
+      run({ values: [1 + step * i], ...(i >= 5 && { isAdded: true }) }),
+    );
+    return { summaries, control: null } as unknown as PointOutcome;
+  };
+  const found = differenceOf(pointOf(1), pointOf(2), { measure: "clientLatency", statistic: "mean" }, 0.95);
+  // The differences 0 to 8 have the variance 7.5, and t(4) is 2.776445.
+  near(Number(found?.halfWidth), 2.776445 * Math.sqrt(7.5 / 9), 1e-6);
+  assert.equal(found?.level, 0.95);
+});

@@ -1,5 +1,6 @@
 /** Estimates the difference in a metric between two points simulated with common random numbers. */
 
+import { afterStopping } from "../../measure/estimation/added-runs.ts";
 import { columnValues } from "../../measure/estimation/column-values.ts";
 import {
   columnIn,
@@ -76,7 +77,7 @@ export function differenceOf(
   if ([a, b].some(isUnpaired)) return unpaired(a, b, reference, level);
   const [before, after] = [a, b].map(({ summaries }) => valuesOf(summaries, reference, level));
   if (![...before, ...after].every(Number.isFinite)) return undefined;
-  const paired = pairedDifference(after, before, level);
+  const paired = afterStopping(a.summaries, level, (strict) => pairedDifference(after, before, strict));
   if (isConstant(before) && isConstant(after)) {
     // The paired interval has no width, although a rare event may only have failed to occur.
     const { low, high } = unpaired(a, b, reference, level) ?? paired;
@@ -121,7 +122,7 @@ function withControlVariates(
   if (adjusted === null) return paired;
   const { values, parts } = adjusted;
   const { level } = paired;
-  const interval = replicationInterval(values, level);
+  const interval = afterStopping(a.summaries, level, (strict) => replicationInterval(values, strict));
   const left = 1 - paired.varianceReduction;
   const variance = Moments.of(differences).variance;
   const varianceReduction = variance === 0 ? 0 : 1 - (left * Moments.of(values).variance) / variance;

@@ -87,6 +87,16 @@ test("the variance of the late fraction is at least binomial", () => {
   near(Number(check([P90], [{ failed: 1 }, {}])[0].late?.halfWidth), Number(lateOf(5, 5)?.halfWidth));
 });
 
+test("runs that a search added leave the late fraction fewer degrees of freedom", () => {
+  const counts = [4, 6, 4, 6, 4, 6, 4, 6, 5];
+  const parts = counts.map((count, i) => ({
+    values: slow(count),
+    ...(i >= 5 && { isAdded: true as const }),
+  }));
+  // The standard deviation is 1%, and t(4) is 2.776445.
+  near(Number(check([P90], parts)[0].late?.halfWidth), (2.776445 * 0.01) / 3, 1e-6);
+});
+
 test("from eight runs on, a control variate removes the noise that it explains", () => {
   const counts = [300, 901, 500, 1100, 700, 399, 1000, 700];
   const lateOf = (length: number, noise: (count: number) => number) => {

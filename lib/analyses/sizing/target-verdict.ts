@@ -7,6 +7,7 @@
  */
 import { studentCdf } from "../../core/math/special.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
+import { levelFor } from "../../measure/estimation/added-runs.ts";
 import { cautiousInterval } from "../../measure/estimation/brief-runs.ts";
 import type { ControlVariates } from "../../measure/estimation/control-variates.ts";
 import { intervalOf, isResult } from "../../measure/estimation/estimates.ts";
@@ -163,7 +164,8 @@ function checkPercentile(
   // fraction of late requests, assuming that requests are independent and that the fraction is exactly at the
   // target's limit.
   const least = controlled === fractions || variance === 0 ? (p * (1 - p)) / Math.max(1, requests) : 0;
-  const halfWidth = criticalValue(LEVEL, count - 1) * Math.sqrt(Math.max(variance, least) / count);
+  const halfWidth =
+    criticalValue(levelFor(summaries, LEVEL), count - 1) * Math.sqrt(Math.max(variance, least) / count);
   const late = { mean, low: mean - halfWidth, high: mean + halfWidth, halfWidth, level: LEVEL, n: count };
   return { requirement, estimate: estimateOf(evidence, requirement), late, ...compare(late, 1 - p, isUpper) };
 }

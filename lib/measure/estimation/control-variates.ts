@@ -106,7 +106,7 @@ export class ControlVariates {
 
   /**
    * Returns the adjusted confidence interval of a mean latency, or null if the controls do not apply to this
-   * metric or are not in use.
+   * metric or are not in use. The spread within the runs protects it from a stop at runs that agree by chance.
    */
   intervalOf(
     summaries: readonly RunSummary[],

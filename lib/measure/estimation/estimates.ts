@@ -32,6 +32,7 @@ import {
   SHARE_NAMES,
   type ShareName,
 } from "../metrics/metrics.ts";
+import { afterStopping, levelFor, type MarkedRuns } from "./added-runs.ts";
 import { columnInterval } from "./column-values.ts";
 import { type EndedRequests, requestsIn } from "./requests.ts";
 import { latencyValues, ownValues, scalarValues } from "./run-values.ts";
@@ -93,8 +94,8 @@ function quantilesOf(
   const least = Math.min(...samples.map(({ moments }) => moments.count));
   const known = list.filter((p) => least * Math.min(p, 1 - p) >= 5 - 1e-9);
   if (known.length === 0) return {};
-  const intervals = sectionedQuantiles("study", samples.map(countsOf), known, level);
-  return Object.fromEntries(known.map((p, i) => [quantileLabel(p), intervals[i]]));
+  const intervals = sectionedQuantiles("study", samples.map(countsOf), known, levelFor(summaries, level));
+  return Object.fromEntries(known.map((p, i) => [quantileLabel(p), { ...intervals[i], level }]));
 }
 
 /** Estimates every metric. Requires at least 2 runs with successful operations. */
@@ -114,7 +115,10 @@ export function estimate(
       continue;
     }
     const means = latencyValues(summaries, name);
-    all[name] = estimateOf(meanInterval(means, level), quantilesOf(summaries, name, quantiles, level));
+    all[name] = estimateOf(
+      meanOfRuns(summaries, means, level),
+      quantilesOf(summaries, name, quantiles, level),
+    );
   }
   for (const name of SCALAR_NAMES) {
     all[name] = estimateOf(scalarInterval(summaries, name, level));
@@ -147,17 +151,15 @@ function requestShare(
 ): Interval | undefined {
   if (summaries.length < 2) return undefined;
   const runs = summaries.map((r) => ({ events: eventsOf(r, name), among: requestsIn(r) }));
-  return countedInterval(runs, { isShare: true }, level);
+  return afterStopping(summaries, level, (strict) => countedInterval(runs, { isShare: true }, strict));
 }
 
 /**
  * Returns the confidence interval of a per-run metric that all protocols have. Utilizations are capped at 1.
  */
 export const scalarInterval = (summaries: readonly RunSummary[], name: ScalarName, level: number): Interval =>
-  meanInterval(
-    scalarValues(summaries, name),
-    level,
-    MEASURES[name].isUtilization ? 1 : Number.POSITIVE_INFINITY,
+  afterStopping(summaries, level, (strict) =>
+    meanInterval(scalarValues(summaries, name), strict, MEASURES[name].isUtilization && 1),
   );
 
 /**
@@ -173,10 +175,11 @@ export function estimateOwn(
   const names = Object.keys(summaries[0]?.own ?? {});
   return Object.fromEntries(
     names.flatMap((name) => {
-      const values = summaries.map((r) => r.own[name]);
-      if (readRecoveryMetric(name) !== undefined) return estimateRecoveryTime(name, values, quantiles, level);
+      if (readRecoveryMetric(name) !== undefined)
+        return estimateRecoveryTime(summaries, name, quantiles, level);
       const interval = ownInterval(summaries, name, level);
       if (interval === undefined) return [];
+      const values = summaries.map((r) => r.own[name]);
       if (isResult(summaries, name))
         return [[name, estimateOf(interval, quantilesOfRuns(values, quantiles, level))]];
       const sampled = withSamples(summaries, name);
@@ -204,7 +207,8 @@ function withSamples(runs: readonly RunSummary[], name: string): readonly RunSum
 function ownInterval(summaries: readonly RunSummary[], name: string, level: number): Interval | undefined {
   if (summaries.length < 2) return undefined;
   const tallies = summaries.flatMap((r) => r.tallies?.[name] ?? []);
-  if (tallies.length === summaries.length) return countedInterval(tallies, tallies[0], level);
+  if (tallies.length === summaries.length)
+    return afterStopping(summaries, level, (strict) => countedInterval(tallies, tallies[0], strict));
   const values = ownValues(withSamples(summaries, name), name);
   if (values.every((value) => value === undefined))
     throw unknownName("this system", "metric", name, [...SHARE_NAMES, ...Object.keys(summaries[0].own)]);
@@ -221,13 +225,9 @@ function ownInterval(summaries: readonly RunSummary[], name: string, level: numb
       level,
     );
   const most = loadInfo(name)?.isUtilization && values.every((one) => one <= 1) ? 1 : undefined;
+  const rivals = summaries.map(({ peers }) => peers?.[name]);
   if (values.length > 1)
-    return loadInterval(
-      values,
-      summaries.map(({ peers }) => peers?.[name]),
-      level,
-      most,
-    ).interval;
+    return afterStopping(summaries, level, (strict) => loadInterval(values, rivals, strict, most).interval);
   // One value has no spread, so report a relative half-width of 100%.
   const mean = values[0];
   const halfWidth = Math.abs(values[0]);
@@ -246,6 +246,10 @@ export function meanInterval(
 ): Interval {
   return clamped(replicationInterval(values, level), values, most);
 }
+
+/** Like `meanInterval`, but allows for the stopping rule that chose the number of `runs`. */
+const meanOfRuns = (runs: MarkedRuns, values: readonly number[], level: number): Interval =>
+  afterStopping(runs, level, (strict) => meanInterval(values, strict));
 
 /** Like `meanInterval`, but allows for the choice of the busiest resource if every run knows its rivals. */
 export function loadInterval(
@@ -274,16 +278,19 @@ function clamped(interval: Interval, values: readonly number[], most: number): I
  * biased low.
  */
 function estimateRecoveryTime(
+  runs: readonly RunSummary[],
   name: string,
-  values: readonly number[],
   quantiles: readonly number[],
   level: number,
 ): [string, Estimate][] {
-  const sorted = sortedRecoveryTimes(values);
+  const sorted = sortedRecoveryTimes(runs, name);
   if (sorted.length < 2) return [];
   const never: [string, Estimate] = [neverName(name), estimateOf(censoredFractionInterval(sorted, level))];
   if (sorted[sorted.length - 1] === Number.POSITIVE_INFINITY) return [never];
-  return [[name, estimateOf(meanInterval(sorted, level), quantilesOfRuns(sorted, quantiles, level))], never];
+  return [
+    [name, estimateOf(meanOfRuns(runs, sorted, level), quantilesOfRuns(sorted, quantiles, level))],
+    never,
+  ];
 }
 
 /** Estimates those quantiles of a value per run for which there are enough runs. */
@@ -312,8 +319,11 @@ export const isResult = ([first]: readonly RunSummary[], name: string): boolean 
   first.quantities?.[name]?.kind === "result" && !first.quantities[name].isShare;
 
 /** Returns the recovery times of the runs in which the fault occurred, in ascending order. */
-const sortedRecoveryTimes = (values: readonly number[]): number[] =>
-  values.filter((value) => !Number.isNaN(value)).sort((a, b) => a - b);
+const sortedRecoveryTimes = (runs: readonly RunSummary[], name: string): number[] =>
+  runs
+    .map(({ own }) => own[name] ?? Number.NaN)
+    .filter((value) => !Number.isNaN(value))
+    .sort((a, b) => a - b);
 
 /**
  * Returns the confidence interval of the fraction of runs that never recovered. Requires at least one run.
@@ -347,17 +357,17 @@ export const intervalOnly = ({ mean, low, high, halfWidth, level, n }: Interval)
  * of the fraction of runs that never recovered.
  */
 function recoveryInterval(
-  values: readonly number[],
+  runs: readonly RunSummary[],
   { measure, statistic }: MeasureReference,
   level: number,
 ): Interval | undefined {
-  const sorted = sortedRecoveryTimes(values);
+  const sorted = sortedRecoveryTimes(runs, timeName(measure));
   if (sorted.length < 2) return undefined;
   const isCensored = sorted[sorted.length - 1] === Number.POSITIVE_INFINITY;
-  const n = values.length; // Runs without the fault still count toward the limit on runs.
+  const n = runs.length; // Runs without the fault still count toward the limit on runs.
   if (isCensored || readRecoveryMetric(measure)?.never)
     return { ...censoredFractionInterval(sorted, level), n };
-  const mean = replicationInterval(sorted, level);
+  const mean = meanOfRuns(runs, sorted, level);
   const p = quantileOfLabel(statistic);
   if (p === undefined) return { ...mean, n };
   // With too few runs to bound the quantile, report a relative half-width of 100%.
@@ -390,10 +400,8 @@ export function intervalOf(
     const interval = columnInterval(column.valueAt, inputs, level, summaries.length);
     return Number.isNaN(interval?.low) ? undefined : interval;
   }
-  if (readRecoveryMetric(measure) !== undefined) {
-    const values = summaries.map((r) => r.own[timeName(measure)] ?? Number.NaN);
-    return recoveryInterval(values, { measure, statistic }, level);
-  }
+  if (readRecoveryMetric(measure) !== undefined)
+    return recoveryInterval(summaries, { measure, statistic }, level);
   if (statistic !== "mean") {
     const p = Number((Number(statistic.slice(1)) / 100).toPrecision(12));
     if (isResult(summaries, measure)) {
@@ -413,7 +421,7 @@ export function intervalOf(
   if (isLatency(measure) && summaries.every(({ latencies }) => latencies[measure].moments.count === 0))
     return undefined;
   const values = isLatency(measure) ? latencyValues(summaries, measure) : scalarValues(summaries, measure);
-  return values.some(Number.isNaN) ? undefined : meanInterval(values, level);
+  return values.some(Number.isNaN) ? undefined : meanOfRuns(summaries, values, level);
 }
 
 /**

@@ -15,7 +15,7 @@ import { perRun, starvedIn } from "./starved.ts";
 import type { RunSummary } from "./task.ts";
 
 /** The request outcomes of one run. */
-export type EndedRequests = Pick<RunSummary, "ok" | "failed" | "unknown" | "open" | "unserved">;
+export type EndedRequests = Pick<RunSummary, "ok" | "failed" | "unknown" | "open" | "unserved" | "isAdded">;
 
 /** The request outcomes of all runs of a point. `requests` is the sum of the next three fields. */
 export interface RequestCounts {

@@ -150,6 +150,8 @@ export interface RunSummary
   readonly events: number;
   /** See `runDigest`. Absent from a batch. */
   readonly digest?: string;
+  /** Present if the stopping rule added this run after it had seen earlier ones. */
+  readonly isAdded?: true;
   /** Present if this summarizes only a batch of a run. */
   readonly isBatch?: true;
   /** The summaries of the run's consecutive batches. Absent unless the task asks for them. */

@@ -347,7 +347,8 @@ class Sample {
   /** Adds runs until there are `count` of them, and diagnoses them. */
   async extendTo(count: number, context: RunContext, canLengthen: boolean, outlook: Outlook): Promise<void> {
     const { plan, warmUp, summaries } = this;
-    const round = { first: summaries.length, count: count - summaries.length, warmUp };
+    const isAdded = count > context.settings.minReplications;
+    const round = { first: summaries.length, count: count - summaries.length, warmUp, isAdded };
     const limit = await runRound(plan, context, round, summaries);
     this.evidence = evidenceOf(
       { ...runsOf(plan, context, summaries, warmUp, canLengthen), ...outlook },
@@ -523,9 +524,8 @@ function intervalsOf(
   // More runs cannot give a value to a column that has none at this point.
   if (targets === undefined)
     return [...measures.map(intervalFor), ...columns.flatMap((one) => intervalFor(one) ?? [])];
-  const caution = highest(open, (point) =>
-    highest(measures, (one) => stoppingFactor(point.evidence, one, allowed)),
-  );
+  const points = open.map((point) => point.evidence);
+  const caution = highest(measures, (one) => stoppingFactor(points, one, allowed));
   return targets.map(({ difference, targetHalfWidth }) => ({
     ...difference,
     mean: (1 + precision) / precision,

@@ -41,6 +41,8 @@ interface Round {
   readonly first: number;
   readonly count: number;
   readonly warmUp: number;
+  /** Whether the stopping rule asked for these runs after it had seen earlier ones. */
+  readonly isAdded?: boolean;
 }
 
 /**
@@ -72,7 +74,7 @@ export async function runRound(
     if (outcome.is === "limit") return outcome.message;
     if (outcome.is === "error") throw runError(outcome, plan, context, round.first + i, "replication");
     const run = withSourceLines(outcome.value as RunSummary, context.codes.get(plan.protocol));
-    summaries.push(withColumnSettings(run, plan));
+    summaries.push(withColumnSettings(round.isAdded ? { ...run, isAdded: true } : run, plan));
   }
   const all = quantitiesOf(summaries);
   if (Object.keys(all).length > 0) {

@@ -1,5 +1,6 @@
 /** Decides whether intervals are precise enough, and keeps a study from stopping just because its first runs happen to agree. */
-import { findProtocol, protocolNamed } from "../../protocols/index.ts";
+import { average, sum } from "../../core/math/sum.ts";
+import { findProtocol } from "../../protocols/index.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import { criticalValue } from "../../statistics/critical-value.ts";
 import type { Interval } from "../../statistics/interval.ts";
@@ -17,37 +18,49 @@ import type { RunContext } from "./point-run.ts";
 
 /** Number of runs from which their own spread decides. */
 const TRUSTED_RUNS = 12;
-/** Factor on the spread within runs. Runs that miss the long busy periods also vary too little within. */
-const MARGIN = 1.25;
+/** Relative half-width that rounding alone can cause. */
+const ROUNDING = 1e-9;
+
+type Sampled = Pick<Evidence, "summaries" | "level" | "regime">;
 
 /**
- * Returns the interval that must reach the precision. For the first runs, it allows for the spread within them, as
- * control variates do for shipped systems. Under faults or slow events, the parts of a run differ on purpose.
+ * Returns the interval that must reach the precision. For the first runs, it also allows for the spread of their parts.
+ * Those are many more than the runs, and rarely agree by chance. Each part is compared with the same part of the other
+ * runs, so a course that all runs share does not count. Under faults or slow events, parts differ on purpose.
  *
  * @param allowed the most runs that the point may get
  */
 export function stoppingInterval(
-  { summaries, level, system, regime }: Pick<Evidence, "summaries" | "level" | "system" | "regime">,
+  { summaries, level, regime }: Sampled,
   reference: MeasureReference,
   allowed: number,
 ): Interval | undefined {
   const { measure, statistic } = reference;
   const interval = intervalOf(summaries, reference, level);
   const isEarly = summaries.length < Math.min(TRUSTED_RUNS, allowed);
-  const applies =
-    regime === "constant" && statistic === "mean" && protocolNamed(system.protocol).isUserDefined;
-  if (!interval || !isEarly || !applies) return interval;
+  if (!interval || !isEarly || regime !== "constant" || statistic !== "mean") return interval;
   const parts = partsOf(summaries, measure) ?? summaries.map(({ quarters }) => quarters?.[measure] ?? []);
   if (parts.some(({ length }) => length === 0)) return interval;
-  const { variance, count } = Moments.of(parts.flat());
-  const byParts = MARGIN * criticalValue(level, parts.length - 1) * Math.sqrt(variance / count);
+  const variance = average(parts[0].map((_, i) => Moments.of(parts.map((run) => run[i])).variance));
+  const byParts = criticalValue(level, parts.length - 1) * Math.sqrt(variance / parts.flat().length);
   return { ...interval, halfWidth: Math.max(interval.halfWidth, byParts) };
 }
 
-/** Returns the factor by which `stoppingInterval` widens a point's interval. */
-export const stoppingFactor = (e: Evidence, reference: MeasureReference, allowed: number): number =>
-  Number(stoppingInterval(e, reference, allowed)?.halfWidth) /
-    Number(intervalOf(e.summaries, reference, e.level)?.halfWidth) || 1;
+/** Returns the factor by which `stoppingInterval` widens the intervals of some points together. */
+export function stoppingFactor(
+  points: readonly Sampled[],
+  reference: MeasureReference,
+  allowed: number,
+): number {
+  const total = (of: (point: Sampled) => Interval | undefined): number =>
+    sum(
+      points
+        .flatMap((point) => of(point) ?? [])
+        .map(({ halfWidth, mean }) => halfWidth + ROUNDING * Math.abs(mean)),
+    );
+  const plain = total(({ summaries, level }) => intervalOf(summaries, reference, level));
+  return total((point) => stoppingInterval(point, reference, allowed)) / plain || 1;
+}
 
 /** Least number of runs of processes without arrivals, unless they are expensive. */
 const ONE_OFF_RUNS = 20;
