@@ -1,4 +1,6 @@
 /** The metrics that every protocol has. A user's protocol cannot define a metric of the same name. */
+import { crossFitted, type Peers, utilizationPeers } from "./math/peers.ts";
+import { sum } from "./math/sum.ts";
 import type { Dimension } from "./units.ts";
 
 export const DIRECTIONS = ["lower", "higher"] as const;
@@ -22,11 +24,23 @@ export interface MetricInfo {
   readonly isRejection?: true;
 }
 
+type Resource = "cpu" | "egress" | "ingress" | "disk";
+type ByNode = Readonly<Record<Resource, readonly number[]>>;
+
+/** The seconds for which each node's resources were busy, at the start, the middle, and the end of a period's requests. */
+export interface BusyTimes {
+  readonly samples: readonly ByNode[];
+  /** The number of those requests. */
+  readonly requests: number;
+}
+
 /** The counters of a period from which the metrics of every protocol follow. */
 export interface GeneralCounters {
   readonly throughput: number;
   /** The fraction of the period for which each node's resource was busy. */
-  readonly utilisation: Readonly<Record<"cpu" | "egress" | "ingress" | "disk", readonly number[]>>;
+  readonly utilisation: ByNode;
+  /** Absent if the period was not sampled in its middle. */
+  readonly busyTimes?: BusyTimes;
   /** The leader at the end of the period. */
   readonly leader: number;
   readonly messages: number;
@@ -41,6 +55,27 @@ export const largest = (values: readonly number[]): number =>
   values.reduce((most, value) => Math.max(most, value), Number.NEGATIVE_INFINITY);
 
 const BUSY = { dimension: "one", better: "lower", isUtilization: true, followsRate: true } as const;
+
+/** Divides each node's utilization between the halves of a period. Without samples, the first half gets all of it. */
+function halvesOf({ utilisation, busyTimes }: GeneralCounters, resource: Resource): [number[], number[]] {
+  const [start, middle, end] = busyTimes?.samples.map((sample) => sample[resource]) ?? [];
+  const second = utilisation[resource].map((whole, node) => {
+    const late = busyTimes ? (end[node] - middle[node]) / (end[node] - start[node]) : 0;
+    return whole - whole * (1 - Math.min(1, Math.max(0, late || 0)));
+  });
+  // Subtracting twice makes the halves add up to the whole without a rounding error.
+  return [utilisation[resource].map((whole, node) => whole - second[node]), second];
+}
+
+/** Describes the utilization of the busiest node. The plain maximum over many equal nodes would be too high. */
+const ofBusiestNode = (resource: Resource) => ({
+  of: (period: GeneralCounters): number =>
+    period.busyTimes
+      ? sum(crossFitted(...halvesOf(period, resource), period.busyTimes.requests))
+      : largest(period.utilisation[resource]),
+  peers: (period: GeneralCounters): Peers =>
+    utilizationPeers(...halvesOf(period, resource), String, period.busyTimes?.requests ?? 0),
+});
 
 /** Latency metrics, which have quantiles as well as a mean. */
 export const LATENCIES = {
@@ -79,7 +114,7 @@ export const SCALARS = {
     ...BUSY,
     title: "highest CPU utilization",
     meaning: "CPU utilization of the busiest node",
-    of: ({ utilisation }) => largest(utilisation.cpu),
+    ...ofBusiestNode("cpu"),
   },
   egressUtilisation: {
     ...BUSY,
@@ -92,7 +127,7 @@ export const SCALARS = {
     ...BUSY,
     title: "highest egress utilization",
     meaning: "egress link utilization of the busiest node",
-    of: ({ utilisation }) => largest(utilisation.egress),
+    ...ofBusiestNode("egress"),
   },
   diskUtilisation: {
     ...BUSY,
@@ -104,7 +139,7 @@ export const SCALARS = {
     ...BUSY,
     title: "highest disk utilization",
     meaning: "disk utilization of the busiest node",
-    of: ({ utilisation }) => largest(utilisation.disk),
+    ...ofBusiestNode("disk"),
   },
   messagesPerOperation: {
     dimension: "one",
@@ -113,7 +148,9 @@ export const SCALARS = {
     meaning: "messages sent between nodes in the whole run, per operation issued",
     of: ({ messages, issued }) => messages / issued,
   },
-} as const satisfies Readonly<Record<string, MetricInfo & { of(period: GeneralCounters): number }>>;
+} as const satisfies Readonly<
+  Record<string, MetricInfo & { of(period: GeneralCounters): number; peers?(period: GeneralCounters): Peers }>
+>;
 
 /** Fractions of requests that did not succeed. Latencies exclude these requests. */
 export const SHARES = {

@@ -7,6 +7,7 @@ import {
   intervalOf,
   isResult,
   loadInterval,
+  rivalsIn,
   sampleOf,
   valueIn,
 } from "../../measure/estimation/estimates.ts";
@@ -95,8 +96,8 @@ export function differenceOf(
 
 const busiestIn = (summaries: readonly RunSummary[], measure: string, level: number): BusiestEstimate =>
   loadInterval(
-    summaries.map(({ own }) => own[measure]),
-    summaries.map(({ peers }) => peers?.[measure]),
+    isScalar(measure) ? scalarValues(summaries, measure) : summaries.map(({ own }) => own[measure]),
+    rivalsIn(summaries, measure),
     level,
   );
 

@@ -158,9 +158,14 @@ function requestShare(
  * Returns the confidence interval of a per-run metric that all protocols have. Utilizations are capped at 1.
  */
 export const scalarInterval = (summaries: readonly RunSummary[], name: ScalarName, level: number): Interval =>
-  afterStopping(summaries, level, (strict) =>
-    meanInterval(scalarValues(summaries, name), strict, MEASURES[name].isUtilization && 1),
-  );
+  afterStopping(summaries, level, (strict) => {
+    const most = MEASURES[name].isUtilization && 1;
+    return loadInterval(scalarValues(summaries, name), rivalsIn(summaries, name), strict, most).interval;
+  });
+
+/** Returns each run's rivals for a metric that describes the busiest of many resources. */
+export const rivalsIn = (runs: readonly RunSummary[], name: string): (Peers | undefined)[] =>
+  runs.map(({ peers }) => peers?.[name]);
 
 /**
  * Estimates the protocol-specific metrics that every run could measure, and the recovery times after faults.
@@ -225,7 +230,7 @@ function ownInterval(summaries: readonly RunSummary[], name: string, level: numb
       level,
     );
   const most = loadInfo(name)?.isUtilization && values.every((one) => one <= 1) ? 1 : undefined;
-  const rivals = summaries.map(({ peers }) => peers?.[name]);
+  const rivals = rivalsIn(summaries, name);
   if (values.length > 1)
     return afterStopping(summaries, level, (strict) => loadInterval(values, rivals, strict, most).interval);
   // One value has no spread, so report a relative half-width of 100%.
@@ -421,7 +426,10 @@ export function intervalOf(
   if (isLatency(measure) && summaries.every(({ latencies }) => latencies[measure].moments.count === 0))
     return undefined;
   const values = isLatency(measure) ? latencyValues(summaries, measure) : scalarValues(summaries, measure);
-  return values.some(Number.isNaN) ? undefined : meanOfRuns(summaries, values, level);
+  if (values.some(Number.isNaN)) return undefined;
+  return isLatency(measure)
+    ? meanOfRuns(summaries, values, level)
+    : scalarInterval(summaries, measure, level);
 }
 
 /**

@@ -47,5 +47,11 @@ test("a period has evidence only for the metrics that give some", () => {
   assert.deepEqual(coursesOf(["replicationDelay", "replicaLag"], period), {
     censored: { replicationDelay: 2 },
   });
-  assert.deepEqual([coursesOf(["replicaLag"], period), peersOf(["replicaLag"], period)], [{}, {}]);
+  assert.deepEqual(coursesOf(["replicaLag"], period), {});
+  const idle = { ...period, utilisation: { cpu: [0], egress: [0], ingress: [0], disk: [0] } };
+  assert.deepEqual(Object.keys(peersOf(["replicaLag"], idle)), [
+    "cpuUtilisationMax",
+    "egressUtilisationMax",
+    "diskUtilisationMax",
+  ]);
 });

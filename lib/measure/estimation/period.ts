@@ -1,5 +1,6 @@
 /** Completes the counters of a run, a batch, or an interval, and reads the metrics of load from them. */
-import type { RequestOutcomes } from "../../core/general-metrics.ts";
+import { type RequestOutcomes, SCALARS } from "../../core/general-metrics.ts";
+import type { Peers } from "../../core/math/peers.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import type { DelayNames } from "../../simulation/timed/replicas/delay-meter.ts";
 import { hasOneLog, LagWatch } from "../../simulation/timed/replicas/replica-lag.ts";
@@ -89,7 +90,10 @@ export function coursesOf(
   return { ...(courses && { courses }), ...(censored && { censored }) };
 }
 
-export function peersOf(names: readonly string[], period: Period): Pick<RunSummary, "peers"> {
-  const peers = evidenceOf(names, (metric) => metric?.peers?.(period));
-  return peers ? { peers } : {};
+/** Returns the rivals behind the highest utilizations, and behind those of the named metrics of load that have any. */
+export function peersOf(names: readonly string[], period: Period): Record<string, Peers> {
+  const ofNodes = Object.entries(SCALARS).flatMap(([name, metric]) =>
+    "peers" in metric ? [[name, metric.peers(period)] as const] : [],
+  );
+  return { ...Object.fromEntries(ofNodes), ...evidenceOf(names, (metric) => metric?.peers?.(period)) };
 }

@@ -52,7 +52,8 @@ export function measureSeries(
     }
     const tagged = tags.map((tag) => samples[groupMetric("clientLatency", tag)]?.length ?? 0);
     for (const [at, tag] of tags.entries()) values[groupMetric("fraction", tag)] = tagged[at] / sum(tagged);
-    return peersOf(load, period).peers ?? {};
+    const all = Object.entries(peersOf(load, period));
+    return Object.fromEntries(all.filter(([name]) => grid.wanted.includes(name)));
   });
   return { ...series, peers };
 }

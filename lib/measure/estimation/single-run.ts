@@ -347,7 +347,7 @@ function summaryOf(
       ...(saturated && { capacity: saturated.capacity }),
     }),
     ...coursesOf(load, period),
-    ...peersOf(load, period),
+    peers: peersOf(load, period),
     halves: recorder.inOrder.means,
     eighths: recorder.inOrder.parts(8),
     load: run.load && { ...run.load, peers: undefined },

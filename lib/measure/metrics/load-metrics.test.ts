@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
+import { crossFitted } from "../../core/math/peers.ts";
 import { formula, scenario, simulation, study } from "../../index.ts";
-import { crossFitted } from "../../simulation/timed/load-watch.ts";
 import { slow } from "../../slow.fixture.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 400, warmUp: 50 } as const;
@@ -152,6 +152,18 @@ slow("the utilization of many equal servers is that of one, not the highest of t
     measure: "utilization",
   });
   assertNear(rows[0].measures.utilization?.mean, 0.5, 0.08);
+});
+
+slow("the highest CPU utilization of 50 equal servers is that of one, in a row and over time", async () => {
+  // Each server gets 400 requests per second, of 1 ms each. The plain maximum is about 52%.
+  const measure = "cpuUtilisationMax";
+  const pool = scenario("balancer", { servers: 50, policy: "random", rate: 20_000, measure });
+  const result = await study(pool).run({ seed: 1, workers: 1, progress: false, runs: 20 });
+  const { estimate, low, high } = result.record({}, measure);
+  assert.ok(low <= 0.4 && 0.4 <= high, `${low} to ${high}`);
+  assertNear(estimate, 0.4, 0.1);
+  const later = result.overTime(measure, { interval: "100 ms" }).slice(1);
+  assertNear(later.reduce((total, one) => total + one.estimate, 0) / later.length, 0.4, 0.15);
 });
 
 slow("an idle cluster has rates, but nothing per request", async () => {

@@ -4,9 +4,8 @@
  */
 import { largest } from "../../core/general-metrics.ts";
 import type { Peers } from "../../core/math/peers.ts";
-import { peersAmong } from "../../core/math/peers.ts";
+import { crossFitted, peersAmong } from "../../core/math/peers.ts";
 import { sum } from "../../core/math/sum.ts";
-import { crossFitted } from "../../simulation/timed/load-watch.ts";
 import { unsampledUse } from "../planning/offered-load.ts";
 import { LAG_METRICS, lagMetric } from "./lag-metrics.ts";
 import { type Metric, type Period, readNode, requireClients, requireNode } from "./metric.ts";

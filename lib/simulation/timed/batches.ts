@@ -1,5 +1,6 @@
 /** Cuts the measured part of a run into consecutive batches, and reports each as if it were a run of its own. */
 
+import type { BusyTimes } from "../../core/general-metrics.ts";
 import type { WithProcesses } from "../processes/engine.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import { type Border, borderAt, type Counters, countersBetween } from "./borders.ts";
@@ -15,7 +16,7 @@ import type { RunResult, SimulateOptions } from "./run.ts";
 
 /** The fields in which a batch differs from its run. `seconds` is its own length. */
 export type Batch = Counters &
-  Pick<RunResult, "throughput" | "measured" | "load"> & {
+  Pick<RunResult, "throughput" | "measured" | "load" | "busyTimes"> & {
     readonly traffic?: readonly TrafficCounts[];
     readonly lag?: readonly LagPeriod[];
   };
@@ -27,14 +28,18 @@ export function watchBatches(
   clients: Clients | null,
   options: Pick<SimulateOptions, "traffic" | "lag">,
   onBorder: () => void,
-): (throughput: number) => Pick<RunResult, "load" | "batches" | "traffic" | "lag" | "afterWarmUp"> {
+): (
+  throughput: number,
+) => Pick<RunResult, "load" | "batches" | "busyTimes" | "traffic" | "lag" | "afterWarmUp"> {
   const hasTraffic = options.traffic;
   const lag = lagWatchIn(options);
   const batches = clients && new Batches(engine, clients);
   const totals: TrafficCounts[] = [];
+  const busy: BusyTimes["samples"][number][] = [];
   /** The lag before each sample. */
   const lags: LagPeriod[] = [];
   const loadsOf = watchLoad(engine, protocol, clients, (time, isBorder) => {
+    busy.push(engine.busyUntil(time));
     if (hasTraffic) totals.push(trafficUntil(engine, clients, time));
     if (lag) lags.push(lag.cut(time));
     if (!isBorder) return;
@@ -42,8 +47,12 @@ export function watchBatches(
     onBorder();
   });
   const sinceWarmUp = watchWarmUp(engine, clients, hasTraffic);
-  /** Returns the traffic and the lag of a period, given the samples at its start, its middle, and its end. */
-  const halves = (...[from, middle, to]: number[]): Pick<RunResult, "traffic" | "lag"> => ({
+  /** Returns the busy times, the traffic, and the lag of a period, given the samples at its start, its middle, and its end. */
+  const halves = (...[from, middle, to]: number[]): Pick<RunResult, "busyTimes" | "traffic" | "lag"> => ({
+    busyTimes: {
+      samples: [busy[from], busy[middle], busy[to]],
+      requests: ((clients?.measured ?? 0) * (to - from)) / (busy.length - 1),
+    },
     ...(hasTraffic && {
       traffic: [trafficBetween(totals[from], totals[middle]), trafficBetween(totals[middle], totals[to])],
     }),

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { busiestOver, crossFitted, type LoadSample, type Pool, profileOf } from "./load-watch.ts";
+import { crossFitted } from "../../core/math/peers.ts";
+import { busiestOver, type LoadSample, type Pool, profileOf } from "./load-watch.ts";
 
 /** Returns the pool of CPUs that keep these utilizations from 2 s to 6 s, after 1 s of earlier work. */
 function poolOf(utilizations: readonly number[]): Pool | undefined {

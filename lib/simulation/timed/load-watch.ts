@@ -6,8 +6,8 @@
  */
 
 import type { Peers } from "../../core/math/peers.ts";
-import { peersAmong } from "../../core/math/peers.ts";
-import { average, sum } from "../../core/math/sum.ts";
+import { crossFitted, top, utilizationPeers } from "../../core/math/peers.ts";
+import { sum } from "../../core/math/sum.ts";
 import type { NodeId } from "../../core/spec/system.ts";
 import type { ResourceState, SerialScope } from "../capacity.ts";
 
@@ -131,54 +131,6 @@ function poolOf(utilizations: readonly number[]): Pick<ResourceUse, "pool"> {
   return size >= MIN_POOL ? { pool: { size, utilization: Math.min(1, squares / total) } } : {};
 }
 
-const top = (values: readonly number[]): number =>
-  values.reduce((best, value, i) => (value > values[best] ? i : best), 0);
-
-/** Number of standard deviations by which two halves must disagree for work to count as moved. */
-const MOVED = 6;
-const FEW_RIVALS = 20;
-/** A queue forgets its state after about this many times ρ/(1 − ρ)² requests. */
-const MEMORY = 4;
-/** Half a run is brief unless each rival gets this many times the requests that its queue remembers. */
-const LONG_ENOUGH = 10;
-
-/**
- * Returns the load of the busiest resource in each half of a period. Each half chooses the resource that is measured in
- * the other. The plain maximum over many equal resources would mostly reflect sampling noise.
- *
- * If the halves disagree by more than that noise, as after a change of leader, the highest total decides.
- *
- * @param requests the number of requests in the period, or 0 if it is unknown
- */
-export function crossFitted(
-  first: readonly number[],
-  second: readonly number[],
-  requests: number,
-): [number, number] {
-  if (first.length === 0) return [0, 0];
-  const totals = first.map((value, i) => value + second[i]);
-  const [early, late, whole] = [first, second, totals].map(top);
-  const rivals = totals.filter((total) => total >= totals[whole] / 2).length;
-  // The square root of a count has the standard deviation 1/2, however small the count is.
-  const noise = 1 / 2 / Math.sqrt(requests / 2 / rivals);
-  // The busiest of many rivals lies further from the others by chance.
-  const deviations = MOVED + Math.max(0, Math.log2(rivals / FEW_RIVALS));
-  const kept = requests > 0 ? Math.max(0, 1 - deviations * noise) ** 2 : 0.5;
-  const hasMoved = first[late] < kept * first[early] || second[early] < kept * second[late];
-  return hasMoved ? [first[whole], second[whole]] : [first[late], second[early]];
-}
-
-/** Whether many rivals share so few requests that a backlog in one half of a run can fill the other. */
-function areBrief({ first, second }: Peers, requests: number): boolean {
-  const loads = first.map((early, i) => early + second[i]);
-  const rivals = loads.filter((load) => load >= loads[0] / 2);
-  const usual = average(rivals);
-  const remembered = 1 + (MEMORY * usual) / (1 - usual) ** 2;
-  return (
-    rivals.length > FEW_RIVALS && requests > 0 && requests / 2 / rivals.length < LONG_ENOUGH * remembered
-  );
-}
-
 /** Describes the busiest resource over the period of three samples. `most` is the one that worked most. */
 export function busiestOver(
   samples: readonly Omit<LoadSample, "open">[],
@@ -197,14 +149,15 @@ export function busiestOver(
   const after = all.map((one, i) => between(lengths[1], atMiddle(one, i), atLast(one, i)));
   const overBoth = (early: number, late: number): number =>
     (early * lengths[0] + late * lengths[1]) / (lengths[0] + lengths[1]) || 0;
-  const peers = peersAmong(
+  const peers = utilizationPeers(
     before.map((early) => overBoth(early, 0)),
     after.map((late) => overBoth(0, late)),
     (i) => keyOf(all[i]),
+    requests,
   );
   return {
     busiest: overBoth(...crossFitted(before, after, requests)),
-    peers: areBrief(peers, requests) ? { ...peers, isBrief: true } : peers,
+    peers,
     most: all[top(before.map((early, i) => overBoth(early, after[i])))],
   };
 }

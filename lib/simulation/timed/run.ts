@@ -7,6 +7,7 @@
  */
 
 import { checkNames, checkNestedKeys, DomainError } from "../../core/errors.ts";
+import type { BusyTimes } from "../../core/general-metrics.ts";
 import { CountedStreams } from "../../core/random/count-draws.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
@@ -195,6 +196,8 @@ export interface RunResult
   };
   /** The same after the warm-up of processes without clients. `utilisation` includes it, as stored digests require. */
   readonly afterWarmUp?: RunResult["utilisation"];
+  /** Shows how `utilisation` divides between the halves of the measured window. Absent if the run has none. */
+  readonly busyTimes?: BusyTimes;
   /** Backlogs and resource use. Null without clients, or if the run ended before all requests were sent. */
   readonly load: LoadProfile | null;
   /** Absent unless the option `batches` was given and all requests were sent. */

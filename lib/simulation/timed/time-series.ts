@@ -27,7 +27,7 @@ export interface TimeSlice {
   /** The samples that ended in the interval, for the wanted metrics. */
   readonly samples: Record<string, number[]>;
   readonly counters: Counters &
-    Pick<RunResult, "throughput" | "traffic" | "lag" | "outcome"> & {
+    Pick<RunResult, "throughput" | "busyTimes" | "traffic" | "lag" | "outcome"> & {
       readonly load: Pick<LoadProfile, "from" | "to" | "busiest" | "peers" | "serial">;
     };
   readonly outcomes: RequestOutcomes;
@@ -50,6 +50,7 @@ export interface TimeGrid {
 /** The resources and the traffic at the start, in the middle, or at the end of an interval. */
 interface Look extends Omit<LoadSample, "open"> {
   readonly down: readonly number[];
+  readonly busy: Border["busy"];
   readonly traffic: TrafficCounts | undefined;
 }
 
@@ -117,8 +118,8 @@ class Slicer {
     this.options = options;
     this.sampleAt = resourceSampler(engine, protocol);
     const traffic = options.traffic ? trafficUntil(engine, clients, 0) : undefined;
-    this.borders = [{ time: 0, readings: [], down: [], traffic }];
     this.border = firstBorder(engine);
+    this.borders = [{ time: 0, readings: [], down: [], busy: this.border.busy, traffic }];
   }
 
   private look(time: number): Look {
@@ -126,6 +127,7 @@ class Slicer {
     return {
       ...this.sampleAt(time),
       down: engine.states.flatMap((_, node) => (engine.isNodeUp(node) ? [] : node)),
+      busy: engine.busyUntil(time),
       traffic: options.traffic ? trafficUntil(engine, clients, time) : undefined,
     };
   }
@@ -146,7 +148,8 @@ class Slicer {
     const to = borderAt(engine, clients, time, from.counts, 1);
     const counters = countersBetween(engine, from, to);
     const [ok, failed, unanswered] = to.outcomes.map((count, i) => count - from.outcomes[i]);
-    const { busiest, peers } = busiestOver([start, middle, end], ok + failed + unanswered);
+    const requests = ok + failed + unanswered;
+    const { busiest, peers } = busiestOver([start, middle, end], requests);
     const serial = clients?.serial?.cut(counters.seconds);
     const totals = [start, middle, end].flatMap(({ traffic }) => traffic ?? []);
     this.slices.push({
@@ -157,6 +160,7 @@ class Slicer {
         ...counters,
         throughput: this.throughput,
         outcome: protocol.outcome?.(engine.states, engine) ?? {},
+        busyTimes: { samples: [start.busy, middle.busy, end.busy], requests },
         load: { from: start.time, to: time, busiest, peers, ...(serial && { serial }) },
         ...(totals.length > 0 && { traffic: [0, 1].map((i) => trafficBetween(totals[i], totals[i + 1])) }),
         ...(lag && { lag }),

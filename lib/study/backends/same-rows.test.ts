@@ -21,18 +21,18 @@ import { study } from "../study.ts";
 
 /** Hashes of the rows for seeds 1 and 2, for protocols whose results users may have saved. */
 const ROWS: Readonly<Record<string, readonly [string, string]>> = {
-  raft: ["85bea93bc4bde682", "b2dca6c5c6751182"],
-  "multi-paxos": ["2f410bf9aee11ce1", "acbc20e16a02ba87"],
-  "flexible-paxos": ["2f410bf9aee11ce1", "acbc20e16a02ba87"],
-  "fast-paxos": ["1cccfc2063b880a4", "0928b2f8b9104133"],
+  raft: ["d90f77f4df2620fc", "7c1cd457b0625a9e"],
+  "multi-paxos": ["b96fb004acad495f", "5790a88fcdc01700"],
+  "flexible-paxos": ["b96fb004acad495f", "5790a88fcdc01700"],
+  "fast-paxos": ["9b502dc7eb5fe7e5", "5d40e4807e5a3c75"],
   epaxos: ["924dbd3e282a94bc", "da0b9dc628a9cb0c"],
-  zab: ["fc4ae7882910dc60", "e05eebaedd094bcc"],
-  mencius: ["ee4737d6f09075b0", "6d9ac5f5a1e59e22"],
-  "pig-paxos": ["e3bbe784caed7c80", "bed06398bdfbb3d5"],
+  zab: ["354e87f127f0f068", "63247abe17e27a62"],
+  mencius: ["62cde1b7ef2c8b89", "ebc8f0df09cc1bbd"],
+  "pig-paxos": ["43b9c420ade29b5b", "d571c50620a8249a"],
   station: ["187994225f5b55d4", "bf50b1cef5f14308"],
-  balancer: ["8a63d72fb7f75e73", "3ca268354136e1ad"],
-  "quorum-store": ["62b289a4e57ad425", "ba130167eb33d246"],
-  "sharded-store": ["2ddd52bbec71a83b", "1594636c7a73db53"],
+  balancer: ["89e99b535ad93661", "fa109a4f80b51add"],
+  "quorum-store": ["ba920aaaed6369b1", "e49a552b7b8d8ecd"],
+  "sharded-store": ["7dc6bd57e0026ab9", "9e4290ba62459aa2"],
   "two-phase-commit": ["0b53cb410bea116f", "d90d096d67e86fc5"],
   gossip: ["8c4a3b5244b3f0a3", "674eb7a8a6bbfdcd"],
 };
