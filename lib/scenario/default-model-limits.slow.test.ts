@@ -44,6 +44,26 @@ test("the request of a read carries no value, in any store", () => {
     assert.ok(Number(predicted(name, { ...LARGE_READS, ...settings, rate: 1 })) < most, name);
 });
 
+test("a value that a default client reads takes the node's link, unless the client is on the node", () => {
+  const reads = { payload: "100 kB", readShare: 1, transport: "ideal", rate: 1 };
+  for (const [name, settings] of [
+    ["raft", {}],
+    ["raft", { reads: "lease" }],
+    ["zab", {}],
+    ["etcd", {}],
+  ] as const) {
+    const [near, on] = ["near leader", "leader"].map((clients) =>
+      Number(predicted(name, { ...reads, ...settings, clients }, "clientLatency")),
+    );
+    assertNear(near - on, 0.8e-3, 0.01);
+  }
+  for (const name of ["raft", "zab"]) assertNear(predicted(name, reads, "capacity"), 1250, 0.01);
+  // At half of the link's capacity, an M/D/1 queue adds half a transmission.
+  const [idle, busy] = [1, 625].map((rate) => Number(predicted("raft", { ...reads, rate }, "clientLatency")));
+  assertNear(busy - idle, 0.4e-3, 0.02);
+  assert.match(whyNoModel(caseOf("sharded-store", reads), "commitLatency"), /read values on the link/);
+});
+
 test("a leader's own hardware rules out the default model, also if the other machines are ideal", () => {
   const ideal = { hardware: "ideal", rtt: "10 ms", payload: "100 kB", rate: 2 };
   for (const hardware of ["egress=10 Mbit/s", "cpuSend=20 ms"])

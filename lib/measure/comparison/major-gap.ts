@@ -48,7 +48,7 @@ function slowsDown({ network }: SystemSpec, { arrivals, payload }: WorkloadSpec)
  * @param outputs the model's outputs, or null if it is unstable
  */
 export function majorGap(
-  { map }: CompareSpec,
+  { map, model }: CompareSpec,
   ignored: readonly string[],
   workload: WorkloadSpec,
   outputs: Metrics | null,
@@ -70,7 +70,8 @@ export function majorGap(
   if (isOfRequests && ignored.includes("delays by pair of nodes")) return "delays by pair of nodes";
   const ofPool = Object.keys(POOL_SETTINGS).find((name) => ignored.includes(name));
   if (ofPool !== undefined) return POOL_SETTINGS[ofPool];
-  const limit = isOfRequests || isOfCapacity ? omittedLimit(ignored, system, workload, predicted) : undefined;
+  const limit =
+    isOfRequests || isOfCapacity ? omittedLimit(model, ignored, system, workload, predicted) : undefined;
   if (limit !== undefined) return limit;
   if (ignored.includes("disk")) return "disk writes";
   if (ignored.includes("one fsync per record")) return "disks without group commit";

@@ -5,6 +5,7 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { windowOf } from "../../core/spec/tcp.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { unsampledDemands } from "../planning/offered-load.ts";
+import type { ComparableModel } from "./comparison.ts";
 import type { Metrics } from "./operational-laws.ts";
 
 /** Utilization from which the wait for a single server adds a tenth to its time, as in an M/D/1 queue. */
@@ -19,6 +20,18 @@ function costsMore({ cpu }: SystemSpec, rate: number, latency: number): boolean 
   const { receive, send, request = receive, reply = send } = cpu;
   const seconds = meanOf(request) - meanOf(receive) + meanOf(reply) - meanOf(send);
   return seconds > NOTABLE * latency || (seconds * rate) / cpu.cores > QUEUES_FORM;
+}
+
+/** Whether the values that clients read add much to a latency, or to the load of the links that they cross. */
+function readsFillLink(
+  { network }: SystemSpec,
+  workload: WorkloadSpec,
+  rate: number,
+  latency: number,
+): boolean {
+  const { readsCrossLink, reads, payload, clients } = workload;
+  const seconds = readsCrossLink && network.egress ? (8 * reads * meanOf(payload)) / network.egress : 0;
+  return seconds > NOTABLE * latency || (seconds * rate) / clients.length > QUEUES_FORM;
 }
 
 /** Whether users return within the pause between blocks. Each then waits for a whole pause, not for half of one. */
@@ -37,6 +50,7 @@ function keepsStep({ settings }: SystemSpec, { arrivals, clients }: WorkloadSpec
  * @param predicted the model's predictions, by metric
  */
 export function omittedLimit(
+  { inputs = {} }: ComparableModel,
   ignored: readonly string[],
   system: SystemSpec,
   workload: WorkloadSpec,
@@ -48,6 +62,8 @@ export function omittedLimit(
   if (omits("cost of execution") && protocolNamed(system.protocol).executes) return "the cost of execution";
   if (omits("cost of requests", "cpu") && costsMore(system, rate, commitLatency || clientLatency))
     return "the cost of requests";
+  if (!("valuesOnLink" in inputs) && readsFillLink(system, workload, rate, clientLatency || commitLatency))
+    return "the time of read values on the link";
   if (
     omits("limited pipeline") &&
     unsampledDemands(system, workload).some(({ utilization }) => utilization * rate > QUEUES_FORM)

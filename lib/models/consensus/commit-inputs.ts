@@ -190,6 +190,7 @@ export function readMachines(system: SystemSpec, workload: WorkloadSpec) {
     payload: carried.mean + framed(carried.mean + headerBytes) - framed(headerBytes),
     payloadScv: carried.scv,
     replyPayload: replyPayload + framed(replyPayload + headerBytes) - framed(headerBytes),
+    ...(workload.readsCrossLink && { valuesOnLink: 1 }),
     headerBytes: headerBytes + framed(headerBytes),
     egressPerByte: egress === null ? 0 : 8 / egress,
     ingressPerByte: ingress === null ? 0 : 8 / ingress,

@@ -7,8 +7,8 @@ import { defineModel } from "../../formula/model.ts";
 import type { InputValue, ModelFunction, ModelInput, Quantity } from "../../formula/model-types.ts";
 import type { ModelDisk } from "../consensus/group-commit.ts";
 import { ANY_OPERATIONS, SEND_COSTS } from "../readers/coverage.ts";
-import { type ClientPlace, type Delays, FLOW_INPUTS, overClients } from "./flow-inputs.ts";
-import type { FlowCosts } from "./flow-load.ts";
+import { type ClientPlace, type Delays, FLOW_INPUTS, overClients, remoteShareOf } from "./flow-inputs.ts";
+import { type FlowCosts, linkShare } from "./flow-load.ts";
 import { argumentOf, COSTS, type FlowDefinition, FUNCTIONS, one, span } from "./flow-model.ts";
 
 /** The machines and their load. `rate` is in requests per second. */
@@ -119,7 +119,7 @@ export function defineCycleModel<const Own extends Inputs, Term extends string>(
       `cycle = cycleOf(${given})`,
       ...Object.keys(terms).map((name) => `${name} = ${name}Of(cycle)`),
       `commitLatency = ${latency}`,
-      "clientLatency = commitLatency + clientTrip(clients) + requestDelay",
+      "clientLatency = commitLatency + clientTrip(clients) + valueTime(clients, costs) + requestDelay",
     ],
     requires: [...about.requires, "lastContact(clients) < size(oneWay)"],
     stable: ["saturation < 1"],
@@ -150,6 +150,14 @@ const SHARED_FUNCTIONS: Readonly<Record<string, ModelFunction>> = {
     result: "time",
     meaning: "mean round-trip time between client and node",
     compute: (places: readonly ClientPlace[]) => overClients(places, ({ roundTrip }) => roundTrip ?? 0),
+  },
+  valueTime: {
+    tex: "x_v",
+    arguments: ["places", "costs"],
+    result: "time",
+    meaning: "mean transmission time of the values that clients read",
+    compute: (places: readonly ClientPlace[], costs: FlowCosts) =>
+      linkShare(costs, remoteShareOf(places)) * costs.replyPayload * costs.egressPerByte,
   },
   lastContact: {
     tex: "\\max",

@@ -104,6 +104,7 @@ export const FLOW_INPUTS = {
   payload: { ...payload, meaning: "mean payload that an operation carries between nodes" },
   payloadScv,
   replyPayload,
+  valuesOnLink: COMMIT_INPUTS.valuesOnLink,
   headerBytes,
   egressPerByte,
   ingressPerByte,

@@ -8,7 +8,7 @@ import type { ClientGroup } from "../consensus/client-quantile.ts";
 import type { ModelDisk } from "../consensus/group-commit.ts";
 import { type Atoms, condense, mixDelays } from "../consensus/quorums/atoms.ts";
 import type { ClientPlace, Delays } from "./flow-inputs.ts";
-import type { FlowClass, FlowCosts } from "./flow-load.ts";
+import { costsOfFlow, type FlowClass, type FlowCosts, linkShare } from "./flow-load.ts";
 import { FlowWaits } from "./flow-waits.ts";
 import type { Flow } from "./message-flow.ts";
 import { meanPart } from "./random-time.ts";
@@ -96,14 +96,16 @@ export function flowLatency(
     const waiting = moment.mean - moment.service - propagation - onDisk - diskWait;
     total.waiting += share * waiting;
     total.service += share * moment.service;
-    total.replyEgress += share * (node === flow.at ? remoteShare : 1) * egress;
+    const onLink = (remote: number): number =>
+      node === flow.at ? linkShare(costsOfFlow(costs, flow), remote) : 1;
+    total.replyEgress += share * onLink(remoteShare) * egress;
     // The reply may come from a node other than the one that received the request, such as the tail of a
     // chain. The reply then needs extra time to reach the client.
     for (const place of places.filter(({ replica }) => replica === flow.at)) {
       const detour = delays[node][flow.at].mean - (place.roundTrip ?? 0) / 2;
       total.clientPropagation += place.share * (flow.share ?? 1) * Math.max(0, detour);
-      const isLocal = node === flow.at && place.roundTrip === null;
-      const delay = (place.roundTrip ?? 0) + Math.max(0, detour) + (isLocal ? 0 : egress);
+      const delay =
+        (place.roundTrip ?? 0) + Math.max(0, detour) + onLink(Number(place.roundTrip !== null)) * egress;
       clients.push({ share: place.share * (flow.share ?? 1), commit: own, delay });
     }
   }

@@ -16,6 +16,7 @@ export interface FlowCosts {
   readonly egressPerByte: number;
   readonly ingressPerByte: number;
   /** See the inputs of the same names. All default to 0. */
+  readonly valuesOnLink?: number;
   readonly requestMore?: number;
   readonly replyMore?: number;
   readonly splitBytes?: number;
@@ -95,6 +96,10 @@ export const replyTime = (costs: FlowCosts): number =>
   sendTime(replyBytes(costs), costs) + (costs.replyMore ?? 0);
 export const requestBytes = (costs: FlowCosts, flow?: Flow): number =>
   bytesOf(flow?.request ?? OPERATION, costs);
+
+/** Returns the fraction of replies that use the link, if the fraction `remoteShare` of the clients is not colocated. */
+export const linkShare = ({ valuesOnLink, replyPayload }: FlowCosts, remoteShare: number): number =>
+  valuesOnLink && replyPayload > 0 ? 1 : remoteShare;
 
 /** Returns the costs with the size of one flow's reply. */
 export const costsOfFlow = (costs: FlowCosts, { replyFactor = 1 }: Flow): FlowCosts =>
@@ -185,7 +190,7 @@ class LoadWalk {
         afterWrite = true;
       } else if ("answer" in action) {
         spend(replyTime(costs));
-        load.egress += rate * remoteShare * replyBytes(costs) * costs.egressPerByte;
+        load.egress += rate * linkShare(costs, remoteShare) * replyBytes(costs) * costs.egressPerByte;
       } else if ("compute" in action) {
         spend(action.compute);
       } else if ("execute" in action) {

@@ -130,6 +130,7 @@ export const COSTS = [
   ["payload", "size"],
   ["payloadScv", "one"],
   ["replyPayload", "size"],
+  ["valuesOnLink", "one"],
   ["egressPerByte", "timePerByte"],
   ["ingressPerByte", "timePerByte"],
   ["cpuReceive", "time"],

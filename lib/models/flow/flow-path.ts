@@ -14,6 +14,7 @@ import {
   bytesOf,
   costsOfFlow,
   type FlowCosts,
+  linkShare,
   receiveTime,
   replyBytes,
   replyTime,
@@ -210,7 +211,7 @@ export interface Answer {
   readonly node: number;
   /** When the node sends the reply. */
   readonly moment: RandomTime;
-  /** Additional time until the reply has left the NIC. It applies only to remote clients. */
+  /** Additional time until the reply has left the NIC. It applies only to replies that use the link. */
   readonly egress: number;
 }
 
@@ -373,7 +374,7 @@ export class FlowPath {
         [cpu, port, held, early] = [0, stations.egressBurst(node), true, false];
       } else if ("answer" in action) {
         spend(replyTime(costs), 0);
-        transmit(replyBytes(costs), 0, this.remoteShare);
+        transmit(replyBytes(costs), 0, linkShare(costs, this.remoteShare));
         const queue = stations.egress(node, this.turns[turn].trigger.sender);
         this.answer = { node, moment: afterWork(at, cpu, 0), egress: port - cpu + queue };
       } else if ("compute" in action) spend(action.compute, 0, 0);

@@ -27,7 +27,15 @@ import {
   readCluster,
   remoteShareOf,
 } from "../../flow/flow-inputs.ts";
-import { bytesOf, receiveTime, replyBytes, replyTime, requestBytes, sendTime } from "../../flow/flow-load.ts";
+import {
+  bytesOf,
+  linkShare,
+  receiveTime,
+  replyBytes,
+  replyTime,
+  requestBytes,
+  sendTime,
+} from "../../flow/flow-load.ts";
 import { one, span } from "../../flow/flow-model.ts";
 import { requireModeledOptions } from "../../flow/log-options.ts";
 import { allBut } from "../../flow/message-flow.ts";
@@ -77,7 +85,7 @@ function workOf(cluster: Cluster, { leader, commitMessages }: Own, batch: number
   const announce = notices === 0 ? 0 : sendTime(costs.headerBytes, costs);
   const notice = notices * (announce + vote);
   const sent = bytes + notices * costs.headerBytes;
-  const overLink = 1 - direct * (1 - remote);
+  const overLink = 1 - direct * (1 - linkShare(costs, remote));
   return {
     links,
     bytes,
