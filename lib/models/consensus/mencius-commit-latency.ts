@@ -68,6 +68,26 @@ function suggestedBy(
 }
 
 /**
+ * Returns the mean time in which a server executes the earlier commands that the votes for its own request release.
+ *
+ * Such a command has waited because neither this server nor all of the others have proposed since. Looking back over
+ * random proposers, each number of distinct ones holds one command on average. Heartbeats release them at low rates.
+ * The factor for the wait behind other such bursts is fitted to simulations at 70% load.
+ */
+function catchUpTime(
+  servers: number,
+  proposers: number,
+  rate: number,
+  skipDelay: number,
+  execute: number,
+): number {
+  const held = Math.min(servers - 2, proposers - 1);
+  if (held <= 0) return 0;
+  const kept = skipDelay > 0 ? -Math.expm1((-rate * skipDelay) / (2 * held)) : 1;
+  return held * kept * execute * (1 + Math.min(1, rate * execute) ** 2 / 2);
+}
+
+/**
  * Predicts the commit latency, client latency, and latency breakdown of Mencius.
  *
  * @example
@@ -78,14 +98,17 @@ export const menciusCommitLatency = defineFlowModel({
   title: "Commit latency with rotating slot ownership (Mencius)",
   cites: ["Mao, Junqueira, Marzullo 2008, §4"],
   assumes: [
-    "every server executes every command, as it does for writes, and not in bursts after heartbeats",
+    "every server executes every command, as it does for writes",
     "the wait for other servers' proposals in earlier slots is constant, and as long as with propagation delays alone",
   ],
   covers: [...ANY_OPERATIONS, "concurrent proposers", "cost of execution"],
   ignores: ["cores"],
   own: {
     quorum: quorumInput("quorum size, including the proposer"),
-    slotWait: timeInput("W_s", "mean wait for concurrent proposals in earlier slots (see menciusWanCommit)"),
+    slotWait: timeInput(
+      "W_s",
+      "mean wait for concurrent proposals in earlier slots (see menciusWanCommit), and for their execution",
+    ),
     ownWrite: {
       kind: "choice",
       tex: "w",
@@ -120,12 +143,14 @@ export const menciusCommitLatency = defineFlowModel({
     if (proposers > 1) checkLinkBudget("menciusCommitLatency", oneWay.length, proposers);
     const given = { oneWay, clients, arrivalRate, quorum, skipDelay: Number(settings.skipDelay) };
     const wan = proposers > 1 ? solvedOnce(menciusWanCommit, given, () => menciusWanCommit(given)) : null;
+    const costs = readCommitCosts(system);
+    const catchUp = catchUpTime(oneWay.length, proposers, arrivalRate, given.skipDelay, costs.cpuExecute);
     return {
       ...read,
-      ...readCommitCosts(system),
+      ...costs,
       commitMessages: settings.commitMessages as "separate" | "with-value",
       quorum,
-      slotWait: wan === null ? 0 : Math.max(0, wan.commitLatency - wan.aloneLatency),
+      slotWait: (wan === null ? 0 : Math.max(0, wan.commitLatency - wan.aloneLatency)) + catchUp,
       ownWrite: settings.writeFirst === true ? ("first" as const) : ("beside" as const),
     };
   },

@@ -14,6 +14,7 @@ import {
 } from "../consensus/commit-inputs.ts";
 import { COMMIT_INPUTS, readDelay } from "../consensus/commit-symbols.ts";
 import { requireModeledOptions } from "./log-options.ts";
+import { packetsOf } from "./shared-packets.ts";
 
 type Delay = Parameters<typeof toDistribution>[1];
 
@@ -115,6 +116,12 @@ export const FLOW_INPUTS = {
     tex: "s_{\\mathrm{out}}",
     meaning: "packet headers of a message without a payload that do not count toward that limit",
   },
+  packetBytes: {
+    ...COMMIT_INPUTS.tcpWindow,
+    tex: "s_p",
+    meaning: "size of a full packet on the wire; 0 if waiting messages share no packets",
+  },
+  packetHeader: { ...COMMIT_INPUTS.tcpWindow, tex: "h_p", meaning: "headers of such a packet" },
   cpuReceive,
   cpuReceiveScv,
   cpuSend,
@@ -220,6 +227,7 @@ export function readCluster(where: string, entry: Entry, system: SystemSpec, wor
   return {
     ...machines,
     ...(inWindow > 0 ? { outsideWindow: Math.max(0, machines.headerBytes - inWindow) } : {}),
+    ...packetsOf(system.network),
     requestMore: meanOf(request) - meanOf(receive) + loopbackTime(system, machines, remoteShareOf(clients)),
     replyMore: meanOf(reply) - meanOf(send),
     requestDelay: ofWrite + workload.reads * (ofRead - ofWrite),

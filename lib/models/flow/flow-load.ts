@@ -22,6 +22,10 @@ export interface FlowCosts {
   readonly splitBytes?: number;
   readonly tcpWindow?: number;
   readonly outsideWindow?: number;
+  readonly packetBytes?: number;
+  readonly packetHeader?: number;
+  /** The mean bytes on the wire that a message between nodes saves in shared packets. */
+  readonly savedBytes?: number;
   readonly diskPerByte: number;
   readonly cpuReceive: number;
   readonly cpuReceiveScv: number;
@@ -68,6 +72,8 @@ export interface Received {
 export interface NodeLoad {
   cpu: number;
   egress: number;
+  /** The sum over handlers of their rate times the square of their time on the egress link. */
+  egressSquare: number;
   ingress: number;
   records: number;
   recordBytes: number;
@@ -88,6 +94,8 @@ export interface FlowLoad {
 
 export const bytesOf = ({ operations, bytes = 0 }: Carried, costs: FlowCosts): number =>
   costs.headerBytes + operations * costs.payload + bytes;
+/** Returns the bytes that a message between nodes takes on a link. */
+export const onWire = (bytes: number, { savedBytes = 0 }: FlowCosts): number => bytes - savedBytes;
 export const receiveTime = (bytes: number, costs: FlowCosts): number =>
   costs.cpuReceive + bytes * costs.cpuPerByte;
 export const sendTime = (bytes: number, costs: FlowCosts): number => costs.cpuSend + bytes * costs.cpuPerByte;
@@ -117,6 +125,7 @@ class LoadWalk {
     this.nodes = Array.from({ length: nodes }, () => ({
       cpu: 0,
       egress: 0,
+      egressSquare: 0,
       ingress: 0,
       records: 0,
       recordBytes: 0,
@@ -168,14 +177,17 @@ class LoadWalk {
       if (afterWrite) load.releasedCpu += rate * time;
     };
     let afterWrite = written;
+    let burst = 0;
     for (const action of actions) {
       if ("send" in action) {
         const bytes = bytesOf(action.send, costs);
         const receiver = this.nodes[action.to];
         spend(sendTime(bytes, costs));
-        load.egress += rate * bytes * costs.egressPerByte;
-        if (afterWrite) load.releasedEgress += rate * bytes * costs.egressPerByte;
-        receiver.ingress += rate * bytes * costs.ingressPerByte;
+        const transmission = onWire(bytes, costs) * costs.egressPerByte;
+        burst += transmission;
+        load.egress += rate * transmission;
+        if (afterWrite) load.releasedEgress += rate * transmission;
+        receiver.ingress += rate * onWire(bytes, costs) * costs.ingressPerByte;
         receiver.cpu += rate * receiveTime(bytes, costs);
         const outside = action.send.operations === 0 ? (costs.outsideWindow ?? 0) : 0;
         receiver.received.push({ sender: node, rate, bytes, outside });
@@ -203,6 +215,7 @@ class LoadWalk {
         votes.set(action.vote, (afterWrite || inBurst) && (votes.get(action.vote) ?? true));
       }
     }
+    load.egressSquare += rate * burst ** 2;
   }
 }
 

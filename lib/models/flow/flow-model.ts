@@ -22,6 +22,7 @@ import { type ClientPlace, type Delays, FLOW_INPUTS } from "./flow-inputs.ts";
 import { classesOf, type FlowLatency, flowLatency } from "./flow-latency.ts";
 import { byteRate, type FlowCosts, type FlowLoad, flowLoad, type NodeLoad } from "./flow-load.ts";
 import { checkFlow, type Flow, tracedMessages } from "./message-flow.ts";
+import { savedBytes } from "./shared-packets.ts";
 
 export const one = (tex: string, meaning: string) => ({ tex, dimension: "one", meaning }) as const;
 export const span = (tex: string, meaning: string) => ({ tex, dimension: "time", meaning }) as const;
@@ -54,7 +55,7 @@ const OUTPUTS = {
 /** Assumptions that all flow models share. */
 const ASSUMES = [
   "no faults, steady state, Poisson arrivals",
-  "each queueing delay is replaced by its mean",
+  "each queueing delay is replaced by its mean, except at the outgoing links of voters",
   "messages from different nodes are independent, and records reach a disk one at a time",
   "on a multicore node, the CPU work that follows a completed disk write is spread evenly over the cores",
 ];
@@ -144,6 +145,8 @@ export const COSTS = [
   ["splitBytes", "size"],
   ["tcpWindow", "size"],
   ["outsideWindow", "size"],
+  ["packetBytes", "size"],
+  ["packetHeader", "size"],
 ] as const;
 
 const ofLoad = (tex: string, meaning: string, of: (node: NodeLoad) => number): ModelFunction => ({
@@ -191,6 +194,25 @@ export const FUNCTIONS = {
         diskPerByte: disk?.perByte ?? 0,
         durable: disk !== null,
       }) as unknown as FlowCosts,
+  },
+  sharingPackets: {
+    tex: "\\mathrm{Packed}",
+    arguments: ["delays", "flows", "places", "costs", "rate"],
+    result: "costs",
+    meaning: "costs without the packet headers that waiting messages save (shared-packets.ts)",
+    compute: (
+      delays: Delays,
+      flows: readonly Flow[],
+      places: readonly ClientPlace[],
+      costs: FlowCosts,
+      rate: number,
+    ): FlowCosts =>
+      costs.packetBytes
+        ? {
+            ...costs,
+            savedBytes: savedBytes(flowLoad(delays.length, classesOf(flows, places, rate), costs), costs),
+          }
+        : costs,
   },
   loadOf: {
     tex: "\\mathrm{Load}",
@@ -403,7 +425,7 @@ export function defineFlowModel<const Own extends OwnInputs>(definition: FlowDef
     },
     equations: [
       `flow = flowsOf(${["oneWay", "clients", ...names].join(", ")})`,
-      `costs = costsOf(storage, ${COSTS.map(([name]) => name).join(", ")})`,
+      `costs = sharingPackets(oneWay, flow, clients, costsOf(storage, ${COSTS.map(([name]) => name).join(", ")}), arrivalRate)`,
       "load = loadOf(oneWay, flow, clients, costs, arrivalRate)",
       `cpuUtilisation = cpuTime(load, ${view}) / cores`,
       `egressUtilisation = egressTime(load, ${view})`,

@@ -36,6 +36,7 @@ const STATIONS: Stations = {
   absorbed: none,
   own: none,
   egress: none,
+  egressBusy: none,
   window: none,
   ingress: none,
   burst: none,

@@ -15,6 +15,7 @@ import {
   costsOfFlow,
   type FlowCosts,
   linkShare,
+  onWire,
   receiveTime,
   replyBytes,
   replyTime,
@@ -37,6 +38,7 @@ import {
 } from "./random-time.ts";
 import { sharingDelays } from "./shared-link.ts";
 import { lastFlight } from "./tcp-delays.ts";
+import { spreadOfWaits } from "./voter-queues.ts";
 
 /**
  * The service time of a job. `variance` excludes the effect of varying payload sizes. `payloads` is the
@@ -133,6 +135,8 @@ export interface Stations {
   job(turn: number): number;
   /** Wait at a node's egress link of a message whose job was triggered by `sender`. */
   egress(node: number, sender: number): number;
+  /** Utilization of that link. */
+  egressBusy(node: number): number;
   /** Time that a message waits for the TCP window of its connection. */
   window(from: number, to: number, bytes: number): number;
   ingress(node: number, from: number): number;
@@ -357,7 +361,7 @@ export class FlowPath {
         const { send, to, does } = action;
         const bytes = bytesOf(send, costs);
         spend(sendTime(bytes, costs), send.operations);
-        transmit(bytes, send.operations, 1);
+        transmit(onWire(bytes, costs), send.operations, 1);
         const alone = port + sharing[i] + (turn === first ? (progress.shared ?? 0) : 0);
         const link = stations.link(node, to, at.alone, held, branch?.chance ?? 1);
         const arrival = this.arrive(this.leave(at, alone, turn, to, bytes), link, node, to, bytes);
@@ -481,12 +485,31 @@ export class FlowPath {
       does,
       node,
       place,
-      afterWork(ordered, verifies?.each ?? 0, behind - stations.absorbed(quorum, turns[place])),
+      afterWork(
+        ordered,
+        verifies?.each ?? 0,
+        behind + this.spreadAtVoters(votes, needed) - stations.absorbed(quorum, turns[place]),
+      ),
       visits,
       turns[place].branch,
       isWritten,
       false,
     );
+  }
+
+  /** Returns the time that the random waits at the voters' own links add to a quorum. It can be negative. */
+  private spreadAtVoters(votes: readonly Vote[], needed: number): number {
+    if (votes.some(({ weight }) => weight !== 1)) return 0;
+    const senders = votes.map(({ turn, early }) => (early ? (this.turns[turn].from ?? CLIENT) : CLIENT));
+    const queued = votes.map(({ moment }, v) => {
+      const voter = senders[v];
+      // A wait that other votes have also passed is common to them.
+      const isOwn =
+        voter !== CLIENT && votes.every((other, w) => w === v || other.moment.queued[portQueue(voter)] === 0);
+      const wait = isOwn ? moment.queued[portQueue(voter)] : 0;
+      return { time: moment.mean, wait, busy: isOwn ? this.stations.egressBusy(voter) : 0 };
+    });
+    return spreadOfWaits(queued, needed);
   }
 
   /**

@@ -23,7 +23,7 @@ import { type Cluster, mixedClusterWaits } from "../queueing/cluster-wait.ts";
 import { Bursts } from "./bursts.ts";
 import { commandWait, messageWait } from "./command-waits.ts";
 import type { Delays } from "./flow-inputs.ts";
-import { byteRate, type FlowClass, type FlowCosts, type FlowLoad, flowLoad } from "./flow-load.ts";
+import { byteRate, type FlowClass, type FlowCosts, type FlowLoad, flowLoad, onWire } from "./flow-load.ts";
 import { type Branch, cpuQueue, FlowPath, portQueue, type Stations, type Turn } from "./flow-path.ts";
 import { type Delay, LinkDistribution, type Passed } from "./link-distribution.ts";
 import { distributionOfDelays, type RandomTime } from "./random-time.ts";
@@ -217,6 +217,7 @@ export class FlowWaits {
       own: (turn) => waits.own[c][turn] ?? 0,
       egress: (node, sender) =>
         Math.max(0, waits.egress[node] - (waits.saved[node]?.get(sender)?.egress ?? 0)),
+      egressBusy: (node) => this.load.nodes[node].egress,
       window: (from, to, bytes) => this.waitForWindow(from, to, bytes),
       ingress: (node, from) => this.ingressWait(node, from),
       burstWait: (from, to, time) =>
@@ -323,7 +324,11 @@ export class FlowWaits {
       if (!mine) square += rate * time * time;
     };
     for (const { sender, rate, bytes } of this.load.nodes[node].received)
-      count(rate, bytes * ingressPerByte, sender === from && egressPerByte >= ingressPerByte);
+      count(
+        rate,
+        (sender < 0 ? bytes : onWire(bytes, this.costs)) * ingressPerByte,
+        sender === from && egressPerByte >= ingressPerByte,
+      );
     const saved = egressPerByte < ingressPerByte ? (this.waits.saved[node]?.get(from)?.ingress ?? 0) : 0;
     return Math.max(0, square / (2 * (1 - busy)) - saved);
   }

@@ -9,11 +9,12 @@ import { majority, type SystemSpec, type WorkloadSpec } from "../../core/spec/sy
 import type { ModelInputs } from "../../formula/model.ts";
 import { messageDelay, readMachines } from "../consensus/commit-inputs.ts";
 import { clientGroupAt, type Entry, FLOW_INPUTS } from "../flow/flow-inputs.ts";
+import { mostSaved, packetsOf, sharingProbability } from "../flow/shared-packets.ts";
 import { stationWait } from "../queueing/station-wait.ts";
 import { requireThat } from "./settings.ts";
 
 const { oneWay, clients, payload, headerBytes, egressPerByte, ingressPerByte } = FLOW_INPUTS;
-const { cpuReceive, cpuSend, cpuPerByte, cores } = FLOW_INPUTS;
+const { cpuReceive, cpuSend, cpuPerByte, cores, packetBytes, packetHeader } = FLOW_INPUTS;
 
 /** Declares a model's input or output that is a duration. */
 export const duration = (tex: string, meaning: string) =>
@@ -27,6 +28,8 @@ export const CLUSTER_INPUTS = {
   headerBytes,
   egressPerByte,
   ingressPerByte,
+  packetBytes,
+  packetHeader,
   cpuReceive,
   cpuSend,
   cpuPerByte,
@@ -77,6 +80,9 @@ export function clusterOf(
   const rows = sites.map((_, from) => placement.map((to) => messageDelay(system, from, to)));
   const all: Record<string, unknown> = {
     ...readMachines(system, { ...workload, reads: 0 }),
+    packetBytes: 0,
+    packetHeader: 0,
+    ...packetsOf(system.network),
     oneWay: placement.map((site) => rows[site]),
     clients: workload.clients.map(({ at, share }) => clientGroupAt(where, system, entry, at, share)),
     fsync: system.disk === null ? 0 : meanOf(system.disk.fsync),
@@ -99,6 +105,8 @@ class Resource {
   jobs = 0;
   time = 0;
   square = 0;
+  /** The part of `time` that messages would save if all of them shared packets. */
+  spare = 0;
   wait = 0;
   /** The utilization behind `wait`. */
   private busy = 0;
@@ -119,11 +127,13 @@ class Resource {
     return this.wait === 0 ? 0 : this.wait * Math.exp((-this.busy * gap) / this.wait);
   }
 
-  settle(rate: number, servers: number): void {
-    const { jobs, time, square } = this;
+  /** @param sharing the probability that a message shares a packet */
+  settle(rate: number, servers: number, sharing = 0): void {
+    const { jobs, square } = this;
+    const time = this.time - sharing * this.spare;
     this.busy = (rate * time) / servers;
     this.wait = time === 0 ? 0 : stationWait("mg1", rate * jobs, time / jobs, square / jobs, 1, servers);
-    this.jobs = this.time = this.square = 0;
+    this.jobs = this.time = this.square = this.spare = 0;
   }
 }
 
@@ -143,10 +153,10 @@ class Ingress extends Resource {
     return this.shares[from] ?? 0;
   }
 
-  override settle(rate: number, servers: number): void {
+  override settle(rate: number, servers: number, sharing = 0): void {
     this.shares = this.times.map((time) => time / this.time || 0);
     this.times = [];
-    super.settle(rate, servers);
+    super.settle(rate, servers, sharing);
   }
 }
 
@@ -176,6 +186,8 @@ export class Traffic {
     // A send is part of the CPU job that a received message started, so it does not queue again.
     const sending = cluster.cpuSend + bytes * cluster.cpuPerByte;
     nodes[from].cpu.time += count * sending;
+    nodes[from].egress.spare += count * mostSaved(bytes, cluster) * cluster.egressPerByte;
+    nodes[to].ingress.spare += count * mostSaved(bytes, cluster) * cluster.ingressPerByte;
     return (
       sending +
       nodes[from].egress.use(count, bytes * cluster.egressPerByte) +
@@ -251,8 +263,13 @@ export class Traffic {
       // All CPU jobs count as equally long.
       cpu.square = cpu.time ** 2 / cpu.jobs;
       cpu.settle(rate, this.cluster.cores);
-      egress.settle(rate, 1);
-      ingress.settle(rate, 1);
+      const sharing = sharingProbability({
+        perConnection: (rate * egress.jobs) / Math.max(1, this.nodes.length - 1),
+        busy: rate * egress.time,
+        spare: rate * egress.spare,
+        square: rate * egress.square,
+      });
+      for (const link of [egress, ingress]) link.settle(rate, 1, sharing);
       // With group commit, a record waits only for the rest of the write in progress.
       const offered = rate * disk.time;
       disk.wait = ((offered / (offered + Math.exp(-offered))) * this.cluster.fsync) / 2;

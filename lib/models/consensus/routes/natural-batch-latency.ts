@@ -39,6 +39,7 @@ import {
 import { one, span } from "../../flow/flow-model.ts";
 import { requireModeledOptions } from "../../flow/log-options.ts";
 import { allBut } from "../../flow/message-flow.ts";
+import { mostSaved, sharingProbability } from "../../flow/shared-packets.ts";
 import { residualFraction } from "../../queueing/cluster-wait.ts";
 import { LEADER_PROTOCOLS } from "../commit-inputs.ts";
 import { type Links, longestTrip, quorumRound } from "../quorums/quorum-round.ts";
@@ -86,6 +87,11 @@ function workOf(cluster: Cluster, { leader, commitMessages }: Own, batch: number
   const notice = notices * (announce + vote);
   const sent = bytes + notices * costs.headerBytes;
   const overLink = 1 - direct * (1 - linkShare(costs, remote));
+  const perByte = (rate * links.length * costs.egressPerByte) / batch;
+  const busy = perByte * sent + rate * overLink * replyBytes(costs) * costs.egressPerByte;
+  const spare = perByte * (mostSaved(bytes, costs) + notices * mostSaved(costs.headerBytes, costs));
+  const perConnection = (rate * (1 + notices)) / batch;
+  const sharing = sharingProbability({ perConnection, busy, spare, square: (batch * busy ** 2) / rate });
   return {
     links,
     bytes,
@@ -99,7 +105,9 @@ function workOf(cluster: Cluster, { leader, commitMessages }: Own, batch: number
     notices,
     notice,
     cpu: rate * (request + reply + (links.length * (append + vote + notice)) / batch),
-    egress: rate * ((links.length * sent) / batch + overLink * replyBytes(costs)) * costs.egressPerByte,
+    egress: busy - sharing * spare,
+    // Appends and notices are separate jobs, so an arrival finds less of either one left.
+    residual: sent > 0 ? (bytes ** 2 + notices * costs.headerBytes ** 2) / sent ** 2 : 1,
     relaying: rate * relay * Math.max(...followers.map((node) => shareAt(cluster, node))),
   };
 }
@@ -199,6 +207,7 @@ function onOneCore(cluster: Cluster, own: Own): Terms {
     relaying,
     cpu,
     egress,
+    residual,
   } = workOf(cluster, own, batch);
   // A request is more likely to join a batch that stays open for longer than the mean.
   const perRequest = workOf(cluster, own, batchMax).cpu / rate;
@@ -210,7 +219,7 @@ function onOneCore(cluster: Cluster, own: Own): Terms {
   const untilClosed = (open / batch + seen) / 2;
   const cpuWait = Math.max(0, (open - request + ((batch - 1) * joined * (1 + arriving)) / 2) / batch);
   const transmission = ownBatch.bytes * costs.egressPerByte;
-  const linkWait = Math.max(0, constantWait(egress, egress / rate) - cpuWait);
+  const linkWait = Math.max(0, constantWait(egress, (residual * egress) / rate) - cpuWait);
   const relayWait = constantWait(relaying, relay / 2) / (1 - (rate * (store + notice)) / batch);
   const slowerIngress =
     (ownBatch.bytes + costs.headerBytes) * Math.max(0, costs.ingressPerByte - costs.egressPerByte);
