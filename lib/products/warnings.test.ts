@@ -3,15 +3,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { stage } from "../analyses/sizing/staging.ts";
-import { canonicalJson } from "../core/spec/system.ts";
+import { disk } from "../core/spec/machines.ts";
+import { networks } from "../core/spec/networks.ts";
+import { canonicalJson, type SystemSpec } from "../core/spec/system.ts";
 import { sampleFiles } from "../input/sample-files.fixture.ts";
 import { settingWarnings } from "../measure/diagnosis/setup.ts";
-import { rejectUnusedParameters } from "../measure/planning/plan.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { readSystem } from "../scenario/systems.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { slow } from "../slow.fixture.ts";
 import { serverCalibration } from "./calibration.ts";
+import { products } from "./system.ts";
 
 const write = sampleFiles();
 const read = (name: string, ...texts: string[]) => readSystem("test", name, texts);
@@ -116,28 +118,32 @@ slow("a payload above the product's default or configured limit gets a warning",
   assert.throws(() => read("nats", "max_payload=big"), /max_payload must be a number/);
 });
 
-slow("a product that waits for the disk says that the disk takes no time", () => {
-  for (const [name, ...texts] of [
-    ["postgres"],
-    ["etcd"],
-    ["zookeeper"],
-    ["rabbitmq"],
-    ["kafka", "flush.messages=1"],
-  ]) {
-    assert.match(warnings(name, ...texts), /disk writes take no time/, name);
-    assert.doesNotMatch(warnings(name, ...texts, "fsync=1ms"), /take no time/, name);
+test("a product that syncs has a disk in a scenario, and its typed builder says that it has none", () => {
+  const network = networks.lan({ nodes: 5, rtt: 1e-3 });
+  for (const [name, given] of [
+    ["postgres", {}],
+    ["etcd", {}],
+    ["zookeeper", {}],
+    ["rabbitmq", {}],
+    ["kafka", { "flush.messages": "1" }],
+  ] as const) {
+    const { system, workload } = readSystem("test", name, given);
+    const codes = (one: SystemSpec): unknown[] => settingWarnings(one, workload).map(({ code }) => code);
+    assert.deepEqual(system.disk, readSystem("test", name, { ...given, fsync: "0.5 ms" }).system.disk, name);
+    assert.ok(!codes(system).includes("instant-disk"), name);
+    assert.ok(codes(products[name]({ network, ...given })).includes("instant-disk"), name);
   }
-  assert.doesNotMatch(warnings("postgres", "synchronous_commit=off") + warnings("kafka"), /take no time/);
-  const at = ({ forceSync }: Readonly<Record<string, unknown>>) =>
-    read("zookeeper", `forceSync=${forceSync}`);
-  assert.throws(
-    () =>
-      rejectUnusedParameters([{ forceSync: "yes" }, { forceSync: "no" }], {
-        system: (point) => at(point).system,
-        workload: (point) => at(point).workload,
-      }),
-    /must have an effect.*fsync=1ms/,
+  const skipping = [
+    read("postgres", "synchronous_commit=off"),
+    read("zookeeper", "forceSync=no"),
+    read("kafka"),
+  ];
+  assert.deepEqual(
+    skipping.map(({ system }) => system.disk),
+    [null, null, null],
   );
+  assert.doesNotMatch(warnings("zookeeper", "forceSync=no"), /no effect/);
+  assert.deepEqual(products.nats({ network, sync_interval: "always" }).disk, disk.fsync("1 ms"));
 });
 
 test("a configuration that the real product cannot serve gets a warning", () => {

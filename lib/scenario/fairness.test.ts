@@ -96,8 +96,11 @@ slow("a sweep compares protocols at the client, and compares copies only within 
       .run(RUN);
   const result = await sweep(["raft", "chain"]);
   assert.equal(result.mainMeasure.measure, "clientLatency");
-  assert.match(String(result.table()), /Warning: the systems differ in copies/);
-  assert.deepEqual((await sweep(["raft", "zab"])).warnings, []);
+  assert.deepEqual(result.warnings, []);
+  assert.match(
+    String((await sweep(["raft", "two-phase-commit"])).table()),
+    /Warning: the systems differ in copies/,
+  );
 });
 
 slow("a measured latency without a kind is the main one, unless another column names the kind", async () => {
@@ -153,7 +156,7 @@ slow("typed builders and overlays are checked like scenarios", async () => {
   assert.match(await tableOf({}), /^p +client latency.*so E cannot spread.*conflicts in E/s);
   assert.doesNotMatch(await tableOf({ clients: "leader", keys: 1 }), /Warning/);
   const [Raft, Chain] = await Promise.all(
-    ["raft", "chain"].map((name) => study(scenario(name, SHORT)).run(RUN)),
+    [scenario("raft", SHORT), scenario("chain", { ...SHORT, nodes: 2 })].map((one) => study(one).run(RUN)),
   );
   const layout = JSON.stringify(overlay({ Raft, Chain }).plot().layout);
   assert.match(layout, /client latency/);
@@ -194,7 +197,13 @@ slow(
 slow("free conflicts, a slow replica, and Byzantine tolerance are named", async () => {
   const tableOf = async (name: string, settings: object): Promise<string> =>
     String((await study(scenario(name, { runs: 5, operations: 500, ...settings })).run(RUN)).table());
-  assert.match(await tableOf("epaxos", { conflictRate: 1 }), /conflicts cost epaxos almost nothing/);
+  const system = epaxos({
+    network: network.lan({ nodes: 3, rtt: 1e-3 }),
+    cpu: cpu({ receive: 5e-6, send: 5e-6 }),
+  });
+  const oneKey = study({ system, workload: workload.poisson(1000, { keys: 1 }) });
+  const { warnings } = await oneKey.run({ ...RUN, runs: 5, operations: 500 });
+  assert.match(warnings[0].message, /conflicts cost epaxos almost nothing/);
   const slow = { testbed: "lan", machine: "node 1: cpuSend=50us" };
   assert.match(await tableOf("raft", { ...slow, users: 100 }), /CPU of node.*node 1 is slower/s);
   assert.doesNotMatch(await tableOf("raft", { ...slow, users: 3 }), /Warning.*CPU of node|is slower/);

@@ -23,6 +23,8 @@ slow(
       operations: 259,
       warmUp: 0,
       bandwidth: "10 Mbit/s",
+      transport: "ideal",
+      clients: "leader",
     };
     const result = await study(
       scenario("tendermint", { ...blocks, proposeTimeout: "3 s", measure: "lostRoundShare" }),

@@ -186,7 +186,7 @@ const code = (id: string, source: string, tags?: readonly string[]): Cell => ({
 const FIRST_SWEEP = `import { scenario, study } from "protolab";
 
 // Describe the system once. "npx protolab protocols raft" lists its settings.
-const raft = scenario("raft", { transport: "tcp", rtt: "2 ms", payload: "16 kB" });
+const raft = scenario("raft", { rtt: "2 ms", payload: "16 kB" });
 
 // Simulate every combination, and derive closed forms for the latency and the load.
 const result = await study(raft)

@@ -34,7 +34,15 @@ export const describing = (settings: Settings): Settings =>
 
 /** Records the settings that a model's input may be bound to. The protocol's own ones are already in the system. */
 export function withNumericSettings({ protocol, system, used, stated }: SimulateInput): SystemSpec {
-  const all = describing({ ...Object.fromEntries(used.map(({ key, text }) => [key, text])), ...stated });
+  // A formula's `nodes` counts the servers, also if `place` or `rtts` gives their number.
+  const servers = protocol.masters
+    ? { nodes: String(system.network.placement.length - protocol.masters) }
+    : {};
+  const all = describing({
+    ...servers,
+    ...Object.fromEntries(used.map(({ key, text }) => [key, text])),
+    ...stated,
+  });
   const isNumeric = ([key, text]: readonly [string, string]): boolean => {
     if (Object.hasOwn(protocol.parameters, key)) return false;
     const row = sharedRow(key);

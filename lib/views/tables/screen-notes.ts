@@ -62,7 +62,7 @@ export function screenNotes(
     ...shortened.map(({ text }) => text),
     ...about(...ROUTINE),
     ...(relevant.some(isRequestLoss) ? about("lost-requests") : []),
-    ...(result.rows.some(isBusy) ? [] : about("busiest")),
+    ...(metrics?.[0]?.measure === UTILIZATION || result.rows.some(isBusy) ? [] : about("busiest")),
     ...notes.flatMap((one) =>
       one.code === "no-model" && one.model === undefined && !isAsked ? one.text : [],
     ),

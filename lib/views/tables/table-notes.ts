@@ -121,11 +121,13 @@ export function notesOf(
           `, ${toleranceText(entry.tolerance)} for ${shownReference(entry.reference, protocolsOf(rows))}`,
       );
     const stated = `${toleranceText(tolerance)}${own.join("")}`;
-    const differs = rows.some((row) =>
-      row.comparisons.some((one) => one.model === model.id && one.verdict === "differs"),
+    const mayFail = rows.some((row) =>
+      row.comparisons.some(
+        (one) => one.model === model.id && ["differs", "undecided"].includes(one.verdict ?? ""),
+      ),
     );
-    // A model omits many things, which matters only where it fails.
-    const named = differs
+    // A model omits many things, which matters only where it may fail.
+    const named = mayFail
       ? omissionsAbout([...missing], metrics ?? map.map(({ reference }) => reference))
       : [];
     const shown = named.map((name) =>
@@ -136,7 +138,7 @@ export function notesOf(
       code: "tolerance",
       model: model.id,
       text: `${nameOf(model)}: tolerance ${stated}${ignored}`,
-      ...(!differs && { onScreen: `tolerance ${stated}` }),
+      ...(named.length === 0 && { onScreen: `tolerance ${stated}` }),
     });
   }
   notes.push(...failureNotes(rows));

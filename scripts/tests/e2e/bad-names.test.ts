@@ -79,7 +79,7 @@ slow("unknown and duplicate names are rejected", async () => {
     [
       simulate("raft", "clients=node 7"),
       2,
-      'simulate: unknown client location "node 7" (known: leader, every node, node 0, node 1, node 2, LAN; did you mean node 0?)',
+      'simulate: unknown client location "node 7" (known: leader, every node, near leader, near every node, node 0, node 1, node 2, LAN; did you mean node 0?)',
     ],
     [
       ["models", "mn1"],

@@ -168,8 +168,8 @@ slow("fsync describes the disk, and the product decides whether a request waits 
     warningsOf("nats", { fsync: "5 ms" }),
     "nats: fsync has no effect, because requests do not wait for the disk with sync_interval=2m",
   );
-  assertWithin(run("nats", always).median - run("nats", {}).median, 0.0009, 0.0011);
-  assert.match(warningsOf("nats", always), /assumed 1 ms unless you set fsync/);
+  assertWithin(run("nats", always).median - run("nats", {}).median, 0.00045, 0.00055);
+  assert.equal(warningsOf("nats", always), "");
 });
 
 test("NATS elects a leader with its own timeouts, and RabbitMQ says that it does not", async () => {

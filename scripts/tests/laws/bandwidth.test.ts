@@ -215,7 +215,7 @@ slow(
 
 for (const node of ["0", "leader"])
   slow(`a link of node=${node} that has a tenth of its speed half of the time sustains 55%`, async () => {
-    const links = { nodes: 3, payload: "100 kB", bandwidth: "100 Mbit/s" };
+    const links = { nodes: 3, payload: "100 kB", bandwidth: "100 Mbit/s", transport: "ideal" };
     const at = (rate: number) =>
       study(
         scenario("raft", { ...links, rate }, [`bandwidth node=${node} factor=0.1 at=1s lasts=1s every=2s`]),

@@ -70,6 +70,9 @@ function bindingOf(name: string, forms: ShortForms, cases: readonly Case[]): Bin
     dimension === "one" && !(isStated && setting in cases[0].point) && inSweptCount(values, cases);
   if (swept) return swept;
   if (isStated) return { term, setting };
+  // The setting omits the masters.
+  if (name === "nodes" && rests.every((rest) => rest === rests[0]))
+    return { term: sum([term, number(rests[0])]), setting };
   const constant = (label: string, value: number): NonNullable<Binding["constant"]> => [
     label,
     formatTyped(Number(value.toPrecision(4)), dimension),
