@@ -161,6 +161,7 @@ const UNCOUNTED = {
     "tcpWindow",
     "tcpAckBytes",
     "pacing",
+    "jitterMode",
     "jitterPeriod",
     "notes",
   ],

@@ -15,7 +15,7 @@ import type { AnyProtocol } from "../simulation/protocol.ts";
 import { withNodeNumbers, withReplicas, withStatedPaths } from "./deployment.ts";
 import { readFaults } from "./fault-text.ts";
 import { readLoad } from "./load.ts";
-import { readCpu, readDisk, readMachineOverrides, readNetwork } from "./machines.ts";
+import { readCpu, readDisk, readMachineOverrides, readNetwork, withJitterMode } from "./machines.ts";
 import { masterNotes, nodesFor, withMasters } from "./nodes.ts";
 import { readPrices } from "./prices.ts";
 import { withProcessFacts } from "./processes/input.ts";
@@ -76,7 +76,7 @@ export function readSimulateInput(
   const servers = hasTestbed
     ? testbedNetwork(reader, protocol, defaultNodes)
     : readNetwork(reader, defaultNodes);
-  const network = withReplicas(protocol, own, withMasters(servers, masters));
+  const network = withReplicas(protocol, own, withMasters(withJitterMode(reader, servers), masters));
   const machines = { network, cpu: readCpu(reader), disk: readDisk(reader) };
   const others = readMachineOverrides(reader);
   const leaderIn = reader.text("leaderIn");

@@ -53,7 +53,7 @@ test("network builders reject invalid options", () => {
   );
   refuse(
     () => networks.lan({ nodes: 3, rtt: 0, bandwith: 1 } as never),
-    'network.lan: unknown option "bandwith" (known: bandwidth, egress, ingress, order, framing, linkSharing, pacing, transport, tcpWindow, tcpAckBytes, tcpSlowStart, packetLoss, jitterPeriod, extendTimeouts, nodes, rtt, oneWay, jitter; did you mean bandwidth?)',
+    'network.lan: unknown option "bandwith" (known: bandwidth, egress, ingress, order, framing, linkSharing, pacing, transport, tcpWindow, tcpAckBytes, tcpSlowStart, packetLoss, jitterMode, jitterPeriod, extendTimeouts, nodes, rtt, oneWay, jitter; did you mean bandwidth?)',
   );
   const place = { A: 1 };
   refuse(

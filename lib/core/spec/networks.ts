@@ -9,6 +9,7 @@ import { type Distribution, type DistributionSpec, toDistribution } from "../dis
 import { checkKeys, checkNestedKeys, DomainError, show, unknownName } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
 import { checkNumber } from "../settings/parameters.ts";
+import { MACHINE_SETTINGS } from "../settings/shared-settings.ts";
 import { type BandwidthInput, parseQuantity, type SizeInput, type TimeInput } from "../units.ts";
 import { oneWayDelay } from "./one-way-delay.ts";
 import { type SiteLinkOptions, siteLinksOf } from "./site-links.ts";
@@ -47,6 +48,8 @@ export interface PortOptions extends TcpOptions {
   readonly linkSharing?: "fifo" | "fair";
   /** `bbr` paces large messages like TCP's BBR, which takes up to half a round trip. Defaults to `none`. */
   readonly pacing?: "none" | "bbr";
+  /** `continuous` keeps the mean of random delays at any rate. With `independent`, the default, messages wait for slower ones. */
+  readonly jitterMode?: "independent" | "continuous";
   /** Time for which each link keeps a random delay. By default, every message draws a new one. */
   readonly jitterPeriod?: TimeInput;
   /** Whether timeouts grow while messages queue at links or disks. Defaults to true. */
@@ -95,6 +98,7 @@ export const LINK_OPTIONS = [
   "pacing",
   "transport",
   ...TCP_OPTIONS,
+  "jitterMode",
   "jitterPeriod",
   "extendTimeouts",
 ] as const;
@@ -115,7 +119,7 @@ function framingOf(where: string, given: PortOptions["framing"]): NetworkSpec["f
 
 type LinkSettings = Pick<
   NetworkSpec,
-  "egress" | "ingress" | "order" | "framing" | "jitterPeriod" | "extendTimeouts"
+  "egress" | "ingress" | "order" | "framing" | "jitterMode" | "jitterPeriod" | "extendTimeouts"
 > &
   ConnectionSettings &
   TcpSettings;
@@ -143,7 +147,7 @@ function linkSettings(where: string, options: PortOptions & SiteLinkOptions): Li
     order,
     ...connectionSettings(where, options),
     ...tcpSettings(where, options),
-    ...(options.jitterPeriod === undefined ? {} : { jitterPeriod: periodOf(where, options.jitterPeriod) }),
+    ...jitterSettings(where, options),
   };
   const framing = framingOf(where, options.framing);
   if (limits.transport === "tcp") {
@@ -157,6 +161,19 @@ function linkSettings(where: string, options: PortOptions & SiteLinkOptions): Li
       `${where}: framing has no effect without a bandwidth limit; set bandwidth, egress, or ingress`,
     );
   return { ...limits, framing };
+}
+
+/** Validates and returns the options that say how random delays vary over time. */
+export function jitterSettings(
+  where: string,
+  { jitterMode = "independent", jitterPeriod }: Pick<PortOptions, "jitterMode" | "jitterPeriod">,
+): Pick<NetworkSpec, "jitterMode" | "jitterPeriod"> {
+  const { choices } = MACHINE_SETTINGS.jitterMode;
+  if (!choices.includes(jitterMode)) throw unknownName(where, "jitterMode", String(jitterMode), choices);
+  if (jitterPeriod === undefined) return jitterMode === "continuous" ? { jitterMode } : {};
+  if (jitterMode === "continuous")
+    throw new DomainError(`${where}: jitterPeriod needs jitterMode=independent`);
+  return { jitterPeriod: periodOf(where, jitterPeriod) };
 }
 
 const periodOf = (where: string, given: TimeInput): number =>

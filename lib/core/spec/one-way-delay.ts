@@ -36,10 +36,14 @@ export function oneWayDelay(roundTrip: Distribution): Distribution {
 }
 
 /** Whether the delay of any link is random. */
-export const hasJitter = (s: SystemSpec): boolean =>
+export const hasJitter = (s: Pick<SystemSpec, "network">): boolean =>
   s.network.oneWay.some((row) =>
     row.some((link) => link.distribution !== "deterministic" && distributionFrom(link).variance > 0),
   );
+
+/** Whether messages wait for earlier ones that drew a longer delay. */
+export const holdsBack = (s: SystemSpec): boolean =>
+  s.network.order === "stream" && s.network.jitterMode === undefined && hasJitter(s);
 
 const ascending = (values: readonly number[]): number[] => [...new Set(values)].sort((a, b) => a - b);
 

@@ -2,6 +2,7 @@
 import { meanOf } from "../distributions.ts";
 import { domainOf, LOAD_SETTINGS, type SharedKey } from "../settings/shared-settings.ts";
 import { type Dimension, parseQuantity } from "../units.ts";
+import { hasJitter } from "./one-way-delay.ts";
 import { originOf } from "./origin.ts";
 import { slowestSiteLink } from "./site-links.ts";
 import type { SystemSpec, WorkloadSpec } from "./system.ts";
@@ -77,6 +78,7 @@ export const IS_GIVEN = {
   payload: (_, w) => ![0, DEFAULT_PAYLOAD].includes(meanOf(w.payload)),
   linkSharing: (s) => s.network.linkSharing === "fair",
   pacing: (s) => s.network.pacing === "bbr",
+  jitterMode: (s) => s.network.jitterMode !== undefined && !hasJitter(s),
   jitterPeriod: (s) => s.network.jitterPeriod !== undefined,
   readDelay: (s) => s.cpu.readDelay !== undefined,
   loopback: (s) => s.cpu.loopback === true,

@@ -91,6 +91,8 @@ export interface NetworkSpec {
   readonly tcpSlowStart?: boolean;
   /** Probability that a TCP packet between nodes is lost and sent again. 0 if absent. */
   readonly packetLoss?: number;
+  /** Present if the random delays of a link depend on each other, so that they keep their mean at any rate. */
+  readonly jitterMode?: "continuous";
   /** Seconds for which each link keeps a random delay. If absent, every message draws a new one. */
   readonly jitterPeriod?: number;
   /** False if timeouts keep their stated length during slow transfers. True if absent. */

@@ -9,6 +9,7 @@ import { type Distribution, distributionFrom } from "../../core/distributions.ts
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
+import { ContinuousDelays } from "../../simulation/timed/network/continuous-delays.ts";
 import { type Graph, type Graphs, graphsOf } from "./graph.ts";
 import { type ActionCost, costsOf, kindsOf, type Machine, machinesOf } from "./machines.ts";
 import { quickStream } from "./replay.ts";
@@ -83,6 +84,7 @@ class Sampler {
   private readonly network: SystemSpec["network"];
   private readonly links: Distribution[][];
   private readonly softwareDelay: Distribution | undefined;
+  private readonly continuous: ContinuousDelays | null;
   private readonly lastArrival: Float64Array[];
   /** Each disk's latest write, which later records can join until it starts. */
   private readonly disks: { fsync: Distribution | null; start: number; end: number }[];
@@ -92,6 +94,7 @@ class Sampler {
     this.network = system.network;
     this.links = system.network.oneWay.map((row) => row.map((link) => distributionFrom(link)));
     this.softwareDelay = system.cpu.delay && distributionFrom(system.cpu.delay);
+    this.continuous = system.network.jitterMode ? new ContinuousDelays(this.random) : null;
     const length = this.machines.length + groups;
     this.lastArrival = Array.from({ length }, () => new Float64Array(length));
     this.disks = this.machines.map(({ disk }) => ({
@@ -145,7 +148,10 @@ class Sampler {
   /** Returns a message's arrival time. Client groups are numbered after the nodes. */
   private travel({ site }: Route, from: number, to: number, time: number): number {
     const { placement, order } = this.network;
-    const arrival = time + this.links[placement[from] ?? site][placement[to] ?? site].sample(this.random);
+    const link = this.links[placement[from] ?? site][placement[to] ?? site];
+    const drawn = link.sample(this.random);
+    const key = from * this.lastArrival.length + to;
+    const arrival = time + (this.continuous?.delayAt(key, time, drawn, link) ?? drawn);
     if (order === "datagram") return arrival;
     this.lastArrival[from][to] = Math.max(arrival, this.lastArrival[from][to]);
     return this.lastArrival[from][to];

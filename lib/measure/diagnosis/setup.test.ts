@@ -64,7 +64,7 @@ test("delays that in-order delivery inflates by over 10% are stated, if the link
   const system = { ...PLAIN, network: networks.lan({ nodes: 3, rtt: 0.01, jitter: 0.5 }) };
   assert.match(
     textOf(runs({ orderDelay: 0.186 }, { system })),
-    /round trips take 18.6% longer.*set jitterPeriod/,
+    /round trips take 18.6% longer.*set jitterMode to continuous/,
   );
   assert.equal(textOf(runs({ orderDelay: 0.09 }, { system })), "");
   assert.equal(textOf(runs({ orderDelay: 0.186 })), "");

@@ -3,7 +3,7 @@
 import { average } from "../../core/math/sum.ts";
 import { sharedRow } from "../../core/settings/shared-settings.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
-import { hasJitter } from "../../core/spec/one-way-delay.ts";
+import { hasJitter, holdsBack } from "../../core/spec/one-way-delay.ts";
 import { originOf } from "../../core/spec/origin.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -128,10 +128,10 @@ export const restartedVariables = warning("restarted-state", ANY, ({ summaries: 
 export const inflatedDelays = warning("inflated-delays", ANY, ({ system, summaries }) => {
   const fraction = average(summaries.map(({ orderDelay }) => orderDelay));
   // Faults that delay or reorder messages hold up later ones too, as the user intends.
-  if (!(fraction > NOTABLE) || !hasJitter(system) || system.faults?.length) return null;
+  if (!(fraction > NOTABLE) || !holdsBack(system) || system.faults?.length) return null;
   const remedy =
-    system.network.jitterPeriod === undefined ? "set jitterPeriod, such as 1 s," : "increase jitterPeriod";
-  const message = `round trips take ${percent(fraction)} longer than stated, because messages on an in-order link wait for slower ones; ${remedy} for delays that vary slowly`;
+    system.network.jitterPeriod === undefined ? "set jitterMode to continuous" : "increase jitterPeriod";
+  const message = `round trips take ${percent(fraction)} longer than stated, because messages on an in-order link wait for slower ones; ${remedy}`;
   return { fraction, message };
 });
 

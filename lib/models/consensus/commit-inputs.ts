@@ -167,10 +167,11 @@ export function readMachines(system: SystemSpec, workload: WorkloadSpec) {
   const carried = carriedBytes(workload);
   const receive = distributionFrom(system.cpu.receive);
   const send = distributionFrom(system.cpu.send);
-  const { egress, ingress, jitterPeriod = 0, oneWay } = system.network;
+  const { egress, ingress, jitterMode, jitterPeriod = 0, oneWay } = system.network;
   // If a delay with variance σ² lasts for a period P, messages wait only about σ²/(2P) for earlier ones.
   const isSteady =
-    jitterPeriod > 0 && oneWay.flat().every((link) => distributionFrom(link).variance <= jitterPeriod ** 2);
+    jitterMode === "continuous" ||
+    (jitterPeriod > 0 && oneWay.flat().every((link) => distributionFrom(link).variance <= jitterPeriod ** 2));
   const order = isSteady ? ("steady" as const) : system.network.order;
   const headerBytes = Number(system.settings.headerBytes ?? 0);
   const replyPayload = workload.reads * distributionFrom(workload.payload).mean;

@@ -241,7 +241,7 @@ export const COMMIT_INPUTS = {
     default: "stream",
     tex: "\\mathit{order}",
     meaning:
-      "whether links deliver messages in order (stream), may reorder them (datagram), or keep each delay so long that no message waits for another (steady)",
+      "whether links deliver messages in order (stream), may reorder them (datagram), or vary their delays so slowly that no message waits for another (steady)",
   },
   batch: {
     tex: "m",

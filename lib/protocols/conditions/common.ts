@@ -118,6 +118,11 @@ export const freeCpu: Shortfall<unknown> = {
   },
 };
 
+const randomDelays: Requirement<unknown> = {
+  unless: "messages cross links with random delays (jitter, or a distribution as rtt)",
+  holds: ({ system, nodes, workload }) => hasJitter(system) && (nodes > 1 || hasSiteClients(workload)),
+};
+
 /** Conditions for the settings of connections and clients, which apply to every protocol. */
 export const CONNECTION_CONDITIONS: Conditions<object> = {
   linkSharing: [
@@ -130,12 +135,8 @@ export const CONNECTION_CONDITIONS: Conditions<object> = {
     },
   ],
   pacing: [peers],
-  jitterPeriod: [
-    {
-      unless: "messages cross links with random delays (jitter, or a distribution as rtt)",
-      holds: ({ system, nodes, workload }) => hasJitter(system) && (nodes > 1 || hasSiteClients(workload)),
-    },
-  ],
+  jitterMode: [randomDelays],
+  jitterPeriod: [randomDelays],
   readDelay: [reads],
   loopback: [{ unless: "bytes cost CPU time (cpuPerByte)", holds: costsPerByte }],
 };

@@ -297,6 +297,7 @@ export abstract class EngineBase {
       !this.sendCosts &&
       this.network.order === null &&
       this.network.slow === null &&
+      this.network.continuous === null &&
       cpu.delay === undefined
     );
   }

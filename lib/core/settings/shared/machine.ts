@@ -79,11 +79,16 @@ export const MACHINE_SETTINGS = {
     default: "0",
     meaning: "coefficient of variation of each one-way delay, which is then lognormal",
   },
+  jitterMode: {
+    choices: ["continuous", "independent"],
+    shadowable: true,
+    meaning:
+      "continuous, the default on in-order links, keeps the mean of random delays at any rate; independent draws make messages wait for slower ones",
+  },
   jitterPeriod: {
     ...PERIOD,
     shadowable: true,
-    meaning:
-      "time for which each link keeps a random delay, so that delays vary slowly; by default, every message draws a new one",
+    meaning: "time for which each link keeps a random delay, so that delays vary slowly",
   },
   order: {
     choices: ["stream", "datagram"],

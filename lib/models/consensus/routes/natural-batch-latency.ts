@@ -224,7 +224,7 @@ function onOneCore(cluster: Cluster, own: Own): Terms {
   const slowerIngress =
     (ownBatch.bytes + costs.headerBytes) * Math.max(0, costs.ingressPerByte - costs.egressPerByte);
   const needed = quorum || majority(delays.length);
-  const round = quorumRound(links, disk, order !== "datagram", {
+  const round = quorumRound(links, disk, order === "stream", {
     messageRate: rate / batch,
     arrivalPeak: 1,
     arrivalScv: 1,

@@ -23,6 +23,7 @@ import { PACKET, sharesLinks, UNSPLIT_PACKETS } from "../../../core/spec/tcp.ts"
 import { BandwidthChanges } from "./bandwidth-changes.ts";
 import { BookedIngress } from "./booked-ingress.ts";
 import { Connections } from "./connections.ts";
+import { ContinuousDelays } from "./continuous-delays.ts";
 import type { Alarm } from "./fair-rates.ts";
 import { IdleGaps } from "./idle-gaps.ts";
 import { FairJointLimits, FifoJointLimits } from "./joint-limits.ts";
@@ -89,8 +90,9 @@ export class Network {
   readonly order: LinkOrder | null;
   /** The order of the second connections. Null until one of them needs it. */
   private secondOrder: LinkOrder | null = null;
-  /** Null if every message draws its own delay. */
+  /** Both are null if every message draws its own delay. */
   readonly slow: SlowDelays | null;
+  readonly continuous: ContinuousDelays | null;
   /** Total seconds that messages on ordered links spent propagating, and then waiting for earlier messages. */
   flightSeconds = -0;
   heldSeconds = -0;
@@ -188,6 +190,7 @@ export class Network {
     this.hasFixedTimeouts = spec.extendTimeouts === false;
     this.random = random;
     this.slow = spec.jitterPeriod === undefined ? null : new SlowDelays(spec.jitterPeriod, random);
+    this.continuous = spec.jitterMode === "continuous" ? new ContinuousDelays(random) : null;
     [this.constant, this.jitter] = simpleDelays(spec.oneWay);
     this.exponentials = new ExponentialBlock(random);
     this.egressFree = new Float64Array(this.endpoints);
@@ -337,7 +340,18 @@ export class Network {
       this.slow === null
         ? this.delayOn(link)
         : this.slow.delayAt(from * this.endpoints + to, left, this.distributionOf(link));
-    let arrival = left + (isNear ? 0 : this.between(from, to, delay)) + extra;
+    let flight = isNear ? 0 : this.between(from, to, delay);
+    if (this.continuous !== null && !isNear) {
+      const key = connectionKey(from * this.endpoints + to, lane);
+      flight = this.continuous.delayAt(
+        key,
+        left,
+        flight,
+        this.distributionOf(link),
+        this.between(from, to, 1),
+      );
+    }
+    let arrival = left + flight + extra;
     if (this.software !== null && from < this.nodes && to < this.nodes)
       arrival += this.software.time.sample(this.software.random);
     if (this.order !== null) {
@@ -370,6 +384,7 @@ export class Network {
   pass(now: number): void {
     this.order?.pass(now);
     this.secondOrder?.pass(now);
+    this.continuous?.pass(now);
     this.packets?.pass(now);
     this.incomingPackets?.pass(now);
     for (const link of this.siteLinks?.links.values() ?? []) link.pass(now);
