@@ -215,7 +215,6 @@ const BY_KIND = {
     "not-simulated": "the answer depends on a part of a product that is left out",
     "product-setting": ["a product's setting is only approximated", { separate }],
     "config-file": ["a part of a config file was not applied as written", { separate }],
-    "health-check-phase": "the result depends on when a fault falls between two health checks",
     "priced-hardware": "the priced machine differs from the one that was timed",
     "trace-import": "a part of a deployment could not be read from its traces",
     "few-traces": ["few traces leave the bottleneck's work uncertain", { minorBelow: 0.095 }],

@@ -3,7 +3,7 @@ import { DomainError } from "../core/errors.ts";
 import { nativeDuration, secondsIn } from "./durations.ts";
 import { sizeLimit } from "./limits.ts";
 import type { Assignments, Omission, Product, ProductSetting, SettingLookup } from "./product.ts";
-import { booleanAs, fixedPhase, freeBytes, hasFault, smallMessages } from "./shared.ts";
+import { booleanAs, freeBytes, hasFault, smallMessages } from "./shared.ts";
 
 type Behavior = Pick<Product, "settings" | "simulated" | "notSimulated">;
 
@@ -188,14 +188,6 @@ export const HAPROXY_BEHAVIOR: Behavior = {
     PAUSED_KERNEL,
     freeBytes(),
     smallMessages("haproxy", "HTTP headers, and the opening of connections"),
-    {
-      code: "health-check-phase",
-      ...fixedPhase(
-        "health checks",
-        "one check interval (inter)",
-        ({ system }) => Number(system.settings.checkInterval) > 0,
-      ),
-    },
     {
       what: "balance first",
       effect: "it is simulated like leastconn, which uses all servers",

@@ -6,7 +6,6 @@ import type { Product, SettingLookup } from "./product.ts";
 import {
   booleanAs,
   extrapolatedBytes,
-  fixedPhase,
   hasRestart,
   instantDisk,
   smallMessages,
@@ -104,7 +103,6 @@ export const etcd: Product = {
     "elections in ticks, with PreVote and CheckQuorum",
   ],
   notSimulated: [
-    fixedPhase("heartbeats", "one heartbeat-interval"),
     extrapolatedBytes(PER_BYTE, 10_000),
     smallMessages("etcd", "keys, and heartbeats between appends"),
     instantDisk(syncs),

@@ -4,23 +4,8 @@ import { DomainError } from "../core/errors.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
 import { windowOf } from "../core/spec/tcp.ts";
 import { sizeLimit } from "./limits.ts";
-import type {
-  Assignments,
-  Omission,
-  Product,
-  ProductQuestion,
-  ProductSetting,
-  SettingLookup,
-} from "./product.ts";
-import {
-  fixedPhase,
-  freeBytes,
-  hasFault,
-  hasRestart,
-  instantDisk,
-  mayLose,
-  smallMessages,
-} from "./shared.ts";
+import type { Assignments, Omission, Product, ProductSetting, SettingLookup } from "./product.ts";
+import { freeBytes, hasRestart, instantDisk, mayLose, smallMessages } from "./shared.ts";
 
 const PRODUCER = "Kafka 4.0, ProducerConfig";
 const CONSUMER = "Kafka 4.0, ConsumerConfig";
@@ -144,23 +129,12 @@ const limits: Product["settings"] = {
   ...sizeLimit("max.request.size", { default: "1048576", source: PRODUCER, sets: "requestBytes" }),
 };
 
-/** Whether any fault is more than a client's pause that ends before its session can expire. */
-function mayBeDetected(question: ProductQuestion): boolean {
-  const { brokers, consumerSession, consumerHeartbeat } = question.system.settings;
-  const unnoticed = Number(consumerSession) - Number(consumerHeartbeat);
-  return hasFault(question, (one) => {
-    const isClientPause = one.fault === "pause" && Number(one.node) >= Number(brokers);
-    return !(isClientPause && one.when.times === "scheduled" && (one.when.lasts ?? Infinity) < unnoticed);
-  });
-}
-
 const syncs = (setting: SettingLookup): boolean => Number(setting("log.flush.interval.messages")) === 1;
 
 const notSimulated: readonly Omission[] = [
   instantDisk(syncs),
   freeBytes(),
   smallMessages("kafka", "keys, and the framing of each record and of further batches"),
-  fixedPhase("heartbeats", "one heartbeat interval", mayBeDetected),
   {
     what: "compression",
     effect: "set payload to the compressed size of a record",

@@ -11,7 +11,6 @@ import { connectionLimit } from "./limits.ts";
 import type { Assignments, Product, ProductQuestion, SettingLookup } from "./product.ts";
 import {
   booleanAs,
-  fixedPhase,
   freeBytes,
   hasRestart,
   instantDisk,
@@ -201,11 +200,6 @@ export const postgres: Product = {
     smallMessages(
       "postgres",
       "up to three reports per commit from each standby, and whole pages in the WAL (payload stands for the WAL bytes of a transaction, less logHeaderBytes)",
-    ),
-    fixedPhase(
-      "the failover tool's heartbeats",
-      "one heartbeatInterval",
-      ({ system }) => system.settings.failover === true,
     ),
     {
       what: "the server's time limits",

@@ -52,16 +52,6 @@ test("Prometheus warns if samples go stale between scrapes", () => {
   assert.doesNotMatch(warnings("prometheus", ["scrape_interval=5m", "for=6m"]), /lookback/);
 });
 
-test("a fault at a fixed time gets a warning if timers have the same phase in every run", () => {
-  const crash = "crash node=1 at=12s";
-  for (const name of ["haproxy", "zookeeper", "etcd", "nats", "kafka"]) {
-    assert.match(warnings(name, [], crash), /same phase/, name);
-    assert.doesNotMatch(warnings(name, []) + warnings(name, [], "crash node=1 at=0s"), /same phase/, name);
-  }
-  assert.match(warnings("postgres", ["failoverTimeout=5s"], crash), /same phase/);
-  assert.doesNotMatch(warnings("haproxy", ["check=off"], crash) + warnings("nginx", [], crash), /same phase/);
-});
-
 slow("an isolated Redis primary accepts writes for half a second longer than min-replicas-max-lag", () => {
   const texts = ["min-replicas-to-write=1", "min-replicas-max-lag=2", "rate=20/s", "arrivals=deterministic"];
   const { protocol, system, workload } = readSystem(

@@ -6,7 +6,6 @@ import { connectionLimit, sizeLimit } from "./limits.ts";
 import type { Assignments, Product, SettingLookup } from "./product.ts";
 import {
   extrapolatedBytes,
-  fixedPhase,
   freeBytes,
   hasRestart,
   instantDisk,
@@ -76,7 +75,6 @@ export const zookeeper: Product = {
     instantDisk(forcesSync),
     freeBytes("zookeeper"),
     smallMessages("zookeeper", "paths, and the pings of sessions"),
-    fixedPhase("pings", "half a tickTime"),
     { what: "observers and weighted quorums", effect: "every server has one vote", settings: ["peerType"] },
     {
       what: "delayed flushes and a leader without clients",
@@ -153,7 +151,6 @@ export const nats: Product = {
     unsyncedWrites("storage=memory or a periodic sync", ({ system }) => system.disk === null),
     extrapolatedBytes(NATS_COSTS.costs, LOG_MEASUREMENTS.nats.large.bytes),
     smallMessages("nats", "subjects, and the metadata group's messages"),
-    fixedPhase("heartbeats", "one heartbeat interval (1 s)"),
     {
       what: "streams that reject messages when they are full",
       effect: "every message is stored, as with discard=old",

@@ -24,23 +24,6 @@ function loses(fault: FaultSpec, node: number | null): boolean {
 export const mayLose = (question: ProductQuestion, node: number | null): boolean =>
   hasFault(question, (fault) => loses(fault, node));
 
-/**
- * Declares that a periodic timer has the same phase in every run, which matters for a fault at a fixed time.
- * @param timers the timers, as a plural noun
- * @param period their interval, in the product's terms
- */
-export const fixedPhase = (
-  timers: string,
-  period: string,
-  applies: (question: ProductQuestion) => boolean = () => true,
-): Omission => ({
-  what: `the random phase of ${timers}`,
-  effect: `every run has the same phase, so detecting a fault at another time may take up to ${period} more or less; for the average, repeat with fault times (at) spread over that interval`,
-  when: (question) =>
-    applies(question) &&
-    hasFault(question, (one) => one.when.times === "scheduled" && one.when.at > 0 && loses(one, null)),
-});
-
 /** Declares that the disk writes of a typed builder's system take no time unless the user describes a disk. */
 export const instantDisk = (waits: (setting: SettingLookup) => boolean): Omission => ({
   what: "the disk of a typed builder",

@@ -40,6 +40,9 @@ export interface MessageShape {
 // biome-ignore lint/suspicious/noExplicitAny: only `any` lets a handler use a field whose type was never declared
 export type UntypedMessage = Readonly<Record<"kind" | (string & {}), any>>;
 
+/** See `Context.setTimer`. */
+export type TimerKind = "adaptive" | "periodic";
+
 /**
  * The API that a handler uses to send messages, set timers, write to disk, and reply to clients. Messages are
  * sent in call order.
@@ -75,8 +78,11 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    *
    * An `adaptive` timer is postponed while `transferDelay` exceeds an eighth of `delay`. Use it for timeouts
    * that treat silence as a lost message or a failed node.
+   *
+   * Set heartbeats and health checks as `periodic`. Before a fault at a set time, each run then shortens the first
+   * period at random, so that the fault can fall anywhere between two of them.
    */
-  setTimer(name: string, delay: number, kind?: "adaptive"): void;
+  setTimer(name: string, delay: number, kind?: TimerKind): void;
   clearTimer(name: string): void;
   /** Like `setTimer`, but counts only time when the process is running, so a pause delays the timer. */
   setWorkTimer(name: string, seconds: number): void;

@@ -34,16 +34,13 @@ test("only an exact model is reported", () => {
 
 test("warnings are dropped if the failure scenarios make them irrelevant", () => {
   const always = warning("no-effect", "always idle");
-  const phase = { ...warning("assumption", "fixed phase"), code: "health-check-phase" };
   const needs = [
-    need(trial(5, { warnings: [always, warning("no-effect", "idle until a crash"), phase] })),
-    need(
-      trial(5, { scenario: crashOf(1), warnings: [always, phase, warning("no-effect", "idle after it")] }),
-    ),
+    need(trial(5, { warnings: [always, warning("no-effect", "idle until a crash")] })),
+    need(trial(5, { scenario: crashOf(1), warnings: [always, warning("no-effect", "idle after it")] })),
   ];
   assert.deepEqual(
     resultOf({ needs }).warnings.map(({ message }) => message),
-    ["always idle", "while nothing is down, fixed phase", "while node 1 is down, idle after it"],
+    ["always idle", "while node 1 is down, idle after it"],
   );
 });
 

@@ -206,10 +206,7 @@ function warningsOf(trials: readonly Trial[]): Warning[] {
   // Some settings matter only during a failure. Drop a "no effect" warning from the failure-free scenario
   // unless every scenario has it.
   const relevant = ({ scenario, warnings }: Trial): readonly Warning[] =>
-    scenario.down.length > 0
-      ? // These crashes come just after a health check, which is the worst phase.
-        warnings.filter(({ code }) => code !== "health-check-phase")
-      : warnings.filter((one) => one.kind !== "no-effect" || isEverywhere(one));
+    warnings.filter((one) => scenario.down.length > 0 || one.kind !== "no-effect" || isEverywhere(one));
   return mergeWarnings(
     trials.map((trial) => ({ label: trial.scenario.text, warnings: relevant(trial) })),
     "while",

@@ -6,7 +6,6 @@ import { NO_CLIENTS } from "../../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { workload } from "../../core/spec/workloads.ts";
 import { asProduct, lan, PLAIN, stub } from "../../measure/diagnosis/runs.fixture.ts";
-import { near } from "../../models/queueing/checks.fixture.ts";
 import { NO_FAILURE } from "./scenarios.ts";
 import { crashOf } from "./sizing.fixture.ts";
 import { rateOf, recoveryTime, stage } from "./staging.ts";
@@ -66,15 +65,15 @@ test("added health checks are at least 100 requests, 10 requests per node, and 4
   );
 });
 
-test("with a deadline, the crash comes after the warm-up and just after a health check", () => {
+test("with a deadline, the crash comes after the warm-up and in the worst phase of the timers", () => {
   const staged = (system: SystemSpec) =>
     stage({ ...crashOf(1), within: 30 }, system, workload.poisson(80), 0);
-  // The warm-up lasts 12.5 s. The next check is at 14 s, and its reply takes a round trip.
+  // The warm-up lasts 12.5 s.
+  const crash = fault.crash({ node: 1, at: 12.5 });
   assert.deepEqual(
     [staged(PLAIN).system.faults, staged(PLAIN).measureFrom],
-    [[fault.crash({ node: 1, at: 12.5 })], 42.5],
+    [[{ ...crash, when: { ...crash.when, phase: "worst" } }], 42.5],
   );
-  near(staged({ ...unchecked, network: lan(3, 0.1) }).measureFrom, 14.02 + 0.1 + 30);
 });
 
 test("an added timeout is ten times the longest target, stay, or round trip, and at least 1 s", () => {

@@ -2,6 +2,7 @@
  * Prepares a failure scenario for simulation. Injects the crashes, and adds any health checks, timeouts, and
  * retries that the system needs to handle them.
  */
+import type { FaultSpec, ScheduledTimes } from "../../core/spec/fault-types.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { inEveryRole } from "../../core/spec/load-roles.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
@@ -64,7 +65,7 @@ export function stage(
   if (down.length === 0) return { system: stated, workload, measureFrom: 0, added: [] };
   const crashedAt = (system: SystemSpec, at: number): SystemSpec => ({
     ...system,
-    faults: [...(system.faults ?? []), ...down.map((node) => fault.crash({ node, at }))],
+    faults: [...(system.faults ?? []), ...down.map((node) => worstCrash(node, at))],
   });
   if (!hasClients(workload)) return { system: crashedAt(stated, 0), workload, measureFrom: 0, added: [] };
   const added: string[] = [];
@@ -75,19 +76,18 @@ export function stage(
     settings = { ...settings, checkInterval };
     added.push(`health checks every ${timeText(checkInterval)}`);
   }
-  const at = within === null ? 0 : worstCrashTime({ ...stated, settings }, workload);
+  const at =
+    within === null ? 0 : defaultLengths({ ...stated, settings }, workload).warmUp / rateOf(workload);
   const system = crashedAt({ ...stated, settings }, at);
   const clients = withClientFailover(system, workload, down, timeoutFor(system, longestLimit));
   const measureFrom = within === null ? recoveryTime(system, clients.workload) : at + within;
   return { system, workload: clients.workload, measureFrom, added: [...added, ...clients.added] };
 }
 
-/** Returns the worst-case crash time: after the warm-up, and just after a successful health check. */
-function worstCrashTime(system: SystemSpec, workload: WorkloadSpec): number {
-  const warm = defaultLengths(system, workload).warmUp / rateOf(workload);
-  const interval = Number(system.settings.checkInterval ?? 0);
-  if (interval === 0) return warm;
-  return (Math.ceil(warm / interval) + 0.01) * interval + longestRtt(system.network, "nodes");
+/** Crashes a node at the start, or else just after a heartbeat or a health check, which delays the detection most. */
+function worstCrash(node: NodeId, at: number): FaultSpec {
+  const crash = fault.crash({ node, at });
+  return at === 0 ? crash : { ...crash, when: { ...(crash.when as ScheduledTimes), phase: "worst" } };
 }
 
 /** Returns a health check interval that detects crashes quickly, but leaves healthy servers time to reply. */

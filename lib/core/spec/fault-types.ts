@@ -19,6 +19,8 @@ export interface ScheduledTimes {
   readonly lasts: number | null;
   readonly every: number | null;
   readonly until: number | null;
+  /** Present if the fault comes just after every periodic timer has fired. Otherwise, each run draws their phases. */
+  readonly phase?: "worst";
 }
 
 /**

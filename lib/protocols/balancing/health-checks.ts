@@ -12,6 +12,9 @@ import type { BalancerSettings } from "./balancer-settings.ts";
 import type { ServerView } from "./knowledge.ts";
 import type { BalancerContext } from "./server-node.ts";
 
+/** Relative allowance for a timer that fires early by rounding. */
+const ROUNDING = 1e-9;
+
 export class HealthChecks {
   /** Servers that are marked down. */
   readonly down = new Set<number>();
@@ -19,6 +22,9 @@ export class HealthChecks {
   private readonly isOutstanding: Uint8Array;
   /** Each server's current streak: consecutive successes if positive, consecutive failures if negative. */
   private readonly streak: Int32Array;
+  /** Number of rounds of checks so far, and the local time of the latest. */
+  private rounds = 0;
+  private lookedAt = 0;
 
   constructor(settings: BalancerSettings) {
     this.settings = settings;
@@ -32,8 +38,13 @@ export class HealthChecks {
    */
   look(know: ServerView, context: BalancerContext): void {
     const { servers, dispatchers, checkInterval } = this.settings;
+    // The first period can be short, and a check has a whole interval for its reply.
+    const isEarly =
+      this.rounds++ === 1 && context.localTime() - this.lookedAt < checkInterval * (1 - ROUNDING);
+    this.lookedAt = context.localTime();
     for (let server = 0; server < servers; server++) {
       if (this.isOutstanding[server] === 1) {
+        if (isEarly) continue;
         this.isOutstanding[server] = 0;
         this.failed(server, know);
       } else {
@@ -41,7 +52,7 @@ export class HealthChecks {
         context.send(dispatchers + server, { kind: "check" });
       }
     }
-    context.setTimer("check", checkInterval);
+    context.setTimer("check", checkInterval, "periodic");
   }
 
   /** Records a successful check. Returns true if the server is marked up again as a result. */

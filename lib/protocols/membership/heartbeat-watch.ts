@@ -142,6 +142,8 @@ export function hear(watch: Watch, sequence: number, now: number, settings: Dete
   const { samples } = watch;
   const first = watch.newest < 0;
   const since = now - watch.heardAt;
+  // A heartbeat that was sent early, as after a short first period, says nothing about the usual gap.
+  const gaps = sequence - watch.newest < 1 - 1e-6 ? [] : [since];
   watch.newest = sequence;
   watch.heardAt = now;
   if (settings.detector === "fixed-timeout") watch.until = now + settings.detectionTimeout;
@@ -152,7 +154,7 @@ export function hear(watch: Watch, sequence: number, now: number, settings: Dete
   } else {
     // Like Akka, seed the sample window with two intervals, 25% below and 25% above the configured heartbeat
     // interval.
-    for (const gap of first ? [0.75 * interval, 1.25 * interval] : [since]) samples.add(gap);
+    for (const gap of first ? [0.75 * interval, 1.25 * interval] : gaps) samples.add(gap);
     const spread = Math.max(settings.minDeviation, samples.deviation);
     watch.until = now + samples.mean + spread * deviationsOf(settings.threshold);
   }

@@ -8,6 +8,7 @@
 import type { RandomStream } from "../../core/random/random.ts";
 import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
 import type { Plain } from "../../semantics/semantics.ts";
+import type { TimerKind } from "../../simulation/context.ts";
 import type { Oracle } from "../../simulation/oracle.ts";
 import {
   type AnyProtocol,
@@ -221,7 +222,7 @@ export class Part implements Context<Settings, MessageShape> {
     else outer.send(to, message);
   }
 
-  setTimer(name: string, delay: number, kind?: "adaptive"): void {
+  setTimer(name: string, delay: number, kind?: TimerKind): void {
     this.outer.setTimer(this.timerOf(name), delay, kind);
   }
 

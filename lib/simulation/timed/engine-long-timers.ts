@@ -1,5 +1,6 @@
 /** Optional top layer of the timed engine, which watches the timers of a user's handlers. */
 
+import type { TimerKind } from "../context.ts";
 import { readTimerName } from "../protocol.ts";
 import type { TimedEngine } from "./engine.ts";
 import { LongWaits, shippedTimers } from "./long-waits.ts";
@@ -18,7 +19,7 @@ const watching = (Base: Engine): Engine =>
       shippedTimers.has((this.options.timers ?? this.protocol.timers)[readTimerName(name)[0]]),
     );
 
-    override setTimer(name: string, delay: number, kind?: "adaptive"): void {
+    override setTimer(name: string, delay: number, kind?: TimerKind): void {
       super.setTimer(name, delay, kind);
       if (this.now === 0) this.booted.add(name);
       const owner = this.withdrawn(name);

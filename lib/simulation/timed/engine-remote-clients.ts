@@ -4,7 +4,9 @@
  * Location `i` has the address `nodes + i`. Like all remote clients, it has no CPU cost or bandwidth limit, and it
  * never crashes. A node pays for a message from it as for a request, and for a message to it as for a reply.
  */
+
 import { DomainError } from "../../core/errors.ts";
+import type { TimerKind } from "../context.ts";
 import type { MessageShape, NodeId, Operation } from "../protocol.ts";
 import type { TimedEngine } from "./engine.ts";
 import { FROM, INTS, MESSAGE, REQUEST, REQUEST_PASSED, TIMER, TO } from "./event-slots.ts";
@@ -77,7 +79,7 @@ const withContext = (Base: Engine): Engine =>
       if (this.self < this.nodes) super.chargeReply(bytes);
     }
 
-    override setTimer(name: string, delay: number, kind?: "adaptive"): void {
+    override setTimer(name: string, delay: number, kind?: TimerKind): void {
       if (this.self < this.nodes) super.setTimer(name, delay, kind);
       else this.setValueTimer(name, delay);
     }

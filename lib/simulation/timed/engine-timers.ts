@@ -1,6 +1,7 @@
 /** Timer layer of the timed engine: implements the timers and the workers that handlers use. */
 
 import { DomainError, unknownName } from "../../core/errors.ts";
+import type { TimerKind } from "../context.ts";
 import { EngineBase } from "./engine-base.ts";
 import * as slotColumns from "./event-slots.ts";
 import { TransferDelays } from "./network/transfer-delays.ts";
@@ -17,14 +18,14 @@ export abstract class EngineTimers extends EngineBase {
   /** Number of times that an adaptive timer was due and was postponed. */
   postponedTimeouts = 0;
 
-  setTimer(name: string, delay: number, kind?: "adaptive"): void {
+  setTimer(name: string, delay: number, kind?: TimerKind): void {
     const index = this.timers.index(this.self, name);
     if (index < 0 || !(delay >= 0)) {
       this.setValueTimer(name, delay, kind);
       return;
     }
     const deadline = this.clock + delay;
-    if (kind !== undefined) this.transfers.startTimer(index, delay, this.clock);
+    if (kind === "adaptive") this.transfers.startTimer(index, delay, this.clock);
     if (this.timers.set(index, deadline)) this.queue.push(deadline, TIMERS + index);
   }
 
@@ -34,7 +35,7 @@ export abstract class EngineTimers extends EngineBase {
     const timer = this.timers.setValued(protocol, self, name);
     if (!(delay >= 0))
       throw new DomainError(`${protocol.name}: timer ${name} delay must be >= 0 s, got ${delay}`);
-    if (kind) throw new DomainError(`${protocol.name}: ${kind} timer ${name} needs timerSets`);
+    if (kind === "adaptive") throw new DomainError(`${protocol.name}: ${kind} timer ${name} needs timerSets`);
     this.queue.push(this.clock + delay, this.slots.take(TIMER, self, -1, timer, 0, 0));
   }
 

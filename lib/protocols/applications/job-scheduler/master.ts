@@ -49,7 +49,7 @@ export class JobMaster {
     }));
     for (let slot = 0; slot < slots; slot++)
       for (let worker = 1; worker < context.nodes; worker++) this.release(worker);
-    context.setTimer("watch", heartbeat);
+    context.setTimer("watch", heartbeat, "periodic");
   }
 
   get freeCount(): number {
@@ -303,7 +303,7 @@ export class JobMaster {
     const timeout = adaptiveTimeout(deadAfter, context);
     for (const [node, { isUp, beatAt }] of this.workers.entries())
       if (isUp && now - beatAt > timeout) this.handleWorkerLoss(node, context);
-    context.setTimer("watch", heartbeat);
+    context.setTimer("watch", heartbeat, "periodic");
     this.assign(context);
   }
 

@@ -127,16 +127,16 @@ function boot(ctx: Ctx, disk: Disk | null): LogNode {
     for (const [partition, leadership] of node.leaderships.entries())
       applyLeadership(node, partition, leadership, ctx);
   if (self < settings.brokers) {
-    ctx.setTimer("lag", settings.lagLimit / 2);
-    ctx.setTimer("watch", watchInterval(settings));
+    ctx.setTimer("lag", settings.lagLimit / 2, "periodic");
+    ctx.setTimer("watch", watchInterval(settings), "periodic");
   }
   const consumes = isConsumer(self, nodes, settings);
   if (consumes) ctx.setTimer("commit", settings.commitInterval);
   ctx.setTimer("resend", settings.resend);
   sendHeartbeat(node, ctx);
   // Stagger the group members' heartbeats, so that they learn of a rebalance one at a time.
-  const phase = consumes && settings.consumers > 1 ? ctx.random.uniform() : 1;
-  ctx.setTimer("beat", phase * heartbeatOf(ctx));
+  if (consumes && settings.consumers > 1) ctx.setTimer("beat", ctx.random.uniform() * heartbeatOf(ctx));
+  else ctx.setTimer("beat", heartbeatOf(ctx), "periodic");
   return node;
 }
 

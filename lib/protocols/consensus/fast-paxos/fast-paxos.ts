@@ -247,7 +247,7 @@ export const fastPaxos: Protocol<
   boot(ctx, disk) {
     const node = newNode(disk, ctx);
     restartElectionTimer(node, ctx);
-    ctx.setTimer("watch", ctx.settings.heartbeatInterval);
+    ctx.setTimer("watch", ctx.settings.heartbeatInterval, "periodic");
     if (disk !== null || ctx.self !== ctx.settings.initialLeader) return node;
     node.heardAt = Number.NEGATIVE_INFINITY;
     ctx.setTimer("election", 0);
@@ -268,7 +268,7 @@ export const fastPaxos: Protocol<
       coordinator.campaign(node, ctx);
     },
     watch(node, ctx) {
-      ctx.setTimer("watch", ctx.settings.heartbeatInterval);
+      ctx.setTimer("watch", ctx.settings.heartbeatInterval, "periodic");
       const interval = ctx.settings.heartbeatInterval;
       const isLost = node.resends.look(node.applied, node.next, ctx, interval);
       if (node.role === "coordinator") coordinator.checkProgress(node, ctx);

@@ -170,6 +170,7 @@ export function newNode(disk: MultiPaxosDurable | null, ctx: Ctx): MultiPaxosNod
     window: Math.min(Number.POSITIVE_INFINITY, ...limits),
     lastBroadcastAt: Number.NEGATIVE_INFINITY,
     lastCheckAt: Number.NEGATIVE_INFINITY,
+    electedAt: Number.NEGATIVE_INFINITY,
     machine: disk?.machine.copy() ?? new StateMachine(settings.keep > 0),
     configs: disk?.configs ?? initialConfigs(settings, ctx.rules),
     happened: 0,

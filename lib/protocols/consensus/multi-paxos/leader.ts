@@ -122,6 +122,7 @@ function becomeLeader(node: MultiPaxosNode, ctx: Ctx): void {
   ctx.clearTimer("election");
   flush(node, ctx);
   heartbeat(node, ctx);
+  node.electedAt = node.lastCheckAt;
 }
 
 /**
@@ -288,8 +289,11 @@ export function heartbeat(node: MultiPaxosNode, ctx: Ctx): void {
   const { heartbeatInterval } = ctx.settings;
   const now = ctx.localTime();
   const over = now - heartbeatInterval * ROUNDING_FACTOR;
+  // A short first period sets the phase of the heartbeats.
+  const isEarly = over < node.electedAt;
+  node.electedAt = Number.NEGATIVE_INFINITY;
   if (Math.min(node.lastBroadcastAt, node.lastCheckAt) <= over) sendDeferred(node, ctx);
-  if (node.lastBroadcastAt <= over) {
+  if (isEarly || node.lastBroadcastAt <= over) {
     const { promised: ballot, chosen, held } = node;
     ctx.broadcast({ kind: "heartbeat", ballot, chosen, held });
     node.lastBroadcastAt = now;
@@ -302,7 +306,11 @@ export function heartbeat(node: MultiPaxosNode, ctx: Ctx): void {
     checkFollowers(node, ctx);
     node.lastCheckAt = now;
   }
-  ctx.setTimer("heartbeat", heartbeatInterval - (now - Math.min(node.lastBroadcastAt, node.lastCheckAt)));
+  ctx.setTimer(
+    "heartbeat",
+    heartbeatInterval - (now - Math.min(node.lastBroadcastAt, node.lastCheckAt)),
+    "periodic",
+  );
 }
 
 /**

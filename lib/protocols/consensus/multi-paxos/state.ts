@@ -288,6 +288,8 @@ export interface MultiPaxosNode {
   lastBroadcastAt: number;
   /** Local time at which this leader last checked its followers' progress. */
   lastCheckAt: number;
+  /** Local time of the election, until the first period of the heartbeats has ended. Then -Infinity. */
+  electedAt: number;
   /** The result of applying all slots below `chosen`. */
   machine: StateMachine;
   /** The current and future configurations, ordered by their first slot. */

@@ -24,6 +24,7 @@ import type { RandomStream } from "../../../core/random/random.ts";
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Plain } from "../../../semantics/semantics.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
+import type { TimerKind } from "../../../simulation/context.ts";
 import type { Context, NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { flagged } from "../../setting-shapes.ts";
 import { replyHandlers } from "../batching.ts";
@@ -221,7 +222,7 @@ class RelayingContext implements Ctx {
     return made;
   }
 
-  setTimer(name: string, delay: number, kind?: "adaptive"): void {
+  setTimer(name: string, delay: number, kind?: TimerKind): void {
     this.real.setTimer(name, delay, kind);
   }
   clearTimer(name: string): void {

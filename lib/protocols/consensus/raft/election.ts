@@ -52,7 +52,7 @@ function becomeLeader(node: RaftNode, ctx: Ctx): void {
   node.lead = lead;
   node.leader = node.id;
   ctx.clearTimer("election");
-  ctx.setTimer("heartbeat", ctx.settings.heartbeatInterval);
+  ctx.setTimer("heartbeat", ctx.settings.heartbeatInterval, "periodic");
   if (ctx.settings.checkQuorum) ctx.setTimer("quorum", ctx.settings.electionTimeoutMin, "adaptive");
   appendToOwnLog(node, lead, { term: node.term, operation: null, config: null });
   flush(node, ctx);
@@ -162,6 +162,7 @@ function initLeaderState(node: RaftNode, ctx: Ctx): LeaderState {
     probing: filledArray(nodes, false),
     probe: filledArray(nodes, 0),
     sentAt: filledArray(nodes, Number.NEGATIVE_INFINITY),
+    electedAt: ctx.localTime(),
     peers: nodesOf(membersOf(node.config), node.id),
     unsent: 0,
     heard: 0,

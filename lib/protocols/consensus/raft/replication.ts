@@ -172,13 +172,16 @@ export function sendCommitIndex(node: RaftNode, lead: LeaderState, ctx: Ctx): vo
  *
  * Tracking the last send time per peer limits every gap to one interval. Skipping a periodic heartbeat after
  * any recent message would allow gaps of almost two intervals, which could trigger a needless election.
+ * A short first period sets the phase of the heartbeats, so it ends with one to every peer.
  */
 export function sendDueHeartbeats(node: RaftNode, lead: LeaderState, ctx: Ctx): number {
   const { heartbeatInterval } = ctx.settings;
   const now = ctx.localTime();
+  const isEarly = now - lead.electedAt < heartbeatInterval * (1 - TIMER_TOLERANCE);
+  lead.electedAt = Number.NEGATIVE_INFINITY;
   let next = heartbeatInterval;
   for (const peer of lead.peers) {
-    const left = heartbeatInterval - (now - lead.sentAt[peer]);
+    const left = isEarly ? 0 : heartbeatInterval - (now - lead.sentAt[peer]);
     if (left <= heartbeatInterval * TIMER_TOLERANCE) sendHeartbeat(node, lead, peer, ctx);
     else if (left < next) next = left;
   }

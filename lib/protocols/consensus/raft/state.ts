@@ -169,6 +169,8 @@ export interface LeaderState {
    * Local time of the last AppendEntries or snapshot sent to the peer, or -Infinity if none has been sent.
    */
   readonly sentAt: number[];
+  /** Local time of the election, until the first period of the heartbeats has ended. Then -Infinity. */
+  electedAt: number;
   /** Nodes that the leader replicates to: the other voters, and any servers being added or removed. */
   peers: number[];
   /** Number of entries in the current batch, which has been neither sent nor persisted. */

@@ -104,7 +104,7 @@ function establish(node: ZabNode, ctx: Ctx): void {
     if (peer !== node.id && includes(answers, peer)) sendHistory(node, peer, node.syncFrom[peer], ctx);
   ctx.rules.saveHistory(node, changed, ctx);
   ctx.send(node.id, { kind: "ackLeader", epoch, index: lastIndex(node) });
-  ctx.setTimer("ping", ctx.settings.heartbeatInterval);
+  ctx.setTimer("ping", ctx.settings.heartbeatInterval, "periodic");
   restartElectionTimer(ctx);
 }
 
@@ -285,7 +285,7 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
       ctx.broadcast({ kind: "ping", epoch, last: lastIndex(node), delivered, held });
       // Retransmit, in case the request was lost.
       if (node.confirming.length > 0) ctx.broadcast({ kind: "confirm", epoch, round });
-      ctx.setTimer("ping", ctx.settings.heartbeatInterval);
+      ctx.setTimer("ping", ctx.settings.heartbeatInterval, "periodic");
     },
     requestBatchDue: batcher.flush,
   },

@@ -157,7 +157,7 @@ const timers: ChainProtocol["timers"] = {
       detectFailures(node, node.master, ctx);
       return;
     }
-    ctx.setTimer("heartbeat", ctx.settings.heartbeatInterval);
+    ctx.setTimer("heartbeat", ctx.settings.heartbeatInterval, "periodic");
     renewLease(node, ctx);
     checkProgress(node, ctx);
   },
@@ -236,7 +236,7 @@ function boot(ctx: Ctx, disk: ChainDisk | null): ChainNode {
     cleanReads: 0,
     dirtyReads: 0,
   };
-  ctx.setTimer("heartbeat", node.master === null ? 0 : settings.heartbeatInterval);
+  ctx.setTimer("heartbeat", node.master === null ? 0 : settings.heartbeatInterval, "periodic");
   for (const chain of chains) {
     if (!chain.members.includes(self) && chain.joining !== self) continue;
     const empty = { life: 0, machine: new StateMachine(true), log: new SlidingLog<Operation>(1) };

@@ -60,7 +60,7 @@ function isIdle(node: PrimaryBackupNode, { reported, heartbeatAt }: PrimaryState
 
 export function handleHeartbeatTimer(node: PrimaryBackupNode, ctx: Ctx): void {
   if (node.lead === null) return;
-  if (isIdle(node, node.lead, ctx)) ctx.setTimer("beat", ctx.settings.heartbeatInterval);
+  if (isIdle(node, node.lead, ctx)) ctx.setTimer("beat", ctx.settings.heartbeatInterval, "periodic");
   else sendHeartbeat(node, node.lead, ctx);
 }
 
@@ -74,7 +74,7 @@ const sendHeartbeat = (node: PrimaryBackupNode, lead: PrimaryState, ctx: Ctx): v
   const least = Math.min(...held);
   trimLog(node, least);
   ctx.broadcast({ kind: "beat", epoch, since, end, sent: ctx.localTime(), held: least });
-  ctx.setTimer("beat", ctx.settings.heartbeatInterval);
+  ctx.setTimer("beat", ctx.settings.heartbeatInterval, "periodic");
 };
 
 /** Accepts requests at the primary, and replicates the new writes among them as one batch. */

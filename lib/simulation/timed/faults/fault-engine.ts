@@ -10,6 +10,7 @@ import { discountDraw } from "../../../core/random/count-draws.ts";
 import type { RandomStream, RandomStreams } from "../../../core/random/random.ts";
 import type { FaultSpec } from "../../../core/spec/fault-types.ts";
 import type { NodeId, SystemSpec } from "../../../core/spec/system.ts";
+import type { TimerKind } from "../../context.ts";
 import type { EngineOptions } from "../../engine-options.ts";
 import type { AnyProtocol, MessageShape, Operation } from "../../protocol.ts";
 import { addKind } from "../../sent-messages.ts";
@@ -25,6 +26,7 @@ import { FaultyNodes } from "./faulty-nodes.ts";
 import { reachOf } from "./link-faults.ts";
 import { type FaultTarget, Nemesis } from "./nemesis.ts";
 import { Retries } from "./retries.ts";
+import { TimerPhases } from "./timer-phases.ts";
 
 const { CORE_FREE, DEAD, FAULT, FROM, INTS, MESSAGE, REFUSAL, REQUEST, RETRY, TAKEN_IN, TIMERS, TO, TYPE } =
   slotColumns;
@@ -40,6 +42,7 @@ export const CHECK_INTERVAL_WITH_FAULTS = 32;
 export class FaultEngine extends FaultyNodes implements FaultTarget {
   private readonly nemesis: Nemesis;
   private readonly faults: RandomStream;
+  private readonly phases: TimerPhases;
   private readonly clientLinks: ClientLinks;
   readonly retries: Retries;
   /** Whether another node can take over a node's clients. */
@@ -64,6 +67,7 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     this.checkMask = 2 ** Math.ceil(Math.log2(Math.max(CHECK_INTERVAL_WITH_FAULTS, placement.length))) - 1;
     this.faults = streams.stream("faults");
     this.nemesis = new Nemesis(system.faults ?? [], placement.length, this.faults, streams, this);
+    this.phases = new TimerPhases(system, streams);
     this.clientLinks = new ClientLinks(clients, placement);
     const copies = protocol.traits?.(this.settings, placement.length).copies ?? 1;
     this.isReplicated = protocol.entry === "leader" || copies > 1;
@@ -310,6 +314,11 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
   private deliverAt(to: NodeId, message: MessageShape, bytes: number, arrival: number): void {
     this.scheduleArrival(to, message, bytes, arrival, arrival - this.network.transmission);
     this.arrivals[this.arrivalCount++] = arrival;
+  }
+
+  override setTimer(name: string, delay: number, kind?: TimerKind): void {
+    const due = kind === "periodic" ? this.phases.delayOf(this.self, name, delay, this.clock) : delay;
+    super.setTimer(name, due, kind);
   }
 
   override broadcast(message: MessageShape): void {

@@ -8,8 +8,10 @@
  * All CPUs go through the event queue here. If handlers ran ahead of the event clock, a node could act after
  * the time of its crash.
  */
+
 import type { RandomStreams } from "../../../core/random/random.ts";
 import type { NodeId, SystemSpec } from "../../../core/spec/system.ts";
+import type { TimerKind } from "../../context.ts";
 import type { EndOfNode } from "../../custom-metrics.ts";
 import { DurableStates } from "../../durable-states.ts";
 import type { EngineOptions } from "../../engine-options.ts";
@@ -202,7 +204,7 @@ export class FaultyNodes extends TimedEngine {
     if (due >= this.now) this.queue.push(due === this.now ? until : due, TIMERS + timer);
   }
 
-  override setTimer(name: string, delay: number, kind?: "adaptive"): void {
+  override setTimer(name: string, delay: number, kind?: TimerKind): void {
     // If the node's clock is behind, it has finer floating-point resolution than the true time. A delay can
     // then be too small to advance the true time, and the node could wait forever. Round such delays up.
     const step = delay > 0 ? this.clock * Number.EPSILON : delay;
