@@ -231,7 +231,8 @@ export function handleAppendReply(node: RaftNode, m: AppendEntriesReply, from: N
   } else {
     backtrack(lead, from, m);
   }
-  const isBatching = lead.unsent > 0 && ctx.settings.batchMax > 1; // The batch timer will flush.
+  // The batch timer will flush.
+  const isBatching = lead.unsent > 0 && ctx.settings.batchMax > 1 && !lead.awaitsPipeline;
   if (lead.nextIndex[from] < node.log.end && !isBatching) flush(node, ctx);
 }
 

@@ -165,6 +165,7 @@ function initLeaderState(node: RaftNode, ctx: Ctx): LeaderState {
     electedAt: ctx.localTime(),
     peers: nodesOf(membersOf(node.config), node.id),
     unsent: 0,
+    awaitsPipeline: false,
     heard: 0,
     round: 0,
     roundStartedAt: 0,

@@ -6,7 +6,7 @@
  */
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { defer, expectReply, nearestQuorum } from "../thrifty.ts";
-import { includes, type NodeSet } from "../vote-sets.ts";
+import { includes, type NodeSet, singleton } from "../vote-sets.ts";
 import {
   type AppendEntries,
   type AppendEntriesReply,
@@ -15,7 +15,6 @@ import {
   configUpTo,
   type Entry,
   type LeaderState,
-  lastIndex,
   NO_ENTRIES,
   type RaftNode,
   termAt,
@@ -32,7 +31,8 @@ export function appendToOwnLog(node: RaftNode, lead: LeaderState, entry: Entry):
 
 /**
  * Sends each follower its missing entries, up to the pipeline limit, and then persists the new entries.
- * Sending first lets the leader's disk write overlap with replication (thesis §10.2.1).
+ * Sending first lets the leader's disk write overlap with replication (thesis §10.2.1). Entries that every pipeline
+ * holds back also wait with their write, so that one batch is one record.
  */
 export function flush(node: RaftNode, ctx: Ctx): void {
   const { lead, log } = node;
@@ -56,9 +56,17 @@ export function flush(node: RaftNode, ctx: Ctx): void {
       if (probing[peer]) built = null;
     }
   }
-  if (lead.unsent > 0) storeUnsent(node, lead, ctx);
+  const end = pipeline === 0 ? log.end : sentEnd(node, lead, ctx);
+  if (end > log.end - lead.unsent) storeUnsent(node, lead, end, ctx);
+  lead.awaitsPipeline = lead.unsent > 0;
   ctx.clearTimer("batch");
 }
+
+/** Returns the index after the last entry that was sent to any peer. A leader that is a quorum by itself waits for none. */
+const sentEnd = ({ id, config, log }: RaftNode, { peers, nextIndex }: LeaderState, ctx: Ctx): number =>
+  ctx.rules.isQuorum(config, singleton(id), ctx)
+    ? log.end
+    : peers.reduce((end, peer) => Math.max(end, nextIndex[peer]), 0);
 
 /**
  * Returns the nodes that a thrifty leader contacts at once. Returns null if the leader contacts all peers,
@@ -189,18 +197,18 @@ export function sendDueHeartbeats(node: RaftNode, lead: LeaderState, ctx: Ctx): 
 }
 
 /**
- * Persists the leader's new entries. The leader's own copy counts toward the quorum only once the copy is
+ * Persists the leader's new entries below `end`. The leader's own copy counts toward the quorum only once the copy is
  * durable.
  */
-function storeUnsent(node: RaftNode, lead: LeaderState, ctx: Ctx): void {
+function storeUnsent(node: RaftNode, lead: LeaderState, end: number, ctx: Ctx): void {
   const { log } = node;
   const entries: Entry[] = [];
   const from = log.end - lead.unsent;
-  for (let index = from; index < log.end; index++) entries.push(log.get(index) as Entry);
-  lead.unsent = 0;
-  if (lead.thrift !== null && defer(lead.thrift, bytesOf(entries))) sendDeferred(node, lead, log.end, ctx);
+  for (let index = from; index < end; index++) entries.push(log.get(index) as Entry);
+  lead.unsent = log.end - end;
+  if (lead.thrift !== null && defer(lead.thrift, bytesOf(entries))) sendDeferred(node, lead, end, ctx);
   save(node, from, entries, ctx);
-  ctx.send(node.id, { kind: "stored", term: node.term, match: lastIndex(node) });
+  ctx.send(node.id, { kind: "stored", term: node.term, match: end - 1 });
 }
 
 /**

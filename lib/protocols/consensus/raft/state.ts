@@ -175,6 +175,8 @@ export interface LeaderState {
   peers: number[];
   /** Number of entries in the current batch, which has been neither sent nor persisted. */
   unsent: number;
+  /** Whether that batch is due, and waits only for room in a pipeline. */
+  awaitsPipeline: boolean;
   /** Nodes that have responded since the last quorum check. */
   heard: NodeSet;
   /** Number of the current round of leadership confirmation. */
