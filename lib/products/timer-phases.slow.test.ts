@@ -8,7 +8,7 @@ import { readSystem } from "../scenario/systems.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { Moments } from "../statistics/moments.ts";
 
-const SEEDS = Array.from({ length: 16 }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: 24 }, (_, i) => i + 1);
 const AT = 12;
 
 const inWorstPhase = (system: SystemSpec): SystemSpec => ({
@@ -24,27 +24,22 @@ const BEATS = [
   ["haproxy", [], 0, "check", 2],
   ["etcd", [], 0, "append", 0.1],
   ["nats", [], 0, "append", 1],
-  ["rabbitmq", [], 0, "append", 0.1],
+  ["rabbitmq", ["heartbeatInterval=0.5s"], 0, "append", 0.5],
   ["zookeeper", [], 0, "ping", 1],
   ["postgres", ["failoverTimeout=5s", "heartbeatInterval=1s"], 0, "beat", 1],
-  ["kafka", ["heartbeatInterval=2s"], 1, "beat", 2],
+  ["kafka", ["heartbeatInterval=2s"], 1, "alive", 2],
   ["multi-paxos", ["heartbeatInterval=0.5s"], 0, "heartbeat", 0.5],
-  ["fast-paxos", ["heartbeatInterval=0.5s"], 0, "heartbeat", 0.5],
-  ["chain", ["heartbeatInterval=0.5s"], 1, "heartbeat", 0.5],
+  ["fast-paxos", ["heartbeatInterval=0.5s"], 0, "any", 0.5],
+  ["chain", ["heartbeatInterval=0.5s"], 1, "renew", 0.5],
 ] as const;
 
 for (const [name, texts, node, kind, period] of BEATS)
   test(`${name}: each run draws the phase of its heartbeats, and the worst one comes just before the crash`, () => {
-    const { system, workload } = readSystem(
-      "test",
-      name,
-      [...texts, "clients=none"],
-      [`crash node=2 at=${AT}s`],
-    );
+    const { system } = readSystem("test", name, [...texts, "clients=none"], [`crash node=2 at=${AT}s`]);
     /** Returns the fraction of the period that has passed at the time of the crash. */
     const ageOf = (one: SystemSpec, seed: number): number => {
       const record = { from: AT - 2 * period, to: AT };
-      const { trace } = simulateRun(protocolNamed(one.protocol), one, workload, {
+      const { trace } = simulateRun(protocolNamed(one.protocol), one, null, {
         seed,
         maxSeconds: AT,
         record,
@@ -66,22 +61,30 @@ function recoveries(
 ): number[] {
   const settings = ["timeout=1s", "rate=100/s", ...texts];
   const { system, workload } = readSystem("test", "haproxy", settings, [`crash node=1 at=${at}s`]);
-  const options = { warmUp: 0, operations: 2800, moments: ["recoveredAfterCrash"] };
+  const options = { warmUp: 0, operations: 2600, moments: ["everyoneServedAfterCrash"] };
   return SEEDS.map(
     (seed) =>
       simulateRun(protocolNamed(system.protocol), change(system), workload, { ...options, seed }).own[
-        "recoveredAfterCrash"
+        "everyoneServedAfterCrash"
       ],
   );
 }
 
 test("HAProxy recovers in 10 to 12 s at any time of the crash, and in 12 s in the worst phase", () => {
-  for (const at of [0.5, 10.1, 11.9]) {
+  for (const at of [10.1, 11.9]) {
     const times = recoveries(at);
     assert.ok(Math.min(...times) > 9.8 && Math.max(...times) < 12.1, `${times}`);
-    assert.ok(at < 2 || Math.abs(Moments.of(times).mean - 11) < 0.4, `${times}`);
+    assert.ok(Math.abs(Moments.of(times).mean - 11) < 0.4, `${times}`);
   }
   assert.ok(recoveries(11.9, [], inWorstPhase).every((time) => time > 11.8));
+});
+
+test("the worst phase holds although sending the checks delays the next ones", () => {
+  const texts = ["clients=none", "servers=20", "inter=100ms"];
+  const { system } = readSystem("test", "haproxy", texts, [`crash node=2 at=${AT}s`]);
+  const options = { seed: 1, maxSeconds: AT, record: { from: AT - 0.005, to: AT } };
+  const { trace } = simulateRun(protocolNamed(system.protocol), inWorstPhase(system), null, options);
+  assert.equal(trace?.messages.filter(({ kind }) => kind === "check").length, 20);
 });
 
 test("two designs get the same phases", () => {

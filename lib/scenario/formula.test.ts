@@ -183,14 +183,14 @@ slow("N13: a formula omits the active features whose settings it does not read",
     omitted((p) => p.rtt + p.fsync * (1 + p.rate * p.fsync)),
     ["heartbeats"],
   );
-  assert.deepEqual(omitted("commitLatency = rtt + fsync", { jitter: 0.5 }), [
+  assert.deepEqual(omitted("commitLatency = rtt + fsync", { jitter: 0.5, jitterMode: "independent" }), [
     "queueing",
     "jitter",
     "heartbeats",
     "in-order links",
   ]);
   const random = { rtt: "exponential(mean=10ms)", fsync: "none" };
-  assert.deepEqual(omitted("quorumLatencyExponential", random), ["queueing", "in-order links", "heartbeats"]);
+  assert.deepEqual(omitted("quorumLatencyExponential", random), ["queueing", "heartbeats"]);
 });
 
 slow(

@@ -83,7 +83,7 @@ export const pointsFor = (t: number): Partial<Record<Feature, Settings>> => ({
   "TCP window": { transport: "tcp", tcpWindow: "16KiB", payload: "64KiB", rtt: time(4 * t), rate: 0.005 / t },
   jitter: { jitter: 0.5, rtt: time(t) },
   "unequal links": { rtts: t },
-  "in-order links": { jitter: 0.5, rtt: time(t), rate: 0.5 / t },
+  "in-order links": { jitter: 0.5, jitterMode: "independent", rtt: time(t), rate: 0.5 / t },
   cpu: { cpuReceive: time(t / 4), cpuSend: time(t / 4) },
   cores: { cores: 4, cpuReceive: time(t / 2), rate: 0.3 / t },
   "cost of requests": { cpuRequest: time(t) },

@@ -17,7 +17,13 @@ async function gapOf(model: string, settings: ScenarioSettings, faults: string[]
 
 test("N13: in-order links explain the miss of the textbook quorum formula", async () => {
   const result = await study(
-    scenario("raft", { nodes: 5, rtt: "exponential(mean=10ms)", rate: 10, operations: 2000 }),
+    scenario("raft", {
+      nodes: 5,
+      rtt: "exponential(mean=10ms)",
+      jitterMode: "independent",
+      rate: 10,
+      operations: 2000,
+    }),
   )
     .compareWith("quorumLatencyExponential")
     .run({ seed: 1, ...QUIET });

@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { ScheduledTimes } from "../../core/spec/fault-types.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
@@ -17,7 +18,7 @@ const network = networks.lan({ nodes: 5, rtt: 0 });
 
 /**
  * Sends one request every 10 ms, round robin, to four servers with a mean service time of 1 ms. The first
- * server is killed mid-request at 1.0205 s.
+ * server is killed mid-request at 1.0205 s, just after a health check.
  */
 function withDeadServer(settings: object, lasts?: number) {
   const killed = fault.crash({
@@ -26,7 +27,8 @@ function withDeadServer(settings: object, lasts?: number) {
     killed: true,
     ...(lasts === undefined ? {} : { lasts }),
   });
-  const system = balancer({ network, policy: "round-robin", faults: [killed], ...settings });
+  const when = { ...(killed.when as ScheduledTimes), phase: "worst" } as const;
+  const system = balancer({ network, policy: "round-robin", faults: [{ ...killed, when }], ...settings });
   const load = workload.deterministic(100, { timeout: 10 });
   const { history } = simulateRun(protocol, system, load, { seed: 1, operations: 600, history: "keep" });
   const failed = history.filter(({ outcome }) => outcome === "failed");
@@ -35,9 +37,9 @@ function withDeadServer(settings: object, lasts?: number) {
 
 test("a killed server fails every fourth request, after 3 s of reconnects, until three health checks fail", () => {
   const { failed } = withDeadServer({ reconnects: 3, checkInterval: 0.5 });
-  // The health checks at 1.5, 2, and 2.5 s fail. Only the request that was in service fails immediately.
+  // The health checks at 1.5155, 2.0155, and 2.5155 s fail. Only the request that was in service fails immediately.
   assert.equal(failed.length, 37 + 1);
-  assert.ok(failed.every(({ invoked }) => invoked > 1 && invoked < 2.5));
+  assert.ok(failed.every(({ invoked }) => invoked > 1 && invoked < 2.5155));
   const waits = failed.slice(1).map(({ invoked, completed }) => completed - invoked);
   assert.ok(
     waits.every((wait) => Math.abs(wait - 3) < 1e-9),

@@ -101,10 +101,10 @@ test("a lost worker's tasks are rerun, and its outputs are recomputed if a later
   assert.ok(Math.abs(early.jobTime - 36) < 0.1, `${early.jobTime}`);
   assert.ok(Math.abs(late.jobTime - 46) < 0.1, `${late.jobTime}`);
   assert.deepEqual([early.own.remadePerTask, late.own.remadePerTask], [0, 1 / 9]);
-  // A worker that never returns is declared lost at the check at 130 s. The other three then need 10 s, plus
-  // two waves of 20 s.
+  // A worker that never returns is declared lost at a check between 120 and 135 s. The other three then need 10 s,
+  // plus two waves of 20 s.
   const away = run(4, 1, { ...given, faults: [fault.crash({ node: 2, at: 5 })] });
-  assert.ok(Math.abs(away.jobTime - 180) < 0.1, `${away.jobTime}`);
+  assert.ok(away.jobTime > 170 && away.jobTime < 185.1, `${away.jobTime}`);
 });
 
 test("invalid settings are rejected", () => {

@@ -28,14 +28,15 @@ function run(
 }
 
 test("failover starts one timeout after the last heartbeat and takes one round of phase 1", () => {
-  // Node 0 leads from 10 ms, sends a heartbeat every 50 ms, and crashes at 990 ms. Its last heartbeat arrives
+  // Node 0 sends a heartbeat every 50 ms, and crashes just after the one at 960 ms. That one arrives
   // at 965 ms, so both followers time out at 1165 ms. Node 2 has the higher ballot, and node 1 promises it.
+  const crash = fault.crash({ node: 0, at: 0.9705, lasts: 10 });
   const { trace, history } = run(
     {
       heartbeatInterval: 0.05,
       electionTimeoutMin: 0.2,
       electionTimeoutMax: 0.2,
-      faults: [fault.crash({ node: 0, at: 0.99, lasts: 10 })],
+      faults: [{ ...crash, when: { ...crash.when, phase: "worst" } }],
     },
     workload.deterministic(1, { clients: "node 1", timeout: 2, retry: 0.1 }),
     { operations: 2, record: { from: 0.99, to: 1.3 } },

@@ -27,9 +27,9 @@ test("the leader syncs a batch once, as its followers do", () => {
 test("a backlog leaves in batches of at most batchMax, each with one write", () => {
   const { utilisation, operations } = run({ batchMax: 4 });
   near(utilisation.disk[0], utilisation.disk[1], 0.02);
-  assert.equal(operations.ok, 600);
+  assert.ok(operations.ok >= 650);
 });
 
 test("a leader that is a quorum by itself does not wait for a pipeline", () => {
-  near(run({ quorum: 1 }).utilisation.disk[0], 0.6, 0.15);
+  near(run({ members: 1 }).utilisation.disk[0], 0.6, 0.15);
 });

@@ -4,7 +4,7 @@
  * Real nodes have run for long before such a fault, so their timers are anywhere in their periods. Without such a fault,
  * a phase decides nothing, and the timers keep the one from their start.
  */
-import type { RandomStreams } from "../../../core/random/random.ts";
+import type { RandomStream, RandomStreams } from "../../../core/random/random.ts";
 import type { FaultSpec } from "../../../core/spec/fault-types.ts";
 import { longestRtt } from "../../../core/spec/longest-rtt.ts";
 import type { NodeId, SystemSpec } from "../../../core/spec/system.ts";
@@ -25,9 +25,12 @@ const JUST_BEFORE = 0.01;
 export class TimerPhases {
   /** The time of the first such fault after time 0, or 0 if there is none. */
   private readonly faultAt: number;
-  /** Returns the delay with which a timer starts, given its period and the present time. */
-  private readonly firstDelay: (period: number, time: number) => number;
-  private readonly started = new Set<string>();
+  /** The last time at which a message still gets its reply before a fault in the worst phase. Null without one. */
+  private readonly answeredAt: number | null;
+  /** A stream of its own leaves the protocol's other draws as they are. */
+  private readonly random: RandomStream;
+  /** The first period of each timer that has started, by node and name. */
+  private readonly periods = new Map<string, number>();
 
   constructor({ faults = [], network }: SystemSpec, streams: RandomStreams) {
     const times = faults.flatMap(({ fault, when }) =>
@@ -36,25 +39,20 @@ export class TimerPhases {
     const [first] = times.sort((a, b) => a.at - b.at);
     const worst = times.find(({ phase }) => phase === "worst");
     this.faultAt = (worst ?? first)?.at ?? 0;
-    if (worst === undefined) {
-      // A stream of their own leaves the protocol's other draws as they are.
-      const random = streams.stream("phases");
-      this.firstDelay = (period) => period * (1 - random.uniform());
-    } else {
-      const answeredAt = worst.at - longestRtt(network, "nodes");
-      this.firstDelay = (period, time) => {
-        const periods = (answeredAt - time) / period - JUST_BEFORE;
-        return period * (periods - Math.floor(periods));
-      };
-    }
+    this.answeredAt = worst === undefined ? null : worst.at - longestRtt(network, "nodes");
+    this.random = streams.stream("phases");
   }
 
-  /** Returns the delay of a periodic timer that a node sets at `time`. Only its first one differs from the period. */
+  /** Returns the delay of a periodic timer that a node sets at `time`. Its first period is shorter. */
   delayOf(node: NodeId, name: string, period: number, time: number): number {
     if (time >= this.faultAt || !(period > 0 && Number.isFinite(period))) return period;
     const key = `${node} ${name}`;
-    if (this.started.has(key)) return period;
-    this.started.add(key);
-    return this.firstDelay(period, time);
+    const first = this.periods.get(key);
+    if (first === undefined) this.periods.set(key, period);
+    if (this.answeredAt === null) return first === undefined ? period * (1 - this.random.uniform()) : period;
+    const periods = (this.answeredAt - time) / period - JUST_BEFORE;
+    if (first === undefined) return period * (periods - Math.floor(periods));
+    // The handler's CPU time would add up over the periods, and move the last one past the fault.
+    return first === period ? period * (1 + periods - Math.round(periods)) : period;
   }
 }
