@@ -67,6 +67,11 @@ function residualLatency(latency: number, parts: number, what: string): string {
   return inMicroseconds(Math.max(0, latency - parts));
 }
 
+/** Without a benchmark of the disk, its time is part of the fitted delay, so the default disk must not add to it. */
+const measuredDisk = (fsync: number): { readonly fsync: string } => ({
+  fsync: fsync > 0 ? inMicroseconds(fsync) : "none",
+});
+
 /**
  * Returns the calibration for a server that handles requests itself.
  *
@@ -86,7 +91,7 @@ export const serverCalibration = (one: string, many: string, hasDisk = false): C
       cpuRequest: inMicroseconds(cpu),
       cpuReply: "0 s",
       requestDelay: residualLatency(latency, cpu + fsync, "the disk write"),
-      ...(fsync > 0 ? { fsync: inMicroseconds(fsync) } : {}),
+      ...(hasDisk ? measuredDisk(fsync) : {}),
     };
   },
   warnings(latency, throughput, fsync = 0) {
@@ -109,7 +114,7 @@ export const ownClientCalibration = (cpu: number): Calibration => ({
   large: { sizes: SIZES },
   settings: (latency, fsync = 0) => ({
     requestDelay: residualLatency(latency, cpu + fsync, "the CPU time plus the disk write"),
-    ...(fsync > 0 ? { fsync: inMicroseconds(fsync) } : {}),
+    ...measuredDisk(fsync),
   }),
 });
 

@@ -56,6 +56,7 @@ test("Kafka's leader sends a lone record to each follower with the framing of a 
     meanOf("kafka", "sentBytesPerOperation(node=0)", {
       "replication.factor": replicas,
       "linger.ms": 0,
+      transport: "ideal",
       payload: "100 B",
       rate: "50/s",
       arrivals: "deterministic",

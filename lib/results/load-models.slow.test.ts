@@ -6,7 +6,7 @@ import { formula, scenario, study, type TextTable } from "../index.ts";
 import { withLoadModels } from "./load-models.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 400 } as const;
-const LINK = { payload: 8000, bandwidth: "200 Mbit/s", rate: 300 };
+const LINK = { payload: 8000, bandwidth: "200 Mbit/s", transport: "ideal", rate: 300 };
 const raft = study(scenario("raft", LINK)).sweep({ nodes: [5] });
 /** Four copies of the payload and a header of 64 B leave the leader for each write. */
 const LOAD = (4 * 8064 * 8 * 300) / 200e6;
@@ -19,7 +19,10 @@ test("the default table shows the load beside its prediction, which has no verdi
   assert.equal(headings[at + 1], "model [%]");
   assert.equal(cells[at + 1], (100 * LOAD).toFixed(1));
   assert.ok(Math.abs(Number.parseFloat(cells[at]) / (100 * LOAD) - 1) < 0.1, cells[at]);
-  assert.match(String(result.table()), /The busiest resource is the outgoing link of node 0/);
+  assert.match(
+    String(result.table({ verbose: true })),
+    /The busiest resource is the outgoing link of node 0/,
+  );
   const ofLoad = ({ measure }: { readonly measure: string }): boolean => measure === "utilization";
   assert.ok(!result.rows[0].comparisons.some(ofLoad));
   const judged = withLoadModels(result, ["utilization"]).rows[0].comparisons.filter(ofLoad);

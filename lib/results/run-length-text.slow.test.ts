@@ -23,7 +23,7 @@ test("runs that time no event last as long as their horizon", async () => {
     measure: ["one"],
     progress: false,
   });
-  assert.match(String(result.table()).replace(/\s+/g, " "), /each lasting 2 s/);
+  assert.match(String(result.table({ verbose: true })).replace(/\s+/g, " "), /each lasting 2 s/);
   const settings = ["clients=none", "horizon=2s", "seed=1", "runs=5", "measure=one"];
   const { input, outcome } = await simulateOnce(readSimulateInput(idle.protocol, settings), {
     workers: 1,

@@ -203,7 +203,7 @@ slow(
       .compareWith(low)
       .compareWith(right)
       .run(RUN);
-    const text = String(result.table());
+    const text = String(result.table({ verbose: true }));
     assert.match(text, /Half a trip \[.*One trip \[/);
     assert.match(text, /Half a trip: tolerance 10%; the model ignores queueing.*One trip: tolerance 10%\.$/m);
     assert.doesNotMatch(text, /commitLatency =/);

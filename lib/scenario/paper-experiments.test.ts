@@ -84,10 +84,10 @@ slow("tables, charts' methods, columns, and stored results state the fixed setti
   const files = ["table.tex", "figures/clientLatency.method.txt"].map((file) =>
     readFileSync(join(folder, file), "utf8"),
   );
-  for (const text of [String(result.table()), String(stored.table()), ...files])
+  for (const text of [...[result, stored].map((one) => String(one.table({ verbose: true }))), ...files])
     assert.match(
       text,
-      /Setup: rtt=17.{1,2}ms, payload=3KiB, .*keys=1, clients=leader; Leases: system=raft, reads=lease/,
+      /Setup: rtt=17.{1,2}ms, payload=3KiB, .*keys=1, clients=near leader; Leases: system=raft, reads=lease/,
     );
   const cells = (name: string): unknown =>
     columnsOf(stored)

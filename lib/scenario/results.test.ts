@@ -146,7 +146,13 @@ slow("colors for the rows of one series are rejected", async () => {
 
 slow("constant delays that hide stale reads get a warning", async () => {
   const warningsWith = async (settings: object): Promise<string> => {
-    const store = scenario("quorum-store", { readShare: 0.5, read: 1, write: 1, ...settings });
+    const store = scenario("quorum-store", {
+      readShare: 0.5,
+      read: 1,
+      write: 1,
+      clients: "leader",
+      ...settings,
+    });
     return JSON.stringify((await study(store).run({ ...short, measure: "staleShare" })).warnings);
   };
   assert.match(await warningsWith({}), /constant delays can hide stale reads/);

@@ -20,11 +20,10 @@ slow("heartbeats do not prevent slow start", async () => {
   assert.ok(seconds > 0.65 && seconds < 0.85, `${seconds}`);
 });
 
-slow("an overloaded point warns if TCP would change its capacity", async () => {
+slow("an overloaded point names the TCP window that limits it", async () => {
   const overload = { rate: 1000, operations: 400, warmUp: 100 };
-  assert.match(warned(await rowOf({ ...overload, bandwidth: 1e10 })), /capacity would differ.*tcpWindow/);
-  // Headers alone cost 6%.
-  assert.doesNotMatch(warned(await rowOf({ ...overload, rtt: 0.001, payload: 1e5 })), /over TCP/);
+  assert.match(warned(await rowOf({ ...overload, bandwidth: 1e10 })), /TCP window of node 0 is saturated/);
+  assert.doesNotMatch(warned(await rowOf({ ...overload, rtt: 0.001, payload: 1e5 })), /TCP window/);
 });
 
 test("small messages under packet loss warn of the missing timeouts", async () => {
@@ -47,7 +46,7 @@ slow("after its last wait for the window, a model sends only the rest of a messa
 });
 
 slow("heartbeats on an incoming link do not delay a large message", async () => {
-  const settings = { transport: "tcp", nodes: 4, bandwidth: 1e8, rtt: 0.01, users: 1, lease: 100 };
+  const settings = { transport: "tcp", nodes: 3, bandwidth: 1e8, rtt: 0.01, users: 1, lease: 100 };
   const { measures } = await rowOf({ ...settings, heartbeatInterval: 0.01 }, "chain");
   // Two hops of 85 ms and 5 ms each.
   assert.ok(

@@ -130,7 +130,7 @@ slow("MSER-5 chooses a point's warm-up from pilot runs", async () => {
   const [row] = result.rows;
   assert.ok(row.warmUp > 0 && row.warmUp <= row.operations, `${row.warmUp}`);
   assert.equal(row.warmUp % 5, 0);
-  assert.match(result.table().toString(), /after a warm-up of \d+ \(MSER-5\)/);
+  assert.match(result.table({ verbose: true }).toString(), /after a warm-up of \d+ \(MSER-5\)/);
 });
 
 test("exceeding maxEvents gives the state limit", async () => {

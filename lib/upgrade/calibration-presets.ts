@@ -1,15 +1,17 @@
-/** Relates calibrations from before version 0.6.0 to the presets whose messages that version corrected. */
+/** Relates old calibrations to the presets that version 0.6.0 corrected, and to the defaults that 0.7.0 changed. */
 import { type ParameterTable, readParameters, type ValuesOf } from "../core/settings/parameters.ts";
 import { CPU_SETTINGS } from "../core/settings/shared-settings.ts";
 import type { Calibration } from "../core/spec/calibration.ts";
 import { cpu } from "../core/spec/machines.ts";
 import { originOf } from "../core/spec/origin.ts";
 import { type CpuSpec, canonicalJson, type SystemSpec } from "../core/spec/system.ts";
+import type { PointShape } from "../measure/planning/points.ts";
 import { productIndex } from "../products/index.ts";
 import type { Assignments, Product } from "../products/product.ts";
 import { givenOf } from "../protocols/given-settings.ts";
-import { protocolNamed } from "../protocols/index.ts";
+import { findProtocol, protocolNamed } from "../protocols/index.ts";
 import { derivedSettings } from "../protocols/system.ts";
+import { sharedSettingsOf } from "../simulation/shared-settings.ts";
 
 /** The values of each product's simulation settings before the correction. */
 const FORMER_PRESETS: Readonly<Record<string, Assignments>> = {
@@ -71,16 +73,29 @@ export function withFormerPreset(system: SystemSpec): SystemSpec | undefined {
   return { ...system, settings, cpu: { ...system.cpu, ...formerCosts(system.cpu, product, formerly) } };
 }
 
-/** Returns a note if a fit may have been made for the former messages of the product `name`. */
-export function refitNotes(name: string, fits: readonly Calibration[]): string[] {
+/** The first revision whose scenarios have TCP and a product's disk by default. */
+const WITH_REAL_DEFAULTS = 3;
+
+/** Returns a note if a fit may have been made for the former messages or defaults of the system `name`. */
+export function refitNotes(name: string, fits: readonly Calibration[], stated: PointShape): string[] {
   const product = productIndex.get(name);
-  if (product === undefined || !(name in FORMER_PRESETS)) return [];
-  const isStale = ({ experiment }: Calibration): boolean =>
+  const hasFormerMessages = ({ experiment }: Calibration): boolean =>
     experiment === undefined ||
-    (experiment.revision === undefined && experiment.protocol === product.protocol);
-  return fits.some(isStale)
+    (experiment.revision === undefined && experiment.protocol === product?.protocol);
+  if (name in FORMER_PRESETS && fits.some(hasFormerMessages))
+    return [
+      `This calibration is older than version 0.6.0, which corrected the messages of ${name}. If it was fitted to ${name}, fit it again`,
+    ];
+  const states = (...keys: string[]): boolean => keys.some((key) => key in stated);
+  const isStillIdeal = sharedSettingsOf(findProtocol(name) ?? {}, stated).transport === "ideal";
+  const formerly = [
+    ...(states("testbed", "hardware", "transport") || isStillIdeal ? [] : ["transport=ideal"]),
+    ...(states("testbed", "fsync") || product?.syncs === undefined ? [] : ["fsync=none"]),
+  ];
+  const isOld = ({ experiment }: Calibration): boolean => (experiment?.revision ?? 0) < WITH_REAL_DEFAULTS;
+  return formerly.length > 0 && fits.some(isOld)
     ? [
-        `This calibration is older than version 0.6.0, which corrected the messages of ${name}. If it was fitted to ${name}, fit it again`,
+        `This calibration is older than version 0.7.0, before which the default was ${formerly.join(" and ")}. If it was fitted under that default, fit it again`,
       ]
     : [];
 }

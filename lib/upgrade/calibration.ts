@@ -44,9 +44,14 @@ export function isExperiment(
     ? [settingNames]
     : [all.map(keyOf), ...releasedSettings(system.protocol)];
   const fitted = revision === 0 ? (withFormerPreset(system) ?? system) : system;
+  // Scenarios named their ideal transport only if the user did.
+  const { transport, ...unnamed } = system.network;
+  const networks = transport === "ideal" ? [system.network, unnamed] : [system.network];
   return candidates.some((known) => {
     const covered = all.filter((name) => known.includes(keyOf(name)) || !hasDefault(system, name));
     const settings = Object.fromEntries(covered.map((name) => [keyOf(name), fitted.settings[name]]));
-    return experimentOf({ ...fitted, settings }, workload, metric).digest === digest;
+    return networks.some(
+      (network) => experimentOf({ ...fitted, network, settings }, workload, metric).digest === digest,
+    );
   });
 }

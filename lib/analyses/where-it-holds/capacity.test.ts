@@ -11,7 +11,7 @@ import { type Subject, specOf } from "./subject.ts";
 import { formula, MM1 } from "./validity.fixture.ts";
 
 slow("a search finds the capacity that a sweep measures, also under a recurring fault", async () => {
-  const links = { nodes: 3, payload: "100 kB", bandwidth: "100 Mbit/s", rate: 10 };
+  const links = { nodes: 3, payload: "100 kB", bandwidth: "100 Mbit/s", transport: "ideal", rate: 10 };
   for (const [faults, exact] of [
     [[], 62.5],
     [["bandwidth node=0 factor=0.1 at=1s lasts=1s every=2s"], 0.55 * 62.5],

@@ -32,8 +32,8 @@ export interface Experiment {
   readonly revision?: number;
 }
 
-/** Counts the changes to the names of settings and to the product presets, which change digests. */
-const REVISION = 2;
+/** Counts the changes to the names of settings, the product presets, and the defaults, which change digests. */
+const REVISION = 3;
 
 /** Identifies the setup in which a metric is measured. A capacity does not depend on the load. */
 export function experimentOf(system: SystemSpec, workload: WorkloadSpec, metric: string): Experiment {

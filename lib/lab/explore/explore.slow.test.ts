@@ -79,7 +79,7 @@ test("every protocol and product is offered, with sliders from its table of sett
     assert.equal(new Set(knobs.map((knob) => knob.name)).size, knobs.length, name);
     assert.ok(knobs.length >= 4, name);
   }
-  const asDefault = library.study(library.scenario("tendermint", { transport: "ideal" })).systemAt({});
+  const asDefault = library.study(library.scenario("tendermint")).systemAt({});
   assert.deepEqual(new Explored(readState("system=tendermint")).system, asDefault);
   assert.equal(new Explored(readState("system=kafka&linger.ms=20ms")).system.settings["linger"], 0.02);
   assert.equal(new Explored(readState("system=vllm&tensor-parallel-size=2")).system.settings["gpus"], 2);

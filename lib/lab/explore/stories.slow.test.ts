@@ -58,8 +58,8 @@ test("the numbers in the stories match the models", () => {
   assert.ok(latency(story("tail", { policy: "least-connections" }), 0.5) < latency(story("tail"), 0.5));
   near(latency(story("tail"), 0.9) / latency(story("tail", { serviceScv: "0" }), 0.9), 10, 0.1);
   near(story("more-nodes", { nodes: "3" }).limit() / story("more-nodes").limit(), 4, 0.02);
-  near(story("full-port", { bandwidth: "10Gbit/s" }).limit(), 3100, 0.02);
-  near(story("full-port").limit(), 310, 0.02);
+  near(story("full-port", { bandwidth: "10Gbit/s" }).limit(), 2900, 0.02);
+  near(story("full-port").limit(), 290, 0.02);
   const [slow, fast] = ["10ms", "0.1ms"].map((fsync) => story("slow-disk", { fsync }));
   near(slow.limit(), fast.limit(), 0.01);
   assert.ok(latency(slow, 0.5) > 10 * latency(fast, 0.5));

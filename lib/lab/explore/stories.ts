@@ -98,7 +98,7 @@ export const STORIES: readonly Story[] = [
   {
     id: "full-port",
     question: "When does the network become the bottleneck?",
-    idea: "A leader with four followers sends each write four times. With 100 kB writes, its 1 Gbit/s link saturates at about 310 writes per second.",
+    idea: "A leader with four followers sends each write four times. With 100 kB writes, its 1 Gbit/s link saturates at about 290 writes per second.",
     attempt: "Raise Bandwidth to 10 Gbit/s. The limit rises tenfold.",
     state: "system=raft&nodes=5&payload=100kB&bandwidth=1Gbit/s",
   },

@@ -21,13 +21,13 @@ test("the first page has no warning at any rate", async () => {
   assert.deepEqual(await warningsOf("", 8), []);
 });
 
-test("the transport is a control, which a testbed sets to TCP", () => {
+test("the transport is a control, which starts at TCP", () => {
   const transportOf = (query: string): unknown => new Explored(readState(query)).system.network.transport;
-  assert.deepEqual(["", "transport=tcp", "place=lan", "system=pbft"].map(transportOf), [
+  assert.deepEqual(["", "transport=ideal", "place=lan", "system=pbft"].map(transportOf), [
+    "tcp",
     "ideal",
     "tcp",
     "tcp",
-    "ideal",
   ]);
 });
 

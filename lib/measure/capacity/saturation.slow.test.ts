@@ -17,9 +17,9 @@ const EXACT: readonly (readonly [
   exact: number,
 ])[] = [
   ["the leader's CPU", "raft", { nodes: 5 }, 1 / (10 * 5e-6)],
-  ["all CPUs", "epaxos", { testbed: "lan" }, 3 / (14 * 5e-6)],
+  ["all CPUs", "epaxos", { testbed: "lan", transport: "tcp" }, 3 / (14 * 5e-6)],
   ["the leader's link", "multi-paxos", { bandwidth: "100 Mbit/s" }, 1e8 / 8 / (2 * (1024 + HEADER))],
-  ["every link", "chain", { nodes: 4, payload: "100 kB" }, 1e9 / 8 / (1e5 + HEADER)],
+  ["every link", "chain", { nodes: 3, payload: "100 kB" }, 1e9 / 8 / (1e5 + HEADER)],
   ["a disk", "primary-backup", { payload: "50 kB", fsync: "0.1 ms", diskBandwidth: "10 MB/s" }, 1e7 / 5e4],
   ["a lock", "mutex", { ...FREE, rtt: "0.1 ms" }, 1 / 0.01],
   ["a window of entries", "flexible-paxos", { ...FREE, rtt: "10 ms", pipeline: 8 }, 8 / 0.01],
@@ -39,7 +39,9 @@ const EXACT: readonly (readonly [
 
 for (const [limit, system, settings, exact] of sampled(EXACT, 2))
   test(`the capacity of ${system} is within 3% of the limit set by ${limit}`, async (t) => {
-    const { rows } = await study(scenario(system, { ...settings, measure: "capacity" })).run(RUN);
+    const { rows } = await study(
+      scenario(system, { transport: "ideal", ...settings, measure: "capacity" }),
+    ).run(RUN);
     const { mean, low, high } = rows[0].measures.capacity ?? assert.fail("no capacity");
     t.diagnostic(`${mean} for ${exact}`);
     assert.ok(Math.abs(mean / exact - 1) < 0.03, `${mean} for ${exact}`);

@@ -28,7 +28,7 @@ slow("a comparison lists the changed settings that its model never reads", async
     result.rows.map(({ predictions }) => predictions[0].ignoredSettings),
     [undefined, ["fastServers", "fastSpeed"]],
   );
-  assert.match(String(result.table()), /ignores fastServers, fastSpeed/);
+  assert.match(String(result.table({ verbose: true })), /ignores fastServers, fastSpeed/);
 });
 
 slow("sizing lists the ignored settings with the model's estimate", async () => {

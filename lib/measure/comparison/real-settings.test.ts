@@ -196,9 +196,12 @@ test("conflicts of EPaxos across regions choose the model that has them, which n
 });
 
 slow("with many keys, the client's own group takes part in a transaction as often as any other", () => {
-  const shards = { hardware: "ideal", rtt: "10 ms", fsync: "1 ms", nodes: 5, participants: 2, rate: 0.01 };
+  const shards = { hardware: "ideal", rtt: "10 ms", fsync: "1 ms", participants: 2, rate: 0.01 };
   const disk = (keys: number): number =>
-    Number(predicted("two-phase-commit", { ...shards, keys })?.outputs?.diskUtilisation);
+    Number(
+      predicted("two-phase-commit", { ...shards, nodes: 4, clients: "leader", keys })?.outputs
+        ?.diskUtilisation,
+    );
   // The coordinator writes its decision, and a participant writes two records.
   near(disk(1), 0.01 * 0.003, 0.01);
   near(disk(1000), 0.01 * 0.002, 0.01);

@@ -12,8 +12,8 @@ async function codesOf(name: string, settings: ScenarioSettings): Promise<unknow
   return warnings.map(({ code }) => code);
 }
 
-test("users that wait their turn at one node are told that they never compete for the lock", async () => {
-  assert.deepEqual(await codesOf("redlock", { users: 20 }), ["free-conflicts"]);
+test("the default users of a lock compete for it, because they are at every node", async () => {
+  assert.deepEqual(await codesOf("redlock", { users: 20 }), []);
 });
 
 test("a lock gets no such warning if it is mostly free, has one user, or is fair anyway", async () => {
@@ -25,7 +25,7 @@ test("a lock gets no such warning if it is mostly free, has one user, or is fair
 
 test("a short run tells whether clients at every node would spread the load", () => {
   const spreads = ([name, readShare]: readonly [string, number]): boolean => {
-    const described = scenario(name, { readShare });
+    const described = scenario(name, { readShare, clients: "leader" });
     return wouldSpreadLoad({ system: described.system(), workload: described.workload() });
   };
   const leaderless = ["epaxos", "mencius", "multi-raft", "dynamo-store", "quorum-store", "abd", "crdt"];

@@ -45,9 +45,9 @@ test("added nodes that only run clients do not count as servers", () => {
     assert.match(textOf("log", {}, sizes), /^unused-nodes: .*log uses 3 nodes .*brokers=3/);
 });
 
-slow("a master among the nodes is named, unless a testbed adds it on top", () => {
-  assert.match(textOf("chain", {}, [3, 4, 6]), /^counted-masters: .*only 2 nodes at nodes=3;.*$/);
-  for (const name of ["chain", "spanner"]) assert.equal(textOf(name, { testbed: "lan" }, [4, 6]), "", name);
+slow("a scenario's nodes exclude the master, so no sweep is warned about it", () => {
+  for (const settings of [{}, { testbed: "lan" }])
+    for (const name of ["chain", "spanner"]) assert.equal(textOf(name, settings, [4, 6]), "", name);
 });
 
 slow("clients that come with the added nodes are named, if they are far away", () => {
@@ -76,6 +76,6 @@ test("a setting other than nodes gets the same checks if it adds nodes", () => {
   assert.match(sweepFairness(cases)[0].message, /with servers=6, no more than with servers=2/);
 });
 
-slow("a default key does not hide that all clients use one node", () => {
-  assert.match(textOf("epaxos", { users: 64 }, [3, 5]), /one key.*\n.*all clients use one node/);
+slow("a leaderless system's default clients and keys need no warning", () => {
+  assert.equal(textOf("epaxos", { users: 64 }, [3, 5]), "");
 });

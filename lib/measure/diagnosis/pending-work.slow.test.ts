@@ -189,7 +189,14 @@ test("the verdict on a capacity ignores the point's own overload, also for a mod
 });
 
 test("users who outrun a replica have no steady state, and refute no model", async () => {
-  const system = scenario("postgres", { nodes: 3, payload: "8 kB", readShare: 0.5, users: 32 });
+  const system = scenario("postgres", {
+    nodes: 3,
+    payload: "8 kB",
+    readShare: 0.5,
+    users: 32,
+    clients: "leader",
+    fsync: "none",
+  });
   const [{ state, comparisons }] = (await study(system).run({ ...RUN, measure: "throughput" })).rows;
   assert.deepEqual(
     [state, comparisons.find(({ measure }) => measure === "throughput")?.verdict],

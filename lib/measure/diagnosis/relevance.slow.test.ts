@@ -14,25 +14,6 @@ test("the note on stalls appears only beside a quantile", async () => {
   assert.match(String(result.table({ measures: ["clientLatency.p99"] })), /no stalls/);
 });
 
-test("beside a capacity, TCP is judged by its effect on the capacity", async () => {
-  const large = { payload: "64 KiB", measure: "capacity" };
-  assert.doesNotMatch(String((await resultOf("raft", large)).table()), /over TCP/);
-  const distant = await resultOf("raft", { ...large, rtt: "100 ms", bandwidth: "10 Gbit/s" });
-  assert.deepEqual(String(distant.table()).match(/over TCP, the \w+/g), ["over TCP, the capacity"]);
-});
-
-test("an overload names the default of one key, unless the user chose it", async () => {
-  const overload = { rate: 10_000, operations: 5000 };
-  assert.match(
-    String((await resultOf("dynamo-store", overload)).table()),
-    /by default, all requests use one key/,
-  );
-  assert.doesNotMatch(
-    String((await resultOf("dynamo-store", { ...overload, keys: 1 })).table()),
-    /by default/,
-  );
-});
-
 test("the setup line has a design's own setting, and names a computed one", async () => {
   const designs = { Raft: "raft", Lone: { system: "raft", users: 1 } };
   const result = await study(scenario(designs, (p) => ({ nodes: p.nodes, users: 2 * Number(p.nodes) })))
@@ -54,7 +35,7 @@ test("under a fault, a table of throughputs says nothing about latencies or reco
 
 test("a model's omissions about quantiles appear only beside a quantile", async () => {
   const result = await resultOf("raft", { rate: 28_000, measure: "commitLatency,commitLatency.p99" });
-  const beside = (metric: string): string => String(result.table({ measures: [metric] }));
+  const beside = (metric: string): string => String(result.table({ measures: [metric], verbose: true }));
   assert.match(beside("commitLatency.p99"), /ignores.*quantiles at a busy/);
   assert.doesNotMatch(beside("commitLatency"), /quantiles/);
 });

@@ -68,7 +68,10 @@ test("one run of an M/D/1 queue gives the Pollaczek-Khinchine mean, and says whe
   assert.deepEqual([replications, batches, operations], [1, 10, 25_000]);
   const { low = 0, high = 0, n } = measures.clientLatency ?? {};
   assert.ok(low < 0.0015 && 0.0015 < high && n === 10, `${low} to ${high}`);
-  assert.match(String(result.table()), /confidence intervals over 10 batches of 1 run of 25000 operations/);
+  assert.match(
+    String(result.table({ verbose: true })),
+    /confidence intervals over 10 batches of 1 run of 25000 operations/,
+  );
   // No leader change in one whole run bounds their number per run by ln 40, however it is cut.
   near(measures.leaderChanges?.high ?? 0, Math.log(40), 0.01);
 });

@@ -6,6 +6,7 @@ import { formula, scenario, simulation, study } from "../../index.ts";
 import { slow } from "../../slow.fixture.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 400, warmUp: 50 } as const;
+const SLOW_LINK = { payload: "8 kB", bandwidth: "200 Mbit/s", transport: "ideal" } as const;
 
 function assertNear(actual: number | undefined, expected: number, tolerance = 0.03): void {
   assert.ok(Math.abs(Number(actual) / expected - 1) <= tolerance, `${actual} is not near ${expected}`);
@@ -55,7 +56,10 @@ slow("a node that crashes keeps its work in the utilization, and its name", asyn
     });
     const { utilization, egressUtilisationMax } = result.rows[0].measures;
     assertNear(utilization?.mean, Number(egressUtilisationMax?.mean));
-    assert.match(String(result.table()), /The busiest resource is the outgoing link of node 0/);
+    assert.match(
+      String(result.table({ verbose: true })),
+      /The busiest resource is the outgoing link of node 0/,
+    );
   }
 });
 
@@ -115,7 +119,7 @@ slow("a write is copied to each follower, and once more if a follower forwards i
     "sentBytesPerOperation",
     "siteDataRate",
   ];
-  const { rows } = await study(scenario("etcd", { payload: "64 KiB", rate: 50 }))
+  const { rows } = await study(scenario("etcd", { payload: "64 KiB", rate: 50, transport: "ideal" }))
     .sweep({ clients: ["leader", "every node"] })
     .run({ ...RUN, measure });
   assertNear(rows[0].measures.bytesPerOperation?.mean, 2 * 65_536);
@@ -128,7 +132,7 @@ slow("a write is copied to each follower, and once more if a follower forwards i
 slow(
   "the busiest link has the same load in runs and in batches, and carries no more than its bandwidth",
   async () => {
-    const paxos = scenario("multi-paxos", { nodes: 5, payload: "8 kB", bandwidth: "200 Mbit/s" });
+    const paxos = scenario("multi-paxos", { nodes: 5, ...SLOW_LINK });
     for (const runs of [5, 1]) {
       const result = await study(paxos)
         .sweep({ rate: [300, 900] })
@@ -137,7 +141,10 @@ slow(
       assertNear(light.utilization?.mean, (4 * 8064 * 8 * 300) / 200e6);
       assertNear(light.sentDataRate?.mean, Number(light.utilization?.mean) * 200e6, 0.001);
       assertNear(full.sentDataRate?.mean, 200e6, 0.001);
-      assert.match(String(result.table()), /The busiest resource is the outgoing link of node 0/);
+      assert.match(
+        String(result.table({ verbose: true })),
+        /The busiest resource is the outgoing link of node 0/,
+      );
     }
   },
 );
@@ -174,6 +181,7 @@ slow("an idle cluster has rates, but nothing per request", async () => {
         duration: "10 s",
         heartbeatInterval: "100 ms",
         bandwidth: "1 Mbit/s",
+        transport: "ideal",
         measure,
       }),
     );
@@ -195,9 +203,7 @@ slow("a formula's utilization is judged only on request, or if it predicts nothi
     "Mine",
     `${load}; commitLatency = rtt + S / 2 + utilization / (1 - utilization) * S / 2`,
   );
-  const paxos = study(
-    scenario("multi-paxos", { nodes: 5, payload: "8 kB", bandwidth: "200 Mbit/s", rate: 300 }),
-  );
+  const paxos = study(scenario("multi-paxos", { nodes: 5, ...SLOW_LINK, rate: 300 }));
   const judged = async (model: typeof both | string, options = {}): Promise<string[]> =>
     (await paxos.compareWith(model).run({ ...RUN, operations: 2000, ...options })).rows[0].comparisons.map(
       ({ measure, verdict }) => `${measure} ${verdict}`,
@@ -224,7 +230,10 @@ slow(
     );
     const { prediction, verdict } = result.compareWith(formula("Sent", "sent.rate = rate * size")).record();
     assert.deepEqual([prediction, verdict], [800_000, "agrees"]);
-    const raft = await study(scenario("raft", { payload: "10 kB" })).run({ ...RUN, operations: 2000 });
+    const raft = await study(scenario("raft", { payload: "10 kB", transport: "ideal" })).run({
+      ...RUN,
+      operations: 2000,
+    });
     const withOut = raft
       .withColumn("out = egressUtilisation * bandwidth")
       .compareWith(formula("Out", "out = 2 * rate * payload"));
@@ -313,8 +322,7 @@ slow(
   async () => {
     const predicted = async (name: string, more = {}): Promise<number | null> => {
       const settings = {
-        payload: "8 kB",
-        bandwidth: "200 Mbit/s",
+        ...SLOW_LINK,
         rate: 300,
         measure: "utilization",
         ...more,
@@ -400,14 +408,18 @@ slow(
 );
 
 slow("without clients, the traffic and the utilizations leave out the warm-up", async () => {
-  const feed = simulation("feed", { nodes: 2, duration: "20 s", warmUp: "5 s" }, (sim) => {
-    sim.onNode(1, function* () {
-      for (;;) yield* sim.receive();
-    });
-    sim.onNode(0, function* () {
-      for (sim.send(1, "data", 1e7); ; sim.send(1, "data", 1e4)) yield* sim.sleep(0.1);
-    });
-  });
+  const feed = simulation(
+    "feed",
+    { nodes: 2, transport: "ideal", duration: "20 s", warmUp: "5 s" },
+    (sim) => {
+      sim.onNode(1, function* () {
+        for (;;) yield* sim.receive();
+      });
+      sim.onNode(0, function* () {
+        for (sim.send(1, "data", 1e7); ; sim.send(1, "data", 1e4)) yield* sim.sleep(0.1);
+      });
+    },
+  );
   const metrics = ["dataRate", "egressUtilisationMax"];
   const result = await study(feed).run({ seed: 1, workers: 1, progress: false, runs: 5, measure: metrics });
   const [dataRate, egress] = result.records({ metrics }).map(({ estimate }) => estimate);

@@ -50,10 +50,12 @@ test("the lag includes the wait for a replica's CPU, and leaves out the warm-up"
 });
 
 test("a standby that missed 100 MB and gains 2.5 MB/s catches up in 40 s", async () => {
-  const link = { nodes: 2, payload: "100 kB", bandwidth: "100 Mbit/s", rate: 100 };
-  const outage = scenario("postgres", { ...link, timeout: "60 s", warmUp: 0, duration: "80 s" }, [
-    "crash node=1 at=5s lasts=10s",
-  ]);
+  const link = { nodes: 2, payload: "100 kB", bandwidth: "100 Mbit/s", transport: "ideal", rate: 100 };
+  const outage = scenario(
+    "postgres",
+    { ...link, fsync: "none", timeout: "60 s", warmUp: 0, duration: "80 s" },
+    ["crash node=1 at=5s lasts=10s"],
+  );
   const result = await study(outage).run({ ...RUN, measure: ["replicasAgreeAfterCrashEnd", ...measure] });
   assertNear(Number(result.rows[0].measures.replicasAgreeAfterCrashEnd?.mean), 8.2, 0.02);
   assert.match(String(result.table()), /until replicas have the earlier writes/);

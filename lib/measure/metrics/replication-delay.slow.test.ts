@@ -10,7 +10,9 @@ const DELAY = { ...RUN, measure: "replicationDelay" } as const;
 const ASYNC = { mode: "asynchronous", failover: false, operations: 300 } as const;
 
 test("a write takes one way to its standby at every rate, also if a run is shorter than that", async () => {
-  const result = await study(scenario("postgres", { rtt: "100 ms", operations: 300, warmUp: 10 }))
+  const result = await study(
+    scenario("postgres", { rtt: "100 ms", fsync: "none", operations: 300, warmUp: 10 }),
+  )
     .sweep({ rate: [1, 100, 15_000] })
     .compareWith("replicationDelay = rtt / 2", { tolerance: 0.01 })
     .run(RUN);

@@ -41,7 +41,7 @@ slow(
         [null, null, null],
       );
     }
-    assert.match(String(one.table()), /time until all know .* runs without clients/s);
+    assert.match(String(one.table({ verbose: true })), /time until all know .* runs without clients/s);
   },
 );
 

@@ -66,6 +66,6 @@ slow(
 test("a node count that does not match the groups is rejected", () => {
   assert.throws(() => run(6, { groups: 2 }), {
     name: "DomainError",
-    message: "commit-wait: nodes must be 5 (groups 2 × replicas 2, plus a time server), got 6",
+    message: "commit-wait: the nodes besides the time server must be 4 (groups 2 × replicas 2), got 5",
   });
 });

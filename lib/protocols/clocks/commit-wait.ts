@@ -181,7 +181,7 @@ const own: Own<typeof parameters, CommitNode, PartReply, object, CommitRules> = 
   check({ groups, replicas }, nodes) {
     if (nodes !== groups * replicas + 1)
       throw new DomainError(
-        `commit-wait: nodes must be ${groups * replicas + 1} (groups ${groups} × replicas ${replicas}, plus a time server), got ${nodes}`,
+        `commit-wait: the nodes besides the time server must be ${groups * replicas} (groups ${groups} × replicas ${replicas}), got ${nodes - 1}`,
       );
   },
   boot,

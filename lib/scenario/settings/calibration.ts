@@ -68,7 +68,7 @@ export function fittedCosts(
   const costs = Object.keys(all).filter((key) => has(key) && !(key in stated));
   const notes = [
     ...fits.map(({ text, metric, target }) => text ?? `Fitted to a ${metric} of ${target}`),
-    ...refitNotes(name, fits),
+    ...refitNotes(name, fits, stated),
     ...Object.keys(all)
       .filter((key) => !costs.includes(key))
       .map(

@@ -9,7 +9,7 @@ const write = sampleFiles();
 
 test("place needs no round trips of a site that gets neither nodes nor clients", async () => {
   const rttMatrix = write("from,to,rtt_ms\na,b,10\na,c,20\nb,c,25\na,d,30\nb,d,35\nc,d,15\na,e,90\n");
-  const settings = { nodes: 3, rttMatrix, clients: "a" };
+  const settings = { nodes: 3, rttMatrix, clients: "a", transport: "ideal" };
   const place = (sites: object, options: object) =>
     study(scenario("raft", { ...settings, ...sites })).place({ top: 1, ...options });
   for (const result of [await place({ sites: "a,b,c,d" }, {}), await place({}, { exclude: "e" })])

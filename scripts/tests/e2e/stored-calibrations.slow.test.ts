@@ -22,6 +22,21 @@ const STORED = join("data", "golden", "stored");
 const SETUPS = [{}, { testbed: "lan", users: 8, fsync: "1 ms" }];
 /** The systems whose default on a testbed was corrected. A released point there is another experiment. */
 const CORRECTED = ["pig-paxos"];
+/** The settings of the changelog that restore the released defaults without a testbed, besides ideal links. */
+const RESTORED: readonly (readonly [systems: string, settings: object])[] = [
+  ["epaxos mencius multi-raft dynamo-store craq", { clients: "leader", keys: 1 }],
+  ["hotstuff tendermint narwhal mysticeti quorum-store crdt abd", { clients: "leader" }],
+  ["atomic-commit saga redlock two-phase-commit spanner", { clients: "leader" }],
+  ["transaction-store percolator calvin", { clients: "every node" }],
+  ["sharded-store", { keys: 8 }],
+  ["chain craq commit-wait two-phase-commit spanner", { nodes: 2 }],
+  ["etcd postgres rabbitmq zookeeper", { fsync: "none" }],
+];
+const released = (name: string): object =>
+  Object.assign(
+    { transport: "ideal" },
+    ...RESTORED.map(([systems, settings]) => systems.split(" ").includes(name) && settings),
+  );
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 50, warmUp: 5 };
 
 type Stored = number | NonNullable<Calibration["experiment"]>;
@@ -45,7 +60,7 @@ test("every released system is still recognized by the digest that its release s
     const lost = Object.entries(digestsOf(release)).filter(([name, digests]) =>
       digests.some(
         (digest, i) =>
-          isRecognized(name, SETUPS[i], digest) ===
+          isRecognized(name, i === 0 ? released(name) : SETUPS[i], digest) ===
           (i > 0 && release !== "7044cb0a" && CORRECTED.includes(name)),
       ),
     );
@@ -67,8 +82,8 @@ test("a fit from before a preset's messages were corrected keeps its costs and i
     points: [],
     experiment,
   };
-  const asksForFit = (name: string, fits: readonly Calibration[]): boolean => {
-    const system = study(scenario(name, { calibration: JSON.stringify(fits) })).systemAt({});
+  const asksForFit = (name: string, fits: readonly Calibration[], stated = released(name)): boolean => {
+    const system = study(scenario(name, { ...stated, calibration: JSON.stringify(fits) })).systemAt({});
     assert.deepEqual(calibrationOf(system).costs, Object.keys(fits[0].settings));
     return fittedNotes([{ system }]).some((note) => /fit it again/.test(note));
   };
@@ -80,13 +95,23 @@ test("a fit from before a preset's messages were corrected keeps its costs and i
       asksForFit("etcd", [fit]),
       asksForFit("raft", [fit]),
       asksForFit("postgres", [fit]),
-      asksForFit("etcd", fresh),
+      asksForFit("etcd", fresh, {}),
     ],
     [true, false, false, false],
   );
+  // A default that has changed since the fit needs a new one too.
+  assert.deepEqual(
+    [
+      asksForFit("raft", [fit], {}),
+      asksForFit("postgres", [fit], { transport: "ideal" }),
+      asksForFit("postgres", [fit], { testbed: "lan" }),
+      asksForFit("station", [fit], {}),
+    ],
+    [true, true, false, false],
+  );
   assert.deepEqual(
     [{ cpuSend: "12 us" }, { headerBytes: "150 B" }].map((stated) =>
-      isRecognized("etcd", stated, experiment),
+      isRecognized("etcd", { ...released("etcd"), ...stated }, experiment),
     ),
     [true, false],
   );

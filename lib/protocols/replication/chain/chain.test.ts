@@ -152,7 +152,7 @@ test("CRAQ exceeds the model under a mixed load, because clients at less busy se
 test("invalid settings are rejected", () => {
   const refused = (given: Given, message: string): void =>
     assert.throws(() => run(chain, given, {}), { name: "DomainError", message });
-  refused({ servers: 4 }, "chain: servers must be < nodes 4 because the last node is the master, got 4");
+  refused({ servers: 4 }, "chain: servers must be <= 3, the nodes besides the master, got 4");
   refused({ replicas: 4 }, "chain: replicas must be <= servers 3, got 4");
   refused(
     { lease: ms(10) },

@@ -364,7 +364,7 @@ export function settingsValidator(name: string): (settings: Settings, nodes: num
       throw new DomainError(`${name}: nodes must be >= 2 because the last node is the master, got ${nodes}`);
     if (servers >= nodes)
       throw new DomainError(
-        `${name}: servers must be < nodes ${nodes} because the last node is the master, got ${servers}`,
+        `${name}: servers must be <= ${nodes - 1}, the nodes besides the master, got ${servers}`,
       );
     if (replicas > servers)
       throw new DomainError(`${name}: replicas must be <= servers ${servers}, got ${replicas}`);

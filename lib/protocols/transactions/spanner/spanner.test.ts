@@ -143,7 +143,7 @@ test("settings that need more nodes are rejected", () => {
   const network = networks.lan({ nodes: 4, rtt: ms(1) });
   assert.throws(() => spanner({ network, servers: 4 }), {
     name: "DomainError",
-    message: "spanner: nodes must be > servers 4 to leave a node for the time server, got 4",
+    message: "spanner: the nodes besides the time server must be >= servers 4, got 3",
   });
   assert.throws(() => spanner({ network, replicas: 4 }), {
     name: "DomainError",

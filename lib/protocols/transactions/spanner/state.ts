@@ -314,7 +314,7 @@ export function derive(settings: Settings, facts: SystemFacts): Settings {
 export function check({ replicas, servers }: Settings, nodes: number): void {
   if (servers >= nodes)
     throw new DomainError(
-      `spanner: nodes must be > servers ${servers} to leave a node for the time server, got ${nodes}`,
+      `spanner: the nodes besides the time server must be >= servers ${servers}, got ${nodes - 1}`,
     );
   if (replicas > servers)
     throw new DomainError(`spanner: replicas must be <= servers ${servers}, got ${replicas}`);

@@ -236,9 +236,9 @@ export function check({ participants, replicas }: Settings, nodes: number): void
   };
   const groups = groupsIn(nodes, { replicas });
   if (groups < 1)
-    refuse(`nodes must be > replicas ${replicas} to leave a node for the coordinator, got ${nodes}`);
+    refuse(`the nodes besides the coordinator must be >= replicas ${replicas}, got ${nodes - 1}`);
   if (groups * replicas + 1 !== nodes)
-    refuse(`nodes must be a multiple of replicas ${replicas}, plus 1 for the coordinator, got ${nodes}`);
+    refuse(`the nodes besides the coordinator must be a multiple of replicas ${replicas}, got ${nodes - 1}`);
   if (participants > groups)
-    refuse(`participants must be <= ${groups}, the number of groups on ${nodes} nodes, got ${participants}`);
+    refuse(`participants must be <= ${groups}, the number of groups, got ${participants}`);
 }

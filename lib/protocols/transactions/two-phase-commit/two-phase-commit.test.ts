@@ -156,16 +156,12 @@ test("node counts that do not fit the groups are rejected", () => {
   refused(
     3,
     { replicas: 3 },
-    "two-phase-commit: nodes must be > replicas 3 to leave a node for the coordinator, got 3",
+    "two-phase-commit: the nodes besides the coordinator must be >= replicas 3, got 2",
   );
   refused(
     6,
     { replicas: 3 },
-    "two-phase-commit: nodes must be a multiple of replicas 3, plus 1 for the coordinator, got 6",
+    "two-phase-commit: the nodes besides the coordinator must be a multiple of replicas 3, got 5",
   );
-  refused(
-    4,
-    { participants: 4 },
-    "two-phase-commit: participants must be <= 3, the number of groups on 4 nodes, got 4",
-  );
+  refused(4, { participants: 4 }, "two-phase-commit: participants must be <= 3, the number of groups, got 4");
 });

@@ -90,7 +90,15 @@ test("Percolator's commit latency matches the model with sequential and parallel
 slow(
   "a coordinating site's reply waits for the decision to be sent, in the model as in the simulation",
   async () => {
-    const settings = { nodes: 15, cpuSend: "20 us", rate: "1/s", operations: 20, warmUp: 3, runs: 5 };
+    const settings = {
+      nodes: 15,
+      cpuSend: "20 us",
+      clients: "leader",
+      rate: "1/s",
+      operations: 20,
+      warmUp: 3,
+      runs: 5,
+    };
     const { rows } = await study(scenario("atomic-commit", settings))
       .sweep({ variant: ["presumed-abort", "presumed-commit", "three-phase"] })
       .run({ seed: 1, workers: 1, progress: false });
