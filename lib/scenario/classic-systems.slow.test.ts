@@ -23,7 +23,7 @@ for (const name of few(["commit-wait", "spanner"]))
     assert.deepEqual([state, operations], ["steady", 5000]);
     assert.doesNotMatch(warnings.map(({ message }) => message).join(), /cycle/);
     assert.ok(Math.abs(Number(comparisons[0].error)) < 0.1, String(comparisons[0].error));
-    assert.match(String(result.table()), /spread over the phases/);
+    assert.match(String(result.table({ verbose: true })), /spread over the phases/);
     // A replay checks that it repeats the run.
     const [first, second] = [0, 1].map(
       (run) => result.overTime("commitLatency", { run, until: 1, interval: 1 })[0].estimate,

@@ -33,7 +33,8 @@ function predicted(text: string): Readonly<Record<string, number>> {
 }
 
 test("the models count each cost as by hand", () => {
-  const micros = (text: string): number => Math.round(1e6 * predicted(`${text} rate=1/s`).cpuUtilisation);
+  const micros = (text: string): number =>
+    Math.round(1e6 * predicted(`${text} rate=1/s transport=ideal clients=leader`).cpuUtilisation);
   for (const name of ["raft", "multi-paxos", "flexible-paxos", "zab", "epaxos", "mencius"]) {
     // A request, a reply, and two or three messages per follower take 5 us each.
     assert.equal(micros(`${name} commitMessages=separate cpuExecute=7us`), 47, name);
@@ -43,7 +44,9 @@ test("the models count each cost as by hand", () => {
       micros(`${name} commitMessages=${kind} payload=1000B cpuPerByte=1e-8s/B`),
     );
     assert.equal(full - brief, 20, name);
-    const { diskUtilisation } = predicted(`${name} fsync=1ms groupCommit=false syncCommit=true rate=200/s`);
+    const { diskUtilisation } = predicted(
+      `${name} fsync=1ms groupCommit=false syncCommit=true rate=200/s clients=leader`,
+    );
     assert.ok(Math.abs(diskUtilisation - 0.4) < 1e-9, name);
   }
 });
@@ -119,12 +122,13 @@ test("derive writes the cost of execution and the fsyncs into the capacity", asy
     fsync: "1 ms",
     groupCommit: false,
     syncCommit: true,
+    transport: "ideal",
     rate: 50,
   };
   const { model } = await study(scenario("multi-paxos", settings)).derive({ seed: 1, workers: 1 });
   const capacityWith = (more: string): number => {
     const { system, workload } = caseOf(
-      `multi-paxos commitMessages=separate groupCommit=false syncCommit=true rate=1/s ${more}`,
+      `multi-paxos commitMessages=separate groupCommit=false syncCommit=true transport=ideal rate=1/s ${more}`,
     );
     assert.deepEqual(unrepresented(model, system, workload), []);
     return Math.round(model(model.fromSystem?.(system, workload) as never).capacity);

@@ -12,6 +12,7 @@ import { changes } from "../core/spec/features.ts";
 import { fileNotes, noteFile } from "../core/spec/file-notes.ts";
 import { hasPerByteCost } from "../core/spec/machines.ts";
 import { NO_CLIENTS } from "../core/spec/no-clients.ts";
+import { withOrigin } from "../core/spec/origin.ts";
 import type { ClientSpec, SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { type WorkloadOptions, withUnstated, workload } from "../core/spec/workloads.ts";
 import type { ParsedTimes } from "../input/load/arrival-file.ts";
@@ -74,7 +75,8 @@ export function readLoad(reader: SettingReader, system: SystemSpec, paired?: Par
   const requests = readRequests(reader, system, paired);
   const readsCrossLink =
     requests.reads > 0 && [NEAR_LEADER, NEAR_EVERY_NODE].includes(reader.text("clients") ?? "");
-  return withUnstated(atLoad(reader, system, readsCrossLink ? { ...requests, readsCrossLink } : requests), {
+  const load = atLoad(reader, system, readsCrossLink ? { ...requests, readsCrossLink } : requests);
+  return withUnstated(withOrigin(load, "clients", { isUsual: !reader.has("clients") }), {
     clients: isDefault("clients", NEAR_LEADER),
     keys: isDefault("keys", "1"),
   });

@@ -29,6 +29,7 @@ import { withFewerRequests } from "./rare-requests.ts";
 import { withFits } from "./settings/calibration.ts";
 import { commonLoad } from "./settings/common-load.ts";
 import { checkSweptNames, resolvedAt, settingsOver } from "./settings/computed-settings.ts";
+import { replacedBy } from "./settings/merge.ts";
 import { readSeed, runOptionsOf } from "./settings/run-settings.ts";
 import { withUnitless } from "./settings/stated-values.ts";
 import { typedText } from "./settings/structured-values.ts";
@@ -168,6 +169,7 @@ export function scenario<Name extends string = string, Only extends string = str
       },
       setup: (points, varied = []) => setupOf(described, inputAt, points, varied),
       setupOfDesigns: (own) => setupOfDesigns(described, inputAt, own),
+      loadOfDesigns: (own) => loadOfDesigns(described, own),
       optionsFor(question, point) {
         register();
         return questionDefaults(resolvedAt(described, point)[0], question, () => inputAt(point));
@@ -331,6 +333,20 @@ function setupOf(
     return [...named, ...unlisted, ...fixed];
   };
   return mergeSetups([...new Set(sample.map(labelOf))].map((label) => [label, ofSystem(label)]));
+}
+
+/** With one system, a design may name another. A scenario of several systems has one workload already. */
+function loadOfDesigns(
+  { systems, settings }: Described,
+  own: Readonly<Record<string, PointShape>>,
+): Settings {
+  if (systems.length > 1) return {};
+  const contenders = Object.values(own).map(({ [SYSTEM]: name = systems[0], ...point }) => ({
+    protocol: protocolOf(String(name)),
+    stated: textsFor(String(name), { ...settings, ...point }),
+  }));
+  const taken = contenders.flatMap(({ stated }) => [...Object.keys(stated), ...replacedBy(stated)]);
+  return without(commonLoad(contenders), taken);
 }
 
 function setupOfDesigns(

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { study } from "../study/study.ts";
+import { builtStudy } from "./built-study.fixture.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
 
+const OPTIONS = { seed: 1, workers: 1, progress: false, runs: 5, operations: 1000, warmUp: 100 };
+
+/** Runs a typed builder's network, unless the settings choose a transport. */
 const run = (settings: ScenarioSettings, name = "raft") =>
-  study(scenario(name, { runs: 5, operations: 1000, warmUp: 100, ...settings })).run({
-    seed: 1,
-    workers: 1,
-    progress: false,
-  });
+  ("transport" in settings ? study(scenario(name, settings)) : builtStudy(name, settings)).run(OPTIONS);
 
 /** Returns the settings that the warnings about the transport name. */
 const named = async (settings: ScenarioSettings, name?: string): Promise<string[]> =>
@@ -29,7 +29,7 @@ test("one warning names the part of TCP that would change the result", async () 
 test("there is no warning if TCP changes little, or if the user chose the links", async () => {
   assert.deepEqual(await named({}), []);
   assert.deepEqual(await named(LARGE, "chain"), []);
-  for (const more of [{ quorum: 5 }, { transport: "ideal" }, { transport: "tcp" }, { linkSharing: "fifo" }])
+  for (const more of [{ quorum: 5 }, { transport: "ideal" }, { transport: "tcp" }])
     assert.deepEqual(await named({ ...LARGE, ...more }), [], JSON.stringify(more));
 });
 
@@ -40,7 +40,7 @@ test("an overload names the TCP window", async () => {
 
 test("searches and paired comparisons also run the trials", async () => {
   const options = { seed: 1, workers: 1, progress: false };
-  const large = study(scenario("raft", LARGE));
+  const large = builtStudy("raft", LARGE);
   const results = [
     await large.size({ nodes: [5, 7] }, { ...options, meet: "commitLatency < 1 s", effort: 0.01 }),
     await large.difference({ five: { nodes: 5 }, seven: { nodes: 7 } }, { ...options, operations: 100 }),

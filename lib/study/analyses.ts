@@ -21,7 +21,7 @@ import { withMean } from "../core/distributions/scaled.ts";
 import type { Distribution } from "../core/distributions.ts";
 import { checkNames, DomainError, show, UsageError } from "../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
-import { canonicalJson } from "../core/spec/system.ts";
+import { differingField } from "../core/spec/workloads.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import { fairnessWarnings, sweepFairness } from "../measure/diagnosis/fairness.ts";
 import { declaredColumns } from "../measure/metrics/computed-metrics.ts";
@@ -101,35 +101,40 @@ export class StudyAnalyses {
 
   async difference(designs: Subject<PointShape>, options: Seedless<DifferenceOptions>) {
     const { comparePaired } = await import("../analyses/difference/designs.ts");
-    const points = Object.entries(isFields(designs) ? designs : {});
-    if (points.length < 2 || !points.every(([, point]) => isFields(point)))
+    const given = Object.values(isFields(designs) ? designs : {});
+    if (given.length < 2 || !given.every(isFields))
       throw new UsageError(
         `difference needs two designs, such as { A: { nodes: 3 }, B: { nodes: 5 } }, got ${show(designs)}`,
       );
-    const [[, first]] = points;
     const { study } = this;
+    const load = this.presets?.loadOfDesigns?.(designs);
+    const points = mapValues(designs, (point) => ({ ...load, ...point }));
+    const [first] = Object.values(points);
     return this.runWithPresets(
       { method: "difference", subject: designs, options },
       first,
       async (all: DifferenceOptions) => {
         const workload = study.workloadAt(first);
-        const odd = points.find(
-          ([, point]) => canonicalJson(study.workloadAt(point)) !== canonicalJson(workload),
-        );
+        const cases = mapValues(points, (point) => ({
+          system: study.systemAt(point),
+          workload: study.workloadAt(point),
+        }));
+        const named = Object.entries(cases).map(([name, one]) => ({ name, ...one }));
+        const odd = named.find((one) => differingField(one.workload, workload) !== undefined);
         if (odd !== undefined)
           throw new UsageError(
-            `difference: all designs must have the same workload, got a different one for ${show(odd[0])}`,
+            `difference: all designs must have the same workload, got a different one for ${show(odd.name)}`,
           );
-        const systems = mapValues(designs, (point) => study.systemAt(point));
-        const unfair = fairnessWarnings([
-          points.map(([name]) => ({ name, system: systems[name], workload })),
-        ]);
-        const defaults = this.presets?.defaultMachines?.(Object.values(designs));
-        const compare = (): Promise<DesignComparison> =>
-          comparePaired(systems, { ...all, workload }, unfair, defaults);
+        const systems = mapValues(cases, ({ system }) => system);
+        const more = {
+          unfair: fairnessWarnings([named]),
+          defaultMachines: this.presets?.defaultMachines?.(Object.values(points)),
+          workloads: mapValues(cases, (one) => one.workload),
+        };
+        const compare = (): Promise<DesignComparison> => comparePaired(systems, { ...all, workload }, more);
         return withSetup(
           await withColumnsAt(({ design }) => designs[String(design)], compare),
-          this.presets?.setupOfDesigns?.(designs),
+          this.presets?.setupOfDesigns?.(points),
         );
       },
     );

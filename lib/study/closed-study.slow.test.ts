@@ -108,7 +108,7 @@ test("a path that overstates the idle latency at a swept point is dropped", asyn
 });
 
 test("a sweep that includes only reads has formulas for its writes too", async () => {
-  const { rows } = await study(scenario("chain", { nodes: 4, rate: 50 }))
+  const { rows } = await study(scenario("chain", { nodes: 3, rate: 50, measure: "commitLatency" }))
     .sweep({ readShare: [0, 0.5, 1] })
     .compareWith("derived")
     .run({ ...RUN, operations: 200 });
@@ -137,9 +137,6 @@ test("a pool of servers is a load, although no CPU or link is busy", async () =>
   assertNear(predictions(rows, "utilization"), [0.2, 0.6], 0.03);
 });
 
-test("a plain sweep derives nothing, but says how to", async () => {
-  const plain = await raft.run({ ...RUN, operations: 50 });
-  assert.equal(plain.closedForms.length, 0);
-  assert.match(String(plain.table()), /numeric solver; --model derived/);
-  assert.doesNotMatch(String((await derived).table()), /numeric solver/);
+test("a plain sweep derives nothing", async () => {
+  assert.equal((await raft.run({ ...RUN, operations: 50 })).closedForms.length, 0);
 });

@@ -95,6 +95,8 @@ export interface StudyPresets {
   setup?(points: readonly PointShape[], varied?: readonly string[]): readonly FixedSetting[];
   /** Returns the settings of named points, including those of the points themselves. */
   setupOfDesigns?(designs: Readonly<Record<string, PointShape>>): readonly FixedSetting[];
+  /** Returns the settings that give named points one workload, if their systems' defaults differ. */
+  loadOfDesigns?(designs: Readonly<Record<string, PointShape>>): PointShape;
   /** Builds the system at a point for `place`. */
   unplaced?(point: PointShape, excluded?: readonly string[]): Unplaced;
   /** Returns the shell command and the script that reproduce a call. */

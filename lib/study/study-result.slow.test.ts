@@ -43,7 +43,7 @@ before(async () => {
 });
 
 test("a table shows the estimate, confidence interval, prediction, error, verdict, and state", () => {
-  const lines = queue.table().toString().split("\n");
+  const lines = queue.table({ verbose: true }).toString().split("\n");
   assert.match(lines[0], /^rate \[1\/s\] +client latency \[ms\] +model \[ms\] +error +verdict +state +runs$/);
   assert.match(lines[2], /^ +400 +\d\.\d+ ± \d\.\d+ +1\.667 +[+-]\d.*% +(agrees|undecided) +\d+$/);
   assert.match(lines[4], /^ +1500 +unstable +unstable +agrees +unstable +5$/);

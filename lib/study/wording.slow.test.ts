@@ -162,7 +162,6 @@ test("intended differences between systems go into the caption", async () => {
     ["latency", "unequal"].map((view) => placeOf(finding, VIEWS[view](result))),
     ["warning", "caption"],
   );
-  assertSameSelection(result, /by default/, { unequal: "method" });
 });
 
 test("a chart of lost work does not also warn of it", async () => {

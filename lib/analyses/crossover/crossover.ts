@@ -7,7 +7,7 @@
 import { checkNames, DomainError, show, UsageError } from "../../core/errors.ts";
 import type { Direction } from "../../core/general-metrics.ts";
 import { DIRECTIONS } from "../../core/general-metrics.ts";
-import { canonicalJson } from "../../core/spec/system.ts";
+import { differingField } from "../../core/spec/workloads.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
 import { CAPACITY_LEVEL } from "../../measure/capacity/saturation-search.ts";
@@ -248,10 +248,8 @@ function checkWorkloads(
   variesRate: boolean,
 ): void {
   if (variesRate) for (const point of points) requireRate(WHERE, from, point);
-  const [a, b] = points.map((point) => from.workloadAt(point) as unknown as Record<string, unknown>);
-  const odd = Object.keys({ ...a, ...b }).find(
-    (key) => canonicalJson(a[key] ?? null) !== canonicalJson(b[key] ?? null),
-  );
+  const [a, b] = points.map((point) => from.workloadAt(point));
+  const odd = differingField(a, b);
   if (odd !== undefined)
     throw new UsageError(
       `${WHERE}: ${first.name} and ${second.name} must have the same workload, but differ in ${odd}: ${show(a[odd])} and ${show(b[odd])}`,

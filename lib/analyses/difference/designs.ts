@@ -72,15 +72,23 @@ export function compareDesigns(
   systems: Readonly<Record<string, SystemSpec>>,
   options: DesignOptions,
 ): Promise<DesignComparison> {
-  return comparePaired(systems, options, []);
+  return comparePaired(systems, options, { unfair: [] });
 }
 
-/** Implements `compareDesigns`. `unfair` lists the reasons why the comparison may be unfair. */
+/** What a study knows about its designs. */
+interface Known {
+  /** The reasons why the comparison may be unfair. */
+  readonly unfair: readonly Warning[];
+  readonly defaultMachines?: readonly IdlePart[] | undefined;
+  /** The workload with each design's default place for its clients. */
+  readonly workloads?: Readonly<Record<string, WorkloadSpec>>;
+}
+
+/** Implements `compareDesigns`. */
 export async function comparePaired(
   systems: Readonly<Record<string, SystemSpec>>,
   options: DesignOptions,
-  unfair: readonly Warning[],
-  defaultMachines: readonly IdlePart[] = [],
+  { unfair, defaultMachines = [], workloads }: Known,
 ): Promise<DesignComparison> {
   const started = new Date();
   const names = readNames(systems);
@@ -96,7 +104,7 @@ export async function comparePaired(
     );
   const from = {
     systemAt: ({ design }: { readonly design?: unknown }) => systems[String(design)],
-    workloadAt: () => workload,
+    workloadAt: ({ design }: { readonly design?: unknown }) => workloads?.[String(design)] ?? workload,
     defaultMachines: () => defaultMachines,
   };
   const { references, settings, precision } = difference;
@@ -110,7 +118,7 @@ export async function comparePaired(
     );
   const found = await session.together(points, targetsOf).finally(() => session.close());
   const differences = differencesFrom(found, references, settings.level);
-  const cases = names.map((name) => ({ system: systems[name], workload }));
+  const cases = names.map((name) => ({ system: systems[name], workload: from.workloadAt({ design: name }) }));
   const result = new DesignComparison({
     designs: found.map((point, i) => simulated(names[i], point, references, difference.level)),
     differences: differences.map(({ size: _, ...one }) => one),

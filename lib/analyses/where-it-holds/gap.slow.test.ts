@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
+import { chain, network, workload } from "../../index.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
 import { study } from "../../study/study.ts";
 import { closes, type GapResult, type GapRow } from "./gap-result.ts";
@@ -90,11 +91,16 @@ test("an overloaded point is explained, and its light load is not too light to s
 });
 
 test("a warning that may explain the gap is kept, and the unchanged row is the study's own", async () => {
-  const chain = study(scenario("chain", IDEAL)).sweep({ nodes: [3, 5] });
-  const result = await chain.compareWith("commitLatency = (nodes - 1) * rtt / 2").run({ seed: 1, ...QUIET });
+  // A typed builder counts the master among the nodes.
+  const system = ({ nodes }: { readonly nodes: number }) =>
+    chain({ network: network.lan({ nodes, rtt: "2 ms" }) });
+  const built = study({ system, workload: workload.poisson(20) }).sweep({ nodes: [3, 5] });
+  const result = await built
+    .compareWith("commitLatency = (nodes - 1) * 1 ms")
+    .run({ seed: 1, operations: 300, ...QUIET });
   const gap = await result.whyItDiffers(QUIET);
   assert.match(gap.headline, /Check the warning below/);
-  assert.match(String(gap.table()), /rate=[\d.]+\/s.*1 master without data/s);
+  assert.match(String(gap.table()), /1 master without data/);
   assert.equal(gap.rows[0].simulated?.mean, result.record({ nodes: 3 }).estimate);
 });
 

@@ -28,6 +28,8 @@ export interface FieldOrigin {
   readonly unitless?: Readonly<Record<string, number>>;
   /** True if the user chose no `disk`, or if all `clients` use the leader or all requests one of the `keys` by default. */
   readonly isDefault?: boolean;
+  /** Of `clients`: true if the system chose where they are. */
+  readonly isUsual?: boolean;
 }
 
 /** The facts about a spec, by the name of the field that they describe. */

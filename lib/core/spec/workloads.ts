@@ -10,7 +10,7 @@ import { builders } from "./builder-family.ts";
 import { withAttachedNotes } from "./file-notes.ts";
 import { roleLoad } from "./load-roles.ts";
 import { LoadSchedule } from "./load-schedule.ts";
-import { withOrigin } from "./origin.ts";
+import { originOf, withOrigin } from "./origin.ts";
 import type {
   ArrivalSpec,
   ClientSpec,
@@ -19,6 +19,7 @@ import type {
   SemanticsSpec,
   WorkloadSpec,
 } from "./system.ts";
+import { canonicalJson } from "./system.ts";
 
 const TRANSACTION = "transaction";
 
@@ -154,6 +155,15 @@ export const withUnstated = (
   { clients, keys }: Readonly<Record<"clients" | "keys", boolean>>,
 ): WorkloadSpec =>
   withOrigin(withOrigin(spec, "clients", { isDefault: clients }), "keys", { isDefault: keys });
+
+/** Returns a field in which two workloads differ. Each system's default place for its clients is no difference. */
+export function differingField(a: WorkloadSpec, b: WorkloadSpec): keyof WorkloadSpec | undefined {
+  const areUsual = [a, b].every((one) => originOf(one, "clients").isUsual);
+  const ignored = ["origin", ...(areUsual ? ["clients", "readsCrossLink"] : [])];
+  return (Object.keys({ ...a, ...b }) as (keyof WorkloadSpec)[]).find(
+    (key) => !ignored.includes(key) && canonicalJson(a[key] ?? null) !== canonicalJson(b[key] ?? null),
+  );
+}
 
 /**
  * Maximum number of keys per transaction. There is a limit because a transaction takes a separate step for

@@ -121,7 +121,7 @@ function withDeclared(protocol: AnyProtocol, user: Settings, given: Settings): S
 }
 
 /** Lists the settings that these ones cancel. */
-const replacedBy = (settings: Settings): string[] =>
+export const replacedBy = (settings: Settings): string[] =>
   Object.entries(settings).flatMap(([key, text]) =>
     text === "none" ? [] : (sharedRow(key)?.replaces ?? []),
   );

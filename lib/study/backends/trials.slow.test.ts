@@ -13,9 +13,8 @@ import { NO_REDIS, testRedis } from "../../runs/redis/redis.fixture.ts";
 import { serveRedis } from "../../runs/redis/worker.ts";
 import { reusing } from "../../runs/reuse.ts";
 import { closeWorkers, codeOf } from "../../runs/threads.ts";
-import { scenario } from "../../scenario/scenario.ts";
+import { builtStudy } from "../../scenario/built-study.fixture.ts";
 import type { Operation } from "../../simulation/context.ts";
-import { study } from "../study.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-trials-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
@@ -23,7 +22,7 @@ after(closeWorkers);
 
 const LARGE = { nodes: 5, rtt: "14ms", egress: "100Mbit/s", payload: "100KiB" };
 const OPTIONS = { seed: 1, runs: 5, operations: 200, warmUp: 20, progress: false } as const;
-const sweep = study(scenario("raft", LARGE)).sweep({ rate: [5, 6] });
+const sweep = builtStudy("raft", LARGE).sweep({ rate: [5, 6] });
 const NOWHERE: Executor = { workers: 1, run: (_, { kind }) => Promise.reject(new NotDoneError(kind)) };
 
 const isWarned = ({ warnings }: Pick<StudyRow, "warnings">): boolean =>
@@ -79,6 +78,6 @@ test("the trials of a user's protocol run on threads", async () => {
     },
   });
   const { payload: _, ...links } = LARGE;
-  const own = study(scenario(copier, links)).sweep({ rate: [5, 6] });
+  const own = builtStudy(copier, links).sweep({ rate: [5, 6] });
   await assertWarned(own.run({ ...OPTIONS, workers: 2 }));
 });

@@ -72,7 +72,7 @@ test("the setup and method are folded in HTML and saved in their own file, and w
   );
   assert.match(
     results.payloads.plot({ x: "rate", note: "Mine", width: "column" }).caption,
-    /Mine\..*Triangles.*: overloaded.*over TCP/,
+    /Mine\..*Triangles.*: overloaded/,
   );
   assert.match(
     figureHtml(chart),

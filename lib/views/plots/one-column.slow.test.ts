@@ -24,7 +24,7 @@ const axisOf = (figure: Figure, key = "yaxis"): string => {
 
 test("coordinates restore the linear axis and its unit, unless the user chose the scale", async (t) => {
   const { mock } = t.mock.method(console, "error", () => {});
-  const result = await study(scenario("raft", { rate: 5, rtt: "0.1 ms" }))
+  const result = await study(scenario("raft", { rate: 5, rtt: "0.1 ms", transport: "ideal" }))
     .sweep({ payload: ["100 B", "10 kB", "200 kB"] })
     .run({ ...RUN, operations: 20 });
   const chart = result.plot({ models: false });
@@ -63,7 +63,7 @@ test("a chart with the user's own title keeps its metric after a crash", async (
 });
 
 test("a legend and overload leave a figure within 3 in, and its caption within 60 words", async () => {
-  const result = await study(scenario("raft", { payload: 10_000 }))
+  const result = await study(scenario("raft", { payload: 10_000, transport: "ideal" }))
     .sweep({ bandwidth: ["50 Mbit/s", "100 Mbit/s", "200 Mbit/s"], rate: [100, 250, 1000] })
     .run({ ...RUN, operations: 300, warmUp: 100 });
   const figure = inColumn(result.plot());
@@ -73,7 +73,7 @@ test("a legend and overload leave a figure within 3 in, and its caption within 6
   assert.equal(staticSvg(figure).match(/>bandwidth/g)?.length, 1);
   assert.deepEqual(textCollisions(figure), []);
   assert.ok(caption.split(" ").length <= 60, caption);
-  assert.match(caption, /payload = 10 kB.*Triangles: overloaded. n\/a: runs too short.*TCP.*1 circled point/);
+  assert.match(caption, /payload = 10 kB.*Triangles: overloaded. n\/a: runs too short.*1 circled point/);
   assert.match(methodOf(figure), /No simulated value at bandwidth = 50.*rate = 250\/s \(circled\)/);
 });
 

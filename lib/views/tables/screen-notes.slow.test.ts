@@ -10,11 +10,11 @@ const loaded = await study(scenario(["raft", "chain"], { ...SHORT, testbed: "lan
   .sweep({ load: [0.1] })
   .run(RUN);
 
-test("a healthy sweep has plain headings and four lines of notes, and names its testbed", () => {
+test("a healthy sweep has plain headings and three lines of notes, and names its testbed", () => {
   assert.deepEqual(loaded.warnings, []);
   const [rows, notes, ...more] = String(loaded.table()).split("\n\n");
   assert.match(rows.split("\n")[0], /client latency \[ms\] +model \[ms\] +error +verdict .*runs$/);
-  assert.deepEqual([notes.split("\n").length, more], [4, []], notes);
+  assert.deepEqual([notes.split("\n").length, more], [3, []], notes);
   assert.match(
     notes,
     /equal loads are different rates\. chain has 1 more node.*\nSetup: testbed=lan, nodes=3$/,

@@ -66,7 +66,10 @@ test("crossover compares designs, and searches the simulation if one has no mode
 
 test("the sentence that names a winner says why the comparison may be unfair", async () => {
   const caveat =
-    /^.*\. However, the systems differ in copies of each value \(3 in raft, against 2 in chain\)/;
-  assert.match(await run("crossover", "raft", "chain", "--over", "payload=1kB,9kB", "warmUp=5"), caveat);
-  assert.match(await run("difference", "raft", "--design", "raft", "--design", "chain"), caveat);
+    /^.*\. However, the systems differ in copies of each value \(3 in raft, against 1 in two-phase-commit\)/;
+  assert.match(
+    await run("crossover", "raft", "two-phase-commit", "--over", "payload=1kB,9kB", "warmUp=5"),
+    caveat,
+  );
+  assert.match(await run("difference", "raft", "--design", "raft", "--design", "two-phase-commit"), caveat);
 });

@@ -142,3 +142,16 @@ slow("below a table is only what could change its conclusion", async () => {
   ]);
   assert.match(below({ verbose: true }).join(), /warm-up of 100.*leaderCommitLatency.*clients=near leader/);
 });
+
+slow("a paired comparison gives each design its usual clients, and all of them one workload", async () => {
+  const options = { seed: 1, workers: 1, progress: false, operations: 400, measure: "cpuUtilisationMax" };
+  const pair = { Raft: {}, EPaxos: { system: "epaxos" } };
+  const { designs } = await study(scenario("raft", { rate: 10_000 })).difference(pair, options);
+  const [raft, epaxos] = designs.map(({ measures }) => measures["cpuUtilisationMax"].mean);
+  // Raft's leader handles 6 messages of 5 us per write. Each EPaxos node handles a third of 14 or fewer.
+  assert.ok(Math.abs(raft / 0.3 - 1) < 0.1 && epaxos < 0.8 * raft, `${raft} and ${epaxos}`);
+  await assert.rejects(
+    study(scenario("raft")).difference({ a: {}, b: { clients: "every node" } }, options),
+    /must have the same workload/,
+  );
+});
