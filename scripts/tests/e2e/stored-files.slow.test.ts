@@ -219,12 +219,12 @@ test("stored calibrations give the values that they were fitted to, at their fit
     ["faf54f4/calibration.json", { users: 8, rtt: "1 ms" }],
     ["faf54f4/varying-calibration.json", light],
     ["a37526f7/varying-calibration.json", light],
-    ["7044cb0a/calibration.json", { ...light, rpcTimeout: "300 ms" }, "epaxos"],
+    ["7044cb0a/calibration.json", { ...light, rpcTimeout: "300 ms", clients: "leader", keys: 1 }, "epaxos"],
   ] as const;
   for (const [name, settings, system = "raft"] of stored) {
     const calibration = join(STORED, name);
     const [{ format: _, ...fit }] = readJson(calibration) as unknown as (Calibration & Json)[];
-    const cluster = study(scenario(system, { ...settings, calibration }));
+    const cluster = study(scenario(system, { ...settings, transport: "ideal", calibration }));
     const measured = await cluster.run({ ...SHORT, measure: fit.metric });
     assert.deepEqual([...measured.calibrations], [fit], name);
     assert.equal(measured.records()[0].estimate?.toPrecision(9), fit.simulated.toPrecision(9), name);
@@ -294,7 +294,9 @@ test("results and calibrations with former keys get the present names, and their
   assert.ok(epaxos.breakdownPlot().data.length > 0);
 
   const calibration = join(STORED, "7044cb0a", "log-calibration.json");
-  const { calibrations } = await study(scenario("log", { rate: "10/s", calibration })).run(SHORT);
+  const { calibrations } = await study(
+    scenario("log", { rate: "10/s", transport: "ideal", calibration }),
+  ).run(SHORT);
   assert.deepEqual([calibrations[0].metric, calibrations[0].points], ["endToEndLatency", [{}]]);
 });
 

@@ -46,7 +46,7 @@ test("the examples match latencies computed by hand across five regions", async 
   const onWorkers = await run(`sweep --over rate=200/s ${SHORT} --workers 2`, weighted, ...REGIONS);
   assert.match(onWorkers, /^exit 0\nweighted-raft.* 200 +20\.0\d/s);
   assert.match(
-    await run(`sweep --over k=3 payload=300kB rate=2/s ${SHORT}`, coded, ...REGIONS),
+    await run(`sweep --over k=3 payload=300kB rate=2/s transport=ideal ${SHORT}`, coded, ...REGIONS),
     /\n3 +102\.4/,
   );
   const fromX = `sweep --over rate=20/s clients=X ${SHORT}`;
@@ -68,7 +68,7 @@ test("the examples pass check", async () => {
 
 test("the template pays for the payloads that it writes to disk", async () => {
   const store = saved("my-store.ts", readFileSync(codePath("scripts/cli/new-project/my-store.ts"), "utf8"));
-  const settings = "payload=100kB fsync=1ms diskBandwidth=10MB/s";
+  const settings = "payload=100kB fsync=1ms diskBandwidth=10MB/s transport=ideal";
   assert.match(await run(`sweep --over rate=1/s ${settings} ${SHORT}`, store), / 1 +12\.[34]/);
 });
 

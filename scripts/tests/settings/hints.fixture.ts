@@ -374,6 +374,7 @@ export const THRESHOLDS: Readonly<Record<string, Table<string>>> = {
   },
   "a limit that was not reached": {
     raft: "snapshotAfter",
+    "multi-raft": "batchMax",
     pbft: "batchLimit",
     narwhal: "headerSize proposesAgain depth",
     mysticeti: "depth",
@@ -396,6 +397,8 @@ export const THRESHOLDS: Readonly<Record<string, Table<string>>> = {
     "multi-paxos": "answerWhen",
     "flexible-paxos": "answerWhen",
     "pig-paxos": "answerWhen",
+    epaxos: "execution",
+    "dynamo-store": "conflicts",
     "atomic-commit": "variant",
     "transaction-store": "deadlocks restartDelay",
     percolator: "restartDelay",

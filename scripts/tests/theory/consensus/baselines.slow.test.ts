@@ -10,6 +10,9 @@ import { simulateRun } from "../../../../lib/simulation/timed/run.ts";
 
 type Settings = Readonly<Record<string, string | number | boolean>>;
 
+/** The closed forms count the messages of one entry node, on links without packets. */
+const ONE_ENTRY = { clients: "leader", transport: "ideal" };
+
 /** Simulates one run, and adds the client latencies in milliseconds. */
 function run(name: string, settings: Settings, operations = 2000, faults: readonly string[] = []) {
   const { system, workload } = setupOf(name, settings, faults);
@@ -26,7 +29,7 @@ function run(name: string, settings: Settings, operations = 2000, faults: readon
 }
 
 function setupOf(name: string, settings: Settings, faults: readonly string[] = []) {
-  const { system, workload } = scenario(name, settings, faults);
+  const { system, workload } = scenario(name, { ...ONE_ENTRY, ...settings }, faults);
   assert.ok(typeof system === "function" && typeof workload === "function");
   return { system: system({}), workload: workload({}) };
 }
@@ -54,8 +57,8 @@ const COSTS: readonly (readonly [name: string, perRequest: number, perBatch: num
   ["zab", 2, 6],
   ["primary-backup", 2, 4, { mode: "synchronous" }],
   ["multi-raft", 2, 4, { groups: 1 }],
-  ["chain", 1, 2],
-  ["craq", 1, 2],
+  ["chain", 1, 2, { nodes: 2 }],
+  ["craq", 1, 2, { nodes: 2 }],
 ];
 
 for (const [name, perRequest, perBatch, more] of COSTS) {
