@@ -142,16 +142,12 @@ const BY_KIND = {
     ],
     "single-key": "all requests use one key, which may cause an overload",
     straggler: ["a slower replica may fall behind a closed loop", { scope: ["throughput"] }],
-    lockstep: [
-      "the users move in lockstep, so the same requests share every batch or fsync",
-      { ...DELAY, caption, terse: "users move in lockstep" },
-    ],
     "uneven-users": [
       "the users are divided unevenly among the client sites, which shifts the mean",
       { ...DELAY, caption, terse: "users are uneven across sites" },
     ],
     "free-conflicts": ["requests hardly compete, because all clients use one node", { caption }],
-    "hidden-staleness": ["equal, constant delays can hide stale reads", { caption }],
+    "hidden-staleness": ["many keys, or equal and constant delays, can hide stale reads", { caption }],
     "bypassed-link": [
       "clients at a node bypass a link that they would fill",
       { caption, span: (range) => `clients at a node bypass a link, of which they would need ${range}` },

@@ -158,6 +158,7 @@ slow("constant delays that hide stale reads get a warning", async () => {
   assert.match(await warningsWith({}), /constant delays can hide stale reads/);
   assert.doesNotMatch(await warningsWith({ oneWay: "exponential(mean=1 ms)" }), /hide stale/);
   assert.doesNotMatch(await warningsWith({ read: 2, write: 2 }), /hide stale/);
+  assert.match(await warningsWith({ keys: 1e6, jitter: 0.5 }), /among 1000000 keys/);
 });
 
 test("a chart states a warning of several points once", () => {

@@ -6,8 +6,7 @@ const LONGER = "choose Open as notebook for longer runs";
 /** Explore's message for each such warning, by code. */
 const MESSAGES: Readonly<Record<string, string>> = {
   "free-conflicts": "all clients use one node here, so their requests hardly ever conflict",
-  "hidden-staleness": "equal, constant delays can hide stale reads",
-  lockstep: "the users move in lockstep, so the same requests share every batch or fsync",
+  "hidden-staleness": "many keys, or equal and constant delays, can hide stale reads",
   "no-stalls": "no stalls are simulated, so the real product's tail latency is higher",
   paced: "large messages are paced as by TCP's BBR, as on the measured machines",
   "partial-cycle": `the runs cover only part of a cycle over which the system's speed varies; ${LONGER}`,

@@ -135,24 +135,6 @@ export const inflatedDelays = warning("inflated-delays", ANY, ({ system, summari
   return { fraction, message };
 });
 
-/** Users who share batches or fsyncs never drift apart, so all runs are identical. At saturation, their timing does not matter. */
-export const lockstep = warning("lockstep", CLIENTS, (e) => {
-  const {
-    system,
-    workload: { arrivals },
-    summaries,
-    latency,
-    users,
-  } = e;
-  const isRegular =
-    arrivals.process === "closed" && users > 1 && arrivals.think.distribution === "deterministic";
-  const sharesWork = Number(system.settings.batchMax) > 1 || summaries.some(({ used }) => used.disk);
-  const means = new Set(latency.samples.map(({ mean }) => mean.toPrecision(9)));
-  const message =
-    'the users move in lockstep, so the same requests share every batch or fsync; set a testbed, or think="exponential(mean=20 us)"';
-  return isRegular && sharesWork && means.size === 1 && !maySaturate(e) && message;
-});
-
 /** The event behind a protocol's main metric never occurs. */
 export const missingEvents = warning(
   "missing-event",
@@ -188,19 +170,25 @@ export const unevenUsers = warning(
   },
 );
 
-/** A store that permits stale reads shows none, while every message takes equally long. */
+/** From this number of equally popular keys, a short run may never read one right after its write. */
+const MANY_KEYS = 10_000;
+
+/** A store that permits stale reads shows none, while its keys are many or every message takes equally long. */
 export const hiddenStaleness = warning(
   "hidden-staleness",
   CLIENTS,
   ({ system, workload, measures, summaries }) => {
     const { network, settings, faults = [] } = system;
     const isMeasured = measures.some(({ measure }) => measure === "staleShare") && workload.reads > 0;
-    if (!isMeasured || faults.length > 0 || network.sites.length > 1 || hasJitter(system)) return null;
+    const hasManyKeys = workload.keys >= MANY_KEYS && workload.popularity === undefined;
+    const hasEqualDelays = faults.length === 0 && network.sites.length === 1 && !hasJitter(system);
+    if (!isMeasured || !(hasManyKeys || hasEqualDelays)) return null;
     const isFresh =
       traitsOf(system).quorumsOverlap ||
       replySemanticsOf(protocolNamed(system.protocol), settings) === "register";
-    const message =
-      "equal, constant delays can hide stale reads; give the one-way delay a distribution, or set testbed=regions";
+    const message = hasManyKeys
+      ? `among ${workload.keys} keys, a read hardly ever follows a recent write; set keys=1, or a popularity`
+      : "equal, constant delays can hide stale reads; give the one-way delay a distribution, or set testbed=regions";
     return (
       !isFresh && !summaries.some(({ own }) => own.staleShare > 0) && { metrics: ["staleShare"], message }
     );

@@ -203,13 +203,6 @@ slow("a run in which nothing happens says what to add", async () => {
   );
 });
 
-slow("users that move in lockstep get a warning, unless they pause at random or share nothing", async () => {
-  const line = "raft rtt=0.18ms bandwidth=10Gbit/s payload=256B users=16 runs=5 operations=320 warmUp=64";
-  assert.match(await printed(`${line} batchMax=100`), /Warning: the users move in lockstep/);
-  assert.doesNotMatch(await printed(`${line} batchMax=100 think=exponential(mean=20us)`), /lockstep/);
-  assert.doesNotMatch(await printed("raft users=2 runs=5 operations=100"), /lockstep/);
-});
-
 slow("explain abridges a store with many keys in each step", async () => {
   const said = recordingTerminal();
   const words = "explain raft keys=100000 operations=300 warmUp=100 runs=5 seed=1 --workers 1 --quiet";

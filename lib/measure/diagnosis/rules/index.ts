@@ -92,7 +92,6 @@ export const RULES: readonly Rule[] = [
   setup.inflatedDelays,
   setup.bypassedLinks,
   setup.sparedBacklog,
-  setup.lockstep,
   freeConflicts,
   freeLock,
   setup.hiddenStaleness,
