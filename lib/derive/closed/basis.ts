@@ -26,6 +26,7 @@ import { type Batching, withSetting } from "./batching.ts";
 import { type Demands, demandsOf, withWindow } from "./demands.ts";
 import { type Idle, idleOf } from "./idle.ts";
 import { IdleGaps } from "./idle-gaps.ts";
+import { withPackets } from "./packets.ts";
 import { type System, solved } from "./shorten.ts";
 import { type Situation, withFields } from "./situation.ts";
 import { FACTORS } from "./symbols.ts";
@@ -154,16 +155,15 @@ export async function basisOf(
   latencies: readonly string[],
 ): Promise<Basis> {
   const structure = withMarks(given);
-  const hasPackets = situations.some(({ inputs }) => inputs["setupPackets"] > 1);
-  const onWire = (term: Term): Term =>
-    substituted(
-      withFields(term, given.screened.subject.header),
-      hasPackets ? { bandwidth: termOf("bandwidth / setupPackets") } : {},
-    );
   const counted = withWindow(
     demandsOf(structure, batching, situations[0].inputs),
     situations.map(({ inputs }) => inputs),
   );
+  const ofPackets = withPackets(
+    situations.map(({ inputs }) => inputs),
+    counted.fixed["linkOfWrite"] ?? counted.fixed["linkDemand"],
+  );
+  const onWire = (term: Term): Term => ofPackets(withFields(term, given.screened.subject.header));
   const demands = { ...counted, fixed: mapValues(counted.fixed, onWire) };
   const plain = idleOf(structure, batching, situations);
   const idle = { ...plain, system: mapValues(plain.system, onWire) };

@@ -68,6 +68,7 @@ export const isClosed = ({ subject }: Covered): boolean => subject.workload.arri
 export function situationOf({ subject, point }: Covered, needsDelays: boolean): Situation {
   const { system, workload } = subject;
   const { arrivals } = workload;
+  const { framing } = system.network;
   const { requestDelay, readDelay = requestDelay } = system.cpu;
   const delays = needsDelays ? idleDelays(system, workload) : undefined;
   const window = windowDelay(system, workload);
@@ -78,6 +79,8 @@ export function situationOf({ subject, point }: Covered, needsDelays: boolean): 
     requestDelay: meanOrZero(requestDelay),
     readDelay: meanOrZero(readDelay),
     setupPackets: SETUP_SYMBOLS.packetFactor.valueAt(system, workload),
+    ...(framing &&
+      meanOf(workload.payload) + subject.header <= framing.payload && { packetHeader: framing.overhead }),
     ...(window !== undefined && { setupWindow: window, tcpWindow: windowOf(system.network) }),
     ...(delays && { setupPath: delays.path, setupClient: delays.client }),
     ...(arrivals.process === "closed" && { userCount: arrivals.clients, thinkTime: meanOf(arrivals.think) }),

@@ -55,6 +55,7 @@ export const CLOSED_SYMBOLS: Symbols = symbolsFrom({
     "size",
     "size of an identifier or a counter in a message, such as a dependency",
   ],
+  packetHeader: [...sub("h", "packet"), "size", "headers of a packet"],
   tcpWindow: FIELD.tcpWindow,
   windowDemand: [...sub("D", "window"), "time", "time for which a request occupies the busiest TCP window"],
   readDelay: [...sub("t", "clientRead"), "time", "extra delay per client round trip of a read"],

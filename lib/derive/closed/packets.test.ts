@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Values } from "../inputs.ts";
+import { termOf, valueAt } from "./algebra.ts";
+import { withPackets } from "./packets.ts";
+
+const LARGE = { payload: 900, header: 100, bandwidth: 1, setupPackets: 1.125, cpuPerByte: 1 };
+const SMALL = { ...LARGE, packetHeader: 125 };
+
+function bytesOf(demand: string, points: readonly Values[], term = demand): number {
+  return Math.round(valueAt(withPackets(points, termOf(demand))(termOf(term)), points[0]));
+}
+
+test("messages without a value get their own packets if they share the busiest link with the values", () => {
+  const mixed = "(payload + 4 * header) / bandwidth";
+  assert.equal(bytesOf(mixed, [SMALL]), 900 + 4 * 225);
+  assert.equal(bytesOf(mixed, [SMALL], "header * cpuPerByte + header / bandwidth"), 100 + 225);
+  assert.equal(bytesOf(mixed, [SMALL, LARGE]), Math.round(1300 * 1.125));
+});
+
+test("one factor serves a link that carries only values", () => {
+  assert.equal(bytesOf("(payload + header) / bandwidth", [SMALL], "8 * header / bandwidth"), 900);
+});
