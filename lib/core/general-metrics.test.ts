@@ -35,3 +35,14 @@ test("a node that is clearly the busiest keeps its exact utilization", () => {
     assert.equal(SCALARS.cpuUtilisationMax.of(period), period.utilisation.cpu[0]);
   }
 });
+
+test("an estimate of busy time that falls in one half leaves the whole utilization to the other", () => {
+  const { first, second } = SCALARS.egressUtilisationMax.peers(periodOf([-0.125, 0.5], [0.625, -0.25], 1000));
+  assert.deepEqual(
+    [first, second],
+    [
+      [0, 0.25],
+      [0.5, 0],
+    ],
+  );
+});

@@ -8,7 +8,7 @@ import type { StudyRow } from "../../results/row.ts";
 import { proportionInterval } from "../../statistics/interval.ts";
 import type { Estimate } from "../estimation/estimates.ts";
 
-/** The coverage of default studies of an M/M/1 queue, on average over the loads in `docs/reference/coverage.md`. */
+/** The least coverage that default studies of an M/M/1 queue should have at any load. */
 const USUAL = 0.935;
 
 async function rowsOf(system: string, settings: Record<string, string | number>, seeds: number) {

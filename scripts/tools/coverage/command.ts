@@ -1,5 +1,6 @@
 /** `npm run coverage`: measures how often confidence intervals contain a known true value. */
 
+import { existsSync } from "node:fs";
 import { UsageError } from "../../../lib/core/errors.ts";
 import { readParameter } from "../../../lib/core/settings/parameters.ts";
 import { columns, significant } from "../../../lib/core/terminal-text.ts";
@@ -20,6 +21,8 @@ import {
   coverageTable,
   LOADS,
   measureCoverage,
+  readCoverage,
+  studiesIn,
 } from "./interval-coverage.ts";
 
 export interface CoverageFlags {
@@ -28,6 +31,7 @@ export interface CoverageFlags {
   readonly counted?: true;
   readonly differences?: true;
   readonly out?: string;
+  readonly resume?: true;
   readonly on?: string;
   readonly workers?: string;
   readonly quiet?: boolean;
@@ -43,6 +47,7 @@ export async function coverage(terminal: Terminal, flags: CoverageFlags): Promis
   const loads = readLoads(flags);
   const on = readOn("coverage", flags.on);
   checkOutputFile(flags.out);
+  const earlier = readEarlier(flags);
   const workers = readWorkers("coverage", flags.workers) ?? processors();
   const backend = await openBackend({ work: studyRuns, on, workers, isShort: false, journal: null });
   const progress = progressOf(terminal, flags.quiet ?? false);
@@ -56,7 +61,7 @@ export async function coverage(terminal: Terminal, flags: CoverageFlags): Promis
     ? differenceCoverage({ ...options, on })
     : flags.counted
       ? eventCoverage(options)
-      : latencyCoverage({ ...options, loads })
+      : latencyCoverage({ ...options, loads, earlier })
   ).finally(() => {
     progress.end();
     return backend.close();
@@ -68,6 +73,15 @@ export async function coverage(terminal: Terminal, flags: CoverageFlags): Promis
     terminal.out(`${fileLines([flags.out]).join("\n")}\n`);
   }
   return 0;
+}
+
+function readEarlier({ resume, out, counted, differences }: CoverageFlags): Coverage[] {
+  if (!resume) return [];
+  if (out === undefined || counted || differences)
+    throw new UsageError(
+      "coverage: --resume needs --out, and cannot be combined with --counted or --differences",
+    );
+  return existsSync(out) ? readCoverage(out) : [];
 }
 
 function readLoads({ loads: text, counted, differences }: CoverageFlags): number[] {
@@ -123,7 +137,17 @@ const percent = (share: number): string => `${significant(100 * share, 3)}%`;
 const latencyLines = (rows: readonly Coverage[]): string[] => [
   "Coverage of 95% confidence intervals for M/M/1 response time, with default study settings",
   ...columns([
-    ["load", "statistic", "studies", "covered", "too low", "too high", "half-width", "not steady"],
+    [
+      "load",
+      "statistic",
+      "studies",
+      "covered",
+      "too low",
+      "too high",
+      "half-width",
+      "not steady",
+      "requests per study",
+    ],
     ...rows.map((row) => [
       String(row.load),
       row.statistic,
@@ -133,6 +157,7 @@ const latencyLines = (rows: readonly Coverage[]): string[] => [
       String(row.intervals - row.covered - row.tooLow),
       `± ${percent(row.halfWidth)}`,
       String(row.without),
+      String(Math.round(row.requests / studiesIn(row))),
     ]),
   ]),
 ];

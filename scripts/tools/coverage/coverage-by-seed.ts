@@ -3,6 +3,7 @@
  * confidence intervals contain the true value.
  */
 
+import type { StudyTask } from "../../../lib/measure/estimation/task.ts";
 import { runConcurrently } from "../../../lib/runs/concurrency.ts";
 import type { Executor } from "../../../lib/runs/executor.ts";
 import { proportionInterval } from "../../../lib/statistics/interval.ts";
@@ -20,6 +21,7 @@ export interface SeedOptions {
 /**
  * Runs each case's study once per seed.
  *
+ * @param seedsDone returns the number of a case's first seeds to skip
  * @returns each case that completed before any abort, with its results in seed order
  */
 export async function studiesBySeed<Case, Given>(
@@ -27,12 +29,14 @@ export async function studiesBySeed<Case, Given>(
   { seeds, executor, signal, progress }: SeedOptions,
   name: (one: Case) => string,
   run: (one: Case, seed: number) => Promise<Given | null>,
+  seedsDone: (one: Case) => number = () => 0,
 ): Promise<[Case, (Given | null)[]][]> {
   const all: [Case, (Given | null)[]][] = [];
   for (const [i, one] of cases.entries()) {
     const given = new Array<Given | null>(seeds).fill(null);
-    let next = 0;
-    let done = 0;
+    const first = seedsDone(one);
+    let next = first;
+    let done = first;
     const runSeed = async (k: number): Promise<void> => {
       given[k] = await run(one, k + 1);
       progress((i + ++done / seeds) / cases.length, `${name(one)}, study ${done} of ${seeds}`);
@@ -42,9 +46,22 @@ export async function studiesBySeed<Case, Given>(
       () => (next < seeds && !signal.aborted ? runSeed(next++) : undefined),
     );
     if (signal.aborted) break;
-    all.push([one, given]);
+    all.push([one, given.slice(first)]);
   }
   return all;
+}
+
+/** Wraps an executor, and counts the requests of the study tasks that it runs, with their warm-ups. */
+export function countingRequests(executor: Executor): Executor & { requests: number } {
+  return {
+    workers: executor.workers,
+    requests: 0,
+    run(work, task, signal) {
+      const { operations = 0, warmUp = 0 } = task as Partial<StudyTask>;
+      this.requests += (operations + warmUp) * task.seeds.length;
+      return executor.run(work, task, signal);
+    },
+  };
 }
 
 interface Bounds {

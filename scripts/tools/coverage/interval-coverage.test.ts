@@ -1,14 +1,13 @@
 /**
- * Tests interval coverage with default study settings: a few seeds here, and hundreds in the committed table.
+ * Tests interval coverage with default study settings: a few seeds here, and thousands in the committed table.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../../lib/cases.fixture.ts";
 import { packagePath } from "../../../lib/files/package-paths.ts";
-import { readDataFile } from "../../../lib/input/data-file.ts";
 import { inThisThread } from "../../../lib/runs/executor.ts";
 import { slow } from "../../../lib/slow.fixture.ts";
-import { LOADS, measureCoverage } from "./interval-coverage.ts";
+import { type Coverage, measureCoverage, readCoverage, studiesIn } from "./interval-coverage.ts";
 
 slow("at load 0.9, the intervals of a few studies contain the true mean and quantiles", async () => {
   const seeds = cases(10);
@@ -27,14 +26,31 @@ slow("at load 0.9, the intervals of a few studies contain the true mean and quan
     assert.ok(covered >= 0.9 * seeds, `${statistic}: ${covered} of ${seeds}`);
 });
 
-test("the committed table shows 92% to 98% coverage over at least 400 studies at each load", () => {
-  const path = packagePath("data/golden/coverage.csv");
-  const { columns, rows } = readDataFile(path, ["load", "statistic", "intervals", "without", "covered"]);
-  const number = (cells: readonly string[], name: string): number => Number(cells[columns.indexOf(name)]);
-  assert.equal(rows.length, 4 * LOADS.length);
-  for (const { cells } of rows) {
-    const share = number(cells, "covered") / number(cells, "intervals");
-    assert.ok(number(cells, "intervals") + number(cells, "without") >= 400, cells.join());
-    assert.ok(share >= 0.92 && share <= 0.98, cells.join());
+slow("a resumed measurement equals one that ran at once, and keeps the other loads", async () => {
+  const options = {
+    loads: [0.5],
+    executor: inThisThread,
+    signal: new AbortController().signal,
+    progress() {},
+  };
+  const whole = await measureCoverage({ ...options, seeds: 3 });
+  const others = whole.map((row) => ({ ...row, load: 0.9 }));
+  const earlier = [...others, ...(await measureCoverage({ ...options, seeds: 2 }))];
+  const resumed = await measureCoverage({ ...options, seeds: 3, earlier });
+  const rounded = (row: Coverage) => ({ ...row, halfWidth: row.halfWidth.toFixed(12) });
+  assert.deepEqual(resumed.map(rounded), [...whole, ...others].map(rounded));
+  // Each study tries one short run of 200 + 1,000 requests, and then has at least five of 1,000 + 5,000.
+  const runs = (whole[0].requests - 3 * 1200) / 6000;
+  assert.ok(Number.isInteger(runs) && runs >= 15, `${runs} runs`);
+});
+
+test("the committed table shows 92% to 98% coverage, and 94% over 2,000 studies at 50%, 70%, and 85% load", () => {
+  const rows = readCoverage(packagePath("data/golden/coverage.csv"));
+  const usual = rows.filter(({ load }) => [0.5, 0.7, 0.85].includes(load));
+  assert.equal(usual.length, 12);
+  for (const row of rows) {
+    const [studies, least] = usual.includes(row) ? [2000, 0.94] : [400, 0.92];
+    const share = row.covered / row.intervals;
+    assert.ok(studiesIn(row) >= studies && share >= least && share <= 0.98, JSON.stringify(row));
   }
 });
