@@ -11,6 +11,7 @@ import {
   idealWaits,
   meanLatency,
   requestsFor,
+  turnsFor,
   withoutIdleTime,
 } from "./under-load.ts";
 
@@ -131,4 +132,8 @@ test("skipping idle time shortens only the gaps in which the queue has drained",
     [0.5, 0.1, 0.1, 5, 3.01, 0.2],
   );
   assert.deepEqual(idealWaits(shorter, 1), idealWaits(gaps, 1));
+});
+
+test("a batch has more turns of the locations where their queues remember longer", () => {
+  assert.deepEqual([0.1, 0.75, 0.9].map(turnsFor), [6, 48, 60]);
 });

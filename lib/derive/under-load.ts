@@ -23,6 +23,7 @@ export interface Expected {
 const BATCHES = 8;
 /** With fewer turns of the locations in a batch, each node would get its requests too evenly. */
 const MIN_TURNS = 6;
+const MAX_TURNS = 60;
 const MAX_RUNS = 6;
 /** Runs are added until the interval's half-width is at most this fraction of the mean. */
 const PRECISION = 0.015;
@@ -90,6 +91,13 @@ export function requestsFor({ idleLatency, fullRate, messages }: Expected, rate:
 }
 
 /**
+ * Returns the turns of the locations in a batch. They must outlast the memory of a node's queue, which is about
+ * 4ρ/(1 − ρ)² of its requests. Otherwise the even counts of a batch would shorten the waits.
+ */
+export const turnsFor = (utilization: number): number =>
+  Math.min(MAX_TURNS, Math.max(MIN_TURNS, Math.ceil((4 * utilization) / (1 - utilization) ** 2)));
+
+/**
  * Groups the requests that succeeded into batches, leaving out the first two batches and the last.
  *
  * @param seconds if not null, requests are grouped by when they end, into periods of this length. Each batch
@@ -131,7 +139,11 @@ export function meanLatency(
   const isEven = point.real?.workload.arrivals.process === "deterministic";
   const known = isEven ? 0 : (rate * service * service) / (2 * (1 - rate * service));
   const turns = turnsAt(subject, point);
-  const size = inTurns(requestsFor(expected, rate) / BATCHES, turns, turns > 1 ? MIN_TURNS : 1);
+  const size = inTurns(
+    requestsFor(expected, rate) / BATCHES,
+    turns,
+    turns > 1 ? turnsFor(rate * service) : 1,
+  );
   const xs: number[] = [];
   const ys: number[] = [];
   let events: number = 0;
