@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { predict } from "../measure/comparison/comparison.ts";
+import { menciusCommitLatency } from "../models/consensus/mencius-commit-latency.ts";
 import { study } from "../study/study.ts";
 import { defaultModels, whyNoModel } from "./default-models.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
@@ -148,4 +149,13 @@ test("the column of the saturated resource names a full block, and only a full o
       .run({ ...RUN, operations: 1600 });
     assert.match(String(result.table()), new RegExp(`\\n +2 .* nothing.*\\n +80 .* ${limit}`), name);
   }
+});
+
+test("Mencius catches up only on the commands since the last heartbeats", () => {
+  const slotWait = (settings: ScenarioSettings): number => {
+    const { system, workload } = caseOf("mencius", { nodes: 7, rate: 100, skipDelay: "50 ms", ...settings });
+    return Number(menciusCommitLatency.fromSystem?.(system, workload).slotWait);
+  };
+  // Half a heartbeat interval brings 2.5 commands, against the 5 that proposals alone would leave.
+  assertNear(slotWait({ cpuExecute: "100 us" }) - slotWait({}), 5 * -Math.expm1(-0.5) * 100e-6, 0.001);
 });

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { deterministic } from "../../core/distributions.ts";
+import { Traffic } from "../readers/traffic.ts";
 import { abdCommitLatency } from "../replication/abd-commit-latency.ts";
 import { mostSaved, sharingProbability } from "./shared-packets.ts";
 
@@ -37,4 +39,26 @@ test("shared packets give ABD its simulated latency on a busy link", () => {
   };
   near(abdCommitLatency({ ...given, packetBytes: 1538, packetHeader: 90 }).commitLatency, 3.73e-3, 0.25e-3);
   assert.ok(abdCommitLatency(given).commitLatency > 5e-3);
+});
+
+test("a request's traffic shares packets on each of its node's connections", () => {
+  const traffic = new Traffic({
+    oneWay: Array(3).fill(Array(3).fill(deterministic(0))),
+    clients: [],
+    payload: 0,
+    headerBytes: 200,
+    egressPerByte: 1e-3,
+    ingressPerByte: 0,
+    packetBytes: 1000,
+    packetHeader: 100,
+    cpuReceive: 1e-9,
+    cpuSend: 0,
+    cpuPerByte: 0,
+    cores: 1,
+    fsync: 0,
+  });
+  for (const peer of [1, 2]) traffic.send(0, peer, 1);
+  traffic.settle(2);
+  const sharing = sharingProbability({ perConnection: 2, busy: 0.8, spare: 0.32, square: 0.16 });
+  near(traffic.send(0, 1, 1), 0.2 + 0.16 / (2 * (0.2 + 0.32 * sharing)));
 });

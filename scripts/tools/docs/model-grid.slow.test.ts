@@ -31,11 +31,10 @@ test("the default models still give the recorded predictions", () => {
     assert.deepEqual({ ...cells, ...predictionAt(cells) }, cells);
 });
 
-test("with a cost of execution, every log is within 10% of its model at 70% load, or the cause is named", () => {
+test("with a cost of execution, every log is within 10% of its model at 70% load", () => {
   const points = recorded.filter(({ cpuExecute }) => cpuExecute !== "");
   assert.equal(points.length, gridPoints().filter(({ cpuExecute }) => cpuExecute !== "").length);
-  // Mencius names the commands that wait for skipped slots.
-  for (const cells of points.filter(({ system, testbed }) => system !== "mencius" || testbed === "none")) {
+  for (const cells of points) {
     const error = Number(cells.simulated) / Number(predictionAt(cells).predicted) - 1;
     assert.ok(Math.abs(error) <= 0.1, `${Object.values(cells)}: ${error}`);
   }
