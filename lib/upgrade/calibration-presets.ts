@@ -9,9 +9,8 @@ import type { PointShape } from "../measure/planning/points.ts";
 import { productIndex } from "../products/index.ts";
 import type { Assignments, Product } from "../products/product.ts";
 import { givenOf } from "../protocols/given-settings.ts";
-import { findProtocol, protocolNamed } from "../protocols/index.ts";
+import { protocolNamed } from "../protocols/index.ts";
 import { derivedSettings } from "../protocols/system.ts";
-import { sharedSettingsOf } from "../simulation/shared-settings.ts";
 
 /** The values of each product's simulation settings before the correction. */
 const FORMER_PRESETS: Readonly<Record<string, Assignments>> = {
@@ -76,8 +75,12 @@ export function withFormerPreset(system: SystemSpec): SystemSpec | undefined {
 /** The first revision whose scenarios have TCP and a product's disk by default. */
 const WITH_REAL_DEFAULTS = 3;
 
-/** Returns a note if a fit may have been made for the former messages or defaults of the system `name`. */
-export function refitNotes(name: string, fits: readonly Calibration[], stated: PointShape): string[] {
+/**
+ * Returns a note if a fit may have been made for the former messages or defaults of the system `name`.
+ *
+ * @param isStillIdeal whether the system itself defaults to ideal links
+ */
+export function refitNotes(name: string, fits: readonly Calibration[], stated: PointShape, isStillIdeal: boolean): string[] {
   const product = productIndex.get(name);
   const hasFormerMessages = ({ experiment }: Calibration): boolean =>
     experiment === undefined ||
@@ -87,7 +90,6 @@ export function refitNotes(name: string, fits: readonly Calibration[], stated: P
       `This calibration is older than version 0.6.0, which corrected the messages of ${name}. If it was fitted to ${name}, fit it again`,
     ];
   const states = (...keys: string[]): boolean => keys.some((key) => key in stated);
-  const isStillIdeal = sharedSettingsOf(findProtocol(name) ?? {}, stated).transport === "ideal";
   const formerly = [
     ...(states("testbed", "hardware", "transport") || isStillIdeal ? [] : ["transport=ideal"]),
     ...(states("testbed", "fsync") || product?.syncs === undefined ? [] : ["fsync=none"]),

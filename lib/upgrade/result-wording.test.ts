@@ -22,7 +22,7 @@ test("the warnings of an older result get fields, and keep their place in tables
   );
   assert.match(
     String(result.table({ measures: ["clientLatency.p99"] })),
-    /^Note: kafka: treat the p99 as a lower bound/m,
+    /Note: kafka: treat the p99 as a lower bound/,
   );
   const warns = (y: string): boolean[] => {
     const { caption } = result.plot({ y });

@@ -13,7 +13,7 @@ import { study } from "../../study/study.ts";
 import { formulaTable } from "./formula-table.ts";
 
 const QUIET = { progress: false };
-const around = await study(scenario(ring, { nodes: 5, payload: "2000 B" })).derive(QUIET);
+const around = await study(scenario(ring, { nodes: 5, payload: "2000 B", transport: "ideal" })).derive(QUIET);
 
 const near = (actual: number | null, expected: number, tolerance: number): void =>
   assert.ok(Math.abs((actual as number) / expected - 1) <= tolerance, `${actual} is not ${expected}`);

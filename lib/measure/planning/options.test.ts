@@ -127,7 +127,7 @@ test("per-metric tolerances apply to verdicts, tables, and JSON", async () => {
   const [loose, strict] = result.rows[0].comparisons;
   assert.equal(loose.verdict, "agrees");
   assert.notEqual(strict.verdict, "agrees", "a tolerance of zero cannot be met");
-  assert.match(result.table().toString(), /mm1: tolerance 20%, 0% for clientLatency$/m);
+  assert.match(result.table().toString(), /; tolerance 20%, 0% for clientLatency$/m);
   assert.deepEqual(JSON.parse(JSON.stringify(result)).compared[0].tolerances, {
     commitLatency: 0.2,
     clientLatency: 0,

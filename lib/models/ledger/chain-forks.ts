@@ -3,6 +3,7 @@
 import { meanOf } from "../../core/distributions.ts";
 import { delayWithinSite } from "../../core/spec/real-sites.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
+import { sharesLinks } from "../../core/spec/tcp.ts";
 import { defineModel } from "../../formula/model.ts";
 import { dataOf, numbersOf, requireSystem, requireThat } from "../readers/settings.ts";
 import { duration } from "../readers/traffic.ts";
@@ -18,14 +19,16 @@ function floodingDelay(system: SystemSpec): number {
   const hop = meanOf(delayWithinSite(system.network));
   const transfer = (8 * blockBytes) / (egress ?? Infinity);
   const linked = 1 - (1 - Math.min(1, links / others)) ** 2;
+  // Connections that share a link finish together. Otherwise, half of the other transfers come first.
+  const ahead = sharesLinks(system.network) ? 1 : 1 / 2;
   let mean = hop + checkTime;
   let senders = linked * others;
   let left = (1 - linked) * others;
   while (left > 1e-3 && senders > 1e-3) {
     const missed = (1 - linked) ** senders;
-    // A node requests the block from its first announcer. Half of that sender's other requests come first.
+    // A node requests the block from its first announcer. That sender also serves other requests.
     const rivals = (left * linked * (1 + missed)) / (2 - linked);
-    mean += (left / others) * (3 * hop + checkTime + transfer * (1 + rivals / 2));
+    mean += (left / others) * (3 * hop + checkTime + transfer * (1 + rivals * ahead));
     senders = left * (1 - missed);
     left = left * missed;
   }

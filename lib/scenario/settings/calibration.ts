@@ -6,6 +6,8 @@ import { readFormat } from "../../core/file-format.ts";
 import type { Calibration, CalibrationOrigin } from "../../core/spec/calibration.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
+import { findProtocol } from "../../protocols/index.ts";
+import { sharedSettingsOf } from "../../simulation/shared-settings.ts";
 import { upgradeCalibration } from "../../upgrade/calibration.ts";
 import { refitNotes } from "../../upgrade/calibration-presets.ts";
 import { fileExists, fileText } from "../files.ts";
@@ -66,9 +68,10 @@ export function fittedCosts(
     })),
   );
   const costs = Object.keys(all).filter((key) => has(key) && !(key in stated));
+  const isIdeal = sharedSettingsOf(findProtocol(name) ?? {}, stated).transport === "ideal";
   const notes = [
     ...fits.map(({ text, metric, target }) => text ?? `Fitted to a ${metric} of ${target}`),
-    ...refitNotes(name, fits, stated),
+    ...refitNotes(name, fits, stated, isIdeal),
     ...Object.keys(all)
       .filter((key) => !costs.includes(key))
       .map(

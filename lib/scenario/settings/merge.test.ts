@@ -152,10 +152,10 @@ test("a note on an implementation names the contender that it describes", () => 
     measuredNotes([
       { system: scenario(designs, { testbed: "lan" }).system({ system }), workload: null },
     ]).join();
-  assert.match(notesOf(["etcd", "raft"], "etcd"), /^Note: etcd batches at its leader/);
-  assert.equal(notesOf(["etcd", "raft"], "raft"), "");
   const designs = { Batched: "raft batchMax=10", Plain: "raft", EPaxos: "epaxos" };
   assert.match(notesOf(designs, "Batched"), /^Note: Batched batches at its leader/);
+  assert.equal(notesOf(designs, "Plain"), "");
+  assert.equal(notesOf(["etcd", "raft"], "etcd"), "", "a product batches as the real one does");
 });
 
 test("the default payload counts if only one machine has a cost per byte", () => {

@@ -197,7 +197,8 @@ slow("nginx passes requests on from a dead server, and tries it again after fail
 
 test("HAProxy without health checks keeps sending requests to a dead server", () => {
   assert.equal(run("haproxy", { check: "off" }, [KILLED], 420).failed, 200);
-  assert.equal(run("haproxy", {}, [KILLED], 420).failed, 50);
+  // Three failed checks take 4 to 6 s, depending on their phase. The server gets 10 requests per second.
+  assertWithin(run("haproxy", {}, [KILLED], 420).failed, 40, 60);
 });
 
 test("HAProxy retries a connection that times out, on another server if it may redispatch", () => {
