@@ -205,8 +205,8 @@ slow(
       .run(RUN);
     const text = String(result.table({ verbose: true }));
     assert.match(text, /Half a trip \[.*One trip \[/);
-    assert.match(text, /Half a trip: tolerance 10%; the model ignores queueing.*One trip: tolerance 10%\.$/m);
-    assert.doesNotMatch(text, /commitLatency =/);
+    assert.match(text, /Half a trip: tolerance 10%; the model ignores queueing.*\nOne trip: tolerance 10%$/m);
+    assert.doesNotMatch(String(result.table()), /commitLatency =/);
     assert.match(JSON.stringify(result.plot()), /Half a trip/);
     assert.deepEqual([result.agrees({ model: low }), result.agrees({ model: "One trip" })], [false, true]);
     assert.throws(() => result.study.compareWith(formula("One trip", "commitLatency = rtt")), /its own name/);

@@ -229,5 +229,5 @@ slow("a study draws no model that ignores a slow link, and names the link as the
 slow("a model of small values names the link as an omission", async () => {
   const settings = { ...SITES, payload: "100B", rate: 5, runs: 2, operations: 100, warmUp: 10 };
   const result = await study(scenario("raft", settings)).run({ seed: 1, workers: 1 });
-  assert.match(String(result.table({ verbose: true })), /ignores bandwidth between sites/);
+  assert.ok(result.rows[0].comparisons[0].notRepresented.includes("bandwidth between sites"));
 });

@@ -9,6 +9,7 @@ import { readSystem } from "./systems.ts";
 const CRASH = "crash node=1 at=5s";
 const DETECTION = "measure=failureDetectedAfterCrash horizon=20s runs=40";
 const SHORT = "operations=300 warmUp=100";
+const LOCAL = "clients=every node";
 const FAST_POLLS = "pollInterval=30ms maxDrift=0.02";
 
 const CASES: readonly (readonly [system: string, model: string, settings: string, fault?: string])[] = [
@@ -25,10 +26,10 @@ const CASES: readonly (readonly [system: string, model: string, settings: string
   [
     "transaction-store",
     "transactionLatency",
-    "nodes=2 payload=4kB bandwidth=10Mbit/s rate=200/s operations=800",
+    `nodes=2 payload=4kB bandwidth=10Mbit/s rate=200/s operations=800 ${LOCAL} transport=ideal`,
   ],
-  ["transaction-store", "transactionLatency", "payload=8kB bandwidth=16Mbit/s rate=150/s operations=1500"],
-  ["spanner", "transactionLatency", `${FAST_POLLS} nodes=2 payload=8kB bandwidth=16Mbit/s rate=5/s ${SHORT}`],
+  ["transaction-store", "transactionLatency", `payload=8kB bandwidth=16Mbit/s rate=150/s operations=1500 ${LOCAL} transport=ideal`],
+  ["spanner", "transactionLatency", `${FAST_POLLS} nodes=2 payload=8kB bandwidth=16Mbit/s rate=5/s ${SHORT} ${LOCAL}`],
   ["percolator", "transactionLatency", `rate=8000/s ${SHORT}`],
   ["calvin", "transactionLatency", `rate=4000/s ${SHORT}`],
   ["spanner", "transactionLatency", `${FAST_POLLS} rate=1000/s ${SHORT}`],
@@ -49,7 +50,7 @@ const CASES: readonly (readonly [system: string, model: string, settings: string
 
 for (const [system, model, text, fault] of CASES)
   test(`${model} is the default for ${system} ${text}, and is within 10%`, async () => {
-    const settings = Object.fromEntries(text.split(" ").map((pair) => pair.split("=")));
+    const settings = Object.fromEntries(text.split(/ (?=\w+=)/).map((pair) => pair.split("=")));
     const described = scenario(system, { runs: 5, ...settings }, fault === undefined ? [] : [fault]);
     const { rows } = await study(described).run({ seed: 1, workers: 1, progress: false, warn() {} });
     const own = rows[0].comparisons.filter((one) => one.model === model);

@@ -25,13 +25,12 @@ test("a lock gets no such warning if it is mostly free, has one user, or is fair
 
 test("a short run tells whether clients at every node would spread the load", () => {
   const spreads = ([name, readShare]: readonly [string, number]): boolean => {
-    const described = scenario(name, { readShare, clients: "leader" });
+    const described = scenario(name, { readShare });
     return wouldSpreadLoad({ system: described.system(), workload: described.workload() });
   };
   const leaderless = ["epaxos", "mencius", "multi-raft", "dynamo-store", "quorum-store", "abd", "crdt"];
-  for (const name of leaderless) assert.ok(spreads([name, 0]), name);
-  for (const name of ["zab", "craq"])
-    assert.deepEqual([spreads([name, 0]), spreads([name, 1])], [false, true]);
+  for (const name of [...leaderless, "craq"]) assert.ok(!spreads([name, 1]), `${name} has them by default`);
+  assert.deepEqual([spreads(["zab", 0]), spreads(["zab", 1])], [false, true]);
   for (const name of ["raft", "multi-paxos", "chain"]) assert.ok(!spreads([name, 0]), name);
 });
 
