@@ -31,13 +31,13 @@ test("the output names blocking execution, and the commands that wait for Menciu
     { cpuExecute: "100 us", rate: 3000, blockingExecution: true },
     { operations: 1000 },
   );
-  assert.match(String(blocking.table()), /ignores.*blocking execution/);
+  assert.match(String(blocking.table({ verbose: true })), /ignores.*blocking execution/);
   const mencius = await run(
     "mencius",
     { testbed: "lan", nodes: 5, cpuExecute: "300 us", rate: 1000 },
     { operations: 1000 },
   );
-  assert.match(String(mencius.table()), /ignores.*commands that wait for skipped slots/);
+  assert.match(mencius.rows[0].comparisons[0].notRepresented.join(), /commands that wait for skipped slots/);
 });
 
 test("batches of commands do not cause elections", async () => {
@@ -94,7 +94,8 @@ test("without a cost of execution, and with blockingExecution, seeded latencies 
     ["primary-backup cpuExecute=100us fsync=1ms rate=2000/s blockingExecution=true", 1.9688785042716734],
   ] as const) {
     const { system: name = "", settings } = splitDesign(text);
-    const { system, workload } = readSystem("x", name, settings);
+    const released = text.includes("testbed") ? ["keys=1"] : ["transport=ideal", "clients=leader"];
+    const { system, workload } = readSystem("x", name, [...settings, ...released]);
     let total = 0;
     const completion = (_commit: number, latency: number): void => {
       total += latency;

@@ -28,8 +28,16 @@ const CASES: readonly (readonly [system: string, model: string, settings: string
     "transactionLatency",
     `nodes=2 payload=4kB bandwidth=10Mbit/s rate=200/s operations=800 ${LOCAL} transport=ideal`,
   ],
-  ["transaction-store", "transactionLatency", `payload=8kB bandwidth=16Mbit/s rate=150/s operations=1500 ${LOCAL} transport=ideal`],
-  ["spanner", "transactionLatency", `${FAST_POLLS} nodes=2 payload=8kB bandwidth=16Mbit/s rate=5/s ${SHORT} ${LOCAL}`],
+  [
+    "transaction-store",
+    "transactionLatency",
+    `payload=8kB bandwidth=16Mbit/s rate=150/s operations=1500 ${LOCAL} transport=ideal`,
+  ],
+  [
+    "spanner",
+    "transactionLatency",
+    `${FAST_POLLS} nodes=2 payload=8kB bandwidth=16Mbit/s rate=5/s ${SHORT} ${LOCAL}`,
+  ],
   ["percolator", "transactionLatency", `rate=8000/s ${SHORT}`],
   ["calvin", "transactionLatency", `rate=4000/s ${SHORT}`],
   ["spanner", "transactionLatency", `${FAST_POLLS} rate=1000/s ${SHORT}`],

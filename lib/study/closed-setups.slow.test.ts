@@ -109,7 +109,7 @@ thorough("across regions, the network's delay is one symbol, with a value for ea
 });
 
 test("a timer's batches share their work by their mean size", async () => {
-  const settings = { nodes: 5, payload: "100 B", rate: 15_000, batchDelay: "0.5 ms" };
+  const settings = { nodes: 5, payload: "100 B", rate: 15_000, batchDelay: "0.5 ms", transport: "ideal" };
   const result = await derived("raft", settings, { batchMax: [1, 4, 16, 64] });
   const loads = [1, 4, 8.5, 8.5].map((batch) => 15_000 * (10e-6 + 40e-6 / batch));
   assertPredicts(result, "utilization", loads, 0.01);
@@ -177,7 +177,7 @@ test("a fitted factor is a named constant with its value", async () => {
 test("a percentile keeps its default model, and the formula claims only the mean", async () => {
   const result = await derived(
     "raft",
-    { nodes: 5 },
+    { nodes: 5, transport: "ideal" },
     { rate: [2000, 14_000] },
     { measure: "commitLatency.p99" },
   );
@@ -209,7 +209,7 @@ test("a refuted formula is called so first, and no paper prints it by accident",
 
 test("a hand-written model predicts the loads that it computes", async () => {
   const cases = [
-    ["log", { payload: "5 kB", rate: 2000 }, 0.24],
+    ["log", { payload: "5 kB", rate: 2000, transport: "ideal" }, 0.24],
     ["commit-wait", { rate: 10_000 }, 0.2],
     ["lock-service", { rate: 17.35 }, 0.2],
     ["raft", { nodes: 5, payload: "100 B", batchDelay: "0.5 ms", batchMax: 16, rate: 16_000 }, 0.231],

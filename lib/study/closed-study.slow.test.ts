@@ -108,7 +108,9 @@ test("a path that overstates the idle latency at a swept point is dropped", asyn
 });
 
 test("a sweep that includes only reads has formulas for its writes too", async () => {
-  const { rows } = await study(scenario("chain", { nodes: 3, rate: 50, measure: "commitLatency" }))
+  const { rows } = await study(
+    scenario("chain", { nodes: 3, clients: "leader", rate: 50, measure: "commitLatency" }),
+  )
     .sweep({ readShare: [0, 0.5, 1] })
     .compareWith("derived")
     .run({ ...RUN, operations: 200 });

@@ -80,7 +80,12 @@ const WITH_REAL_DEFAULTS = 3;
  *
  * @param isStillIdeal whether the system itself defaults to ideal links
  */
-export function refitNotes(name: string, fits: readonly Calibration[], stated: PointShape, isStillIdeal: boolean): string[] {
+export function refitNotes(
+  name: string,
+  fits: readonly Calibration[],
+  stated: PointShape,
+  isStillIdeal: boolean,
+): string[] {
   const product = productIndex.get(name);
   const hasFormerMessages = ({ experiment }: Calibration): boolean =>
     experiment === undefined ||

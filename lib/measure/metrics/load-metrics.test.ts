@@ -335,7 +335,11 @@ slow(
     assertNear((await predicted("raft")) ?? 0, (2 * 8064 * 8 * 300) / 200e6, 0.01);
     assert.equal(await predicted("raft", { fsync: "2 ms", groupCommit: false }), null);
     // Each of three nodes coordinates 100 transactions per second, which send 4/3 values to other nodes.
-    assertNear((await predicted("transaction-store", { clients: "every node" })) ?? 0, (100 * (4 / 3) * 8000 * 8) / 200e6, 0.07);
+    assertNear(
+      (await predicted("transaction-store", { clients: "every node" })) ?? 0,
+      (100 * (4 / 3) * 8000 * 8) / 200e6,
+      0.07,
+    );
     for (const measure of ["utilization", "egressUtilisationMax"])
       assert.equal(await predicted("crdt", { measure }), null);
   },

@@ -40,7 +40,8 @@ test("the lag includes the wait for a replica's CPU, and leaves out the warm-up"
     rate: 1,
     cpuReceive: "10 ms",
     duration: "100 s",
-    warmUp: 20,
+    // The backup catches up within two heartbeats of its restart, whatever their phase.
+    warmUp: 50,
   };
   const system = scenario("primary-backup", { ...settings, heartbeatInterval: "10 s", timeout: "1 min" }, [
     "crash node=1 at=1s lasts=5s",

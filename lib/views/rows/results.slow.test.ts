@@ -84,7 +84,7 @@ test("records stay a table and a chart after filtering, grouping, and a derived 
     String((asMimeBundle(value) as Record<string, unknown>)["text/plain"]);
   assert.match(
     textOf(own),
-    /^nodes +rate \[1\/s\] +metric +estimate \[µs\] .* inRtts\n.*\n.* 1\.102\n.*\n.*unstable .* –$/,
+    /^nodes +rate \[1\/s\] +metric +estimate \[µs\] .* inRtts\n.*\n.* 1\.1\n.* 1\.102\n.*unstable .* –$/,
   );
   assert.match(textOf(own), / [+-]\d+(\.\d+)?% /, "the model's error is a signed percentage");
   assert.match(textOf({ 5: five }), /^5:\nnodes/);

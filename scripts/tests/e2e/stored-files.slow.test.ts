@@ -191,7 +191,9 @@ test("a stored notebook keeps its outputs, shows them in its report, and is rewr
 
 test("a result of version 0.1.0 keeps its rows and warnings, and its journal of format 2 keeps its runs", () => {
   const path = join(LATER, "result.json");
-  holds(JSON.parse(JSON.stringify(readStoredResult(path))), readJson(path), "result");
+  // The summary of the warnings labels each point anew, and now writes a size as it was typed.
+  const released = JSON.parse(readFileSync(path, "utf8").replaceAll("value 977 KiB,", "value 1 MB,"));
+  holds(JSON.parse(JSON.stringify(readStoredResult(path))), released, "result");
   const journal = join(LATER, "whole.journal");
   const { places, damaged, isCut } = readJournal(journal, null);
   const done = [...places.values()].filter((place) => storedRunAt(journal, place).is === "done");
@@ -203,7 +205,10 @@ test("a stored deployment and a stored testbed give the latencies that the relea
   const short = { operations: 200, warmUp, minRuns: 5, maxRuns: 5 };
   const stored = [
     [scenario(join(LATER, "shop.json"), { rate: "5/s" }), 0.1564152947219339],
-    [scenario("raft", { testbed: join(LATER, "testbed.json") }), 0.004624070391547521],
+    [
+      scenario("raft", { testbed: join(LATER, "testbed.json"), jitterMode: "independent" }),
+      0.004624070391547521,
+    ],
   ] as const;
   for (const [definition, released] of stored) {
     const { rows } = await study(definition).run({ seed: 1, workers: 1, progress: false, ...short });

@@ -281,8 +281,9 @@ for (const [deadline, tries, fails, work, isReached] of few(WASTES, 2))
 
 test("a capacity that only waiting users reach keeps its value and its loads, with a warning and no verdict", async () => {
   const links = { nodes: 3, payload: "8 kB", bandwidth: "77 Mbit/s", operations: 1000 };
+  const oneEntry = { clients: "leader", keys: 1, transport: "ideal" };
   const run = (settings: object) =>
-    study(scenario("dynamo-store", { ...links, ...settings })).run({ ...QUIET, seed: 1 });
+    study(scenario("dynamo-store", { ...links, ...oneEntry, ...settings })).run({ ...QUIET, seed: 1 });
   const found = await run({ measure: "capacity" });
   const loaded = await run({ load: 0.1 });
   const { estimate, verdict } = found.record({}, "capacity");
