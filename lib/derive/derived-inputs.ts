@@ -5,6 +5,7 @@ import { checkNames, DomainError, show } from "../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { changedSettings } from "../protocols/idle-settings.ts";
 import { protocolNamed } from "../protocols/index.ts";
+import { serversOf } from "../protocols/usual-load.ts";
 import { upgradeScope } from "../upgrade/derived-model.ts";
 import { predict } from "./causal/sampling.ts";
 import { BANDWIDTHS, machineCosts } from "./costs.ts";
@@ -22,10 +23,16 @@ export interface DerivedScope<Name extends string = string> {
   readonly fixed?: Readonly<Record<string, string | number | boolean>>;
 }
 
-/** Whether clients are colocated with every node. */
-export const hasClientsEverywhere = ({ network }: SystemSpec, { clients }: WorkloadSpec): boolean =>
-  network.placement.length > 1 &&
-  network.placement.every((_, node) => clients.some(({ at }) => at === `node ${node}`));
+/** Whether clients are colocated with every node, or with every server. */
+export function hasClientsEverywhere(system: SystemSpec, { clients }: WorkloadSpec): boolean {
+  const nodes = system.network.placement.length;
+  const servers = serversOf(protocolNamed(system.protocol), system.settings, nodes);
+  const isAtEach = servers.every((node) => clients.some(({ at }) => at === `node ${node}`));
+  return (
+    isAtEach &&
+    (clients.length === nodes ? nodes > 1 : clients.length === servers.length && servers.length > 1)
+  );
+}
 
 /** Returns the settings of the machines and the workload that change a formula's structure. */
 export function sharedSettings(system: SystemSpec, workload: WorkloadSpec): Record<string, string | number> {

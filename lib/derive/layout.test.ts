@@ -43,18 +43,27 @@ test("remote clients keep their entry node, whose site is nearer to them by a ha
   );
   assert.deepEqual(oneWay[1][0], constant(1));
   holds(meanOf(oneWay[1][1]) < 1 && meanOf(oneWay[1][1]) > 1 - 1e-8, "the own site is barely nearer");
-  assert.deepEqual(clientsAt(subject, 5), [{ at: "lan 1", share: 1 }]);
+  assert.deepEqual(
+    clientsAt(subject, 5, () => ({})),
+    [{ at: "lan 1", share: 1 }],
+  );
   assert.deepEqual(clientsAtEntries(subject), [{ at: "node 1", share: 1 }]);
 });
 
 test("locations that enter at one node merge, and clients at every node stay so at any size", () => {
-  assert.deepEqual(clientsAt(spread([0, 1, 2], clientsOf("a", "b", "b", "b")), 5), [
-    { at: "lan", share: 0.25 },
-    { at: "lan 1", share: 0.75 },
-  ]);
   assert.deepEqual(
-    clientsAt(spread([0, 1], clientsOf("a", "b")), 4),
+    clientsAt(spread([0, 1, 2], clientsOf("a", "b", "b", "b")), 5, () => ({})),
+    [
+      { at: "lan", share: 0.25 },
+      { at: "lan 1", share: 0.75 },
+    ],
+  );
+  assert.deepEqual(
+    clientsAt(spread([0, 1], clientsOf("a", "b")), 4, () => ({})),
     clientsOf("lan", "lan 1", "lan 2", "lan 3").clients,
   );
-  assert.deepEqual(clientsAt(spread([0, 1], clientsOf(0, 1)), 4), clientsOf(0, 1, 2, 3).clients);
+  assert.deepEqual(
+    clientsAt(spread([0, 1], clientsOf(0, 1)), 4, () => ({})),
+    clientsOf(0, 1, 2, 3).clients,
+  );
 });

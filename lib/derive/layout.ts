@@ -1,7 +1,8 @@
 /** Lays out the nodes and the clients of a probe that counts costs. All of its delays are equal. */
 import { deterministic } from "../core/distributions.ts";
 import { realPlacement } from "../core/spec/real-sites.ts";
-import type { ClientSpec, NetworkSpec } from "../core/spec/system.ts";
+import type { ClientSpec, NetworkSpec, SystemSpec } from "../core/spec/system.ts";
+import { serversOf } from "../protocols/usual-load.ts";
 import { placeOf } from "../simulation/timed/clients/clients.ts";
 import { hasClientsEverywhere } from "./derived-inputs.ts";
 import type { Subject } from "./subject.ts";
@@ -28,18 +29,18 @@ export function clientsAtEntries(subject: Subject): ClientSpec[] {
   );
 }
 
-const serversOf = ({ protocol }: Subject, nodes: number): number => nodes - (protocol.masters ?? 0);
+const serverCount = ({ protocol }: Subject, nodes: number): number => nodes - (protocol.masters ?? 0);
 
 /** Whether every server has its own remote clients, as in a leaderless protocol on a testbed. */
 function entersEverywhere(subject: Subject): boolean {
-  const servers = serversOf(subject, subject.system.network.placement.length);
+  const servers = serverCount(subject, subject.system.network.placement.length);
   return new Set(entriesOf(subject)).size >= Math.max(2, servers);
 }
 
 /** Returns the shortest list whose repetition gives the real sites of the user's servers. */
 function patternOf(subject: Subject): readonly number[] {
   const { network } = subject.system;
-  const sites = realPlacement(network).slice(0, serversOf(subject, network.placement.length));
+  const sites = realPlacement(network).slice(0, serverCount(subject, network.placement.length));
   const period = sites.findIndex((_, i) => sites.every((site, node) => site === sites[node % (i + 1)])) + 1;
   return sites.slice(0, period);
 }
@@ -55,7 +56,7 @@ export function sitesAt(
   const pattern = subject.readsRegions ? patternOf(subject) : [0];
   if (pattern.length === 1 && entriesOf(subject).every((node) => node === 0))
     return { sites: [SITE], placement: all.fill(0), oneWay: [[spec]] };
-  const servers = all.slice(0, serversOf(subject, nodes));
+  const servers = all.slice(0, serverCount(subject, nodes));
   const near = deterministic(delay * (1 - HAIR)).spec;
   return {
     sites: servers.map(siteOf),
@@ -65,14 +66,25 @@ export function sitesAt(
   };
 }
 
-/** Lets requests enter where the user's do. Locations whose requests take the same way become one. */
-export function clientsAt(subject: Subject, nodes: number): readonly ClientSpec[] {
+/**
+ * Lets requests enter where the user's do. Locations whose requests take the same way become one.
+ *
+ * @param settings returns the protocol's settings at this size
+ */
+export function clientsAt(
+  subject: Subject,
+  nodes: number,
+  settings: () => SystemSpec["settings"],
+): readonly ClientSpec[] {
   const { system, workload } = subject;
-  const servers = serversOf(subject, nodes);
+  const servers = serverCount(subject, nodes);
   if (entersEverywhere(subject))
     return Array.from({ length: servers }, (_, node) => ({ at: siteOf(node), share: 1 / servers }));
-  if (hasClientsEverywhere(system, workload))
-    return Array.from({ length: nodes }, (_, node) => ({ at: `node ${node}`, share: 1 / nodes }));
+  if (hasClientsEverywhere(system, workload)) {
+    const isAtAll = workload.clients.length === system.network.placement.length;
+    const entries = isAtAll ? [...new Array(nodes).keys()] : serversOf(subject.protocol, settings(), nodes);
+    return entries.map((node) => ({ at: `node ${node}`, share: 1 / entries.length }));
+  }
   const entries = entriesOf(subject);
   const shares = new Map<string, number>();
   for (const [i, one] of workload.clients.entries()) {

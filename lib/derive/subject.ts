@@ -243,7 +243,7 @@ export function systemAt(subject: Subject, point: Point): SystemSpec {
   const isUnlimited = egress === null && ingress === null;
   const speed = costs["bandwidth"] > 0 ? 8 / costs["bandwidth"] : null;
   const share = (own: number | null): number | null =>
-    speed === null || isUnlimited ? speed : own && (speed * own) / (egress ?? own);
+    speed === null || isUnlimited ? speed : own && speed * (own / (egress ?? own));
   const has = (name: string): boolean => subject.costs.some((cost) => cost.name === name);
   const transfer = has("diskBandwidth") && costs["diskBandwidth"] > 0 ? 8 / costs["diskBandwidth"] : null;
   const machines = {
@@ -291,14 +291,17 @@ export function protocolAt({ protocol, handler }: Subject, { costs }: Point): An
 }
 
 /** Builds the workload at a point. Its clients wait forever, and the caller supplies the arrivals. */
-export function workloadAt(subject: Subject, { shape, payload, reads, real }: Point): WorkloadSpec {
+export function workloadAt(subject: Subject, point: Point): WorkloadSpec {
+  const { shape, payload, reads, real } = point;
   const open: WorkloadSpec = {
     ...without((real ?? subject).workload, ["retry"]),
     arrivals: { process: "poisson", rate: 1 },
     reads,
     timeout: null,
   };
-  return real ? open : { ...open, payload: constant(payload), clients: clientsAt(subject, shape.nodes) };
+  if (real) return open;
+  const clients = clientsAt(subject, shape.nodes, () => systemAt(subject, point).settings);
+  return { ...open, payload: constant(payload), clients };
 }
 
 /** Returns the number of locations that take turns in a probe. It is 1 if their shares differ, and are drawn. */

@@ -1,5 +1,7 @@
 /** The default clients and keys of the systems that one node or one key would put at a disadvantage. */
 import { LOAD_SETTINGS, NEAR_EVERY_NODE } from "../core/settings/shared/load.ts";
+import type { SystemSpec } from "../core/spec/system.ts";
+import type { AnyProtocol } from "../simulation/protocol.ts";
 import type { UsualSettings } from "../simulation/shared-settings.ts";
 import { stalenessMeasures } from "./measure-shapes.ts";
 
@@ -14,3 +16,13 @@ export const measuresStaleness = (measure: unknown = ""): boolean =>
   String(measure)
     .split(",")
     .some((name) => Object.hasOwn(stalenessMeasures, name.trim().split(".")[0]));
+
+/** Lists the nodes that have clients with `near every node`: those with the role of the first one, apart from masters. */
+export const serversOf = (
+  { role, masters = 0 }: AnyProtocol,
+  settings: SystemSpec["settings"],
+  nodes: number,
+): number[] =>
+  Array.from({ length: nodes - masters }, (_, node) => node).filter(
+    (node) => role?.(node, settings) === role?.(0, settings),
+  );

@@ -18,6 +18,7 @@ import { type WorkloadOptions, withUnstated, workload } from "../core/spec/workl
 import type { ParsedTimes } from "../input/load/arrival-file.ts";
 import { saturationOf } from "../measure/execution/capacities.ts";
 import { protocolNamed } from "../protocols/index.ts";
+import { serversOf } from "../protocols/usual-load.ts";
 import { replayedLoad, scheduledLoad } from "./files.ts";
 import type { SettingReader } from "./setting-reader.ts";
 import { YCSB } from "./settings/presets.ts";
@@ -206,20 +207,15 @@ function readArrivals(
 
 type Clients = readonly (string | ClientSpec)[];
 
-/** Lists the nodes that have the role of the first one, apart from masters. */
-function serversOf({ protocol, network: { placement }, settings }: SystemSpec): number[] {
-  const { role, masters = 0 } = protocolNamed(protocol);
-  return [...placement.keys()].filter(
-    (node) => node < placement.length - masters && role?.(node, settings) === role?.(0, settings),
-  );
-}
-
 function readClients(reader: SettingReader, system: SystemSpec): Clients {
   const { sites, placement } = system.network;
   const nodes = placement.map((_, node) => `node ${node}`);
   const text = reader.text("clients") ?? NEAR_LEADER;
   if (text === NEAR_LEADER) return ["leader"];
-  if (text === NEAR_EVERY_NODE) return serversOf(system).map((node) => nodes[node]);
+  if (text === NEAR_EVERY_NODE)
+    return serversOf(protocolNamed(system.protocol), system.settings, placement.length).map(
+      (node) => nodes[node],
+    );
   if (text === "every node") return nodes;
   if (text === "every site") return [...sites];
   if (/^\d+$/.test(text) && !sites.includes(text))

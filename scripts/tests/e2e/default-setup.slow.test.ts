@@ -155,3 +155,16 @@ slow("a paired comparison gives each design its usual clients, and all of them o
     /must have the same workload/,
   );
 });
+
+slow("probes keep clients at every server, also if a master has none", async () => {
+  const { rows } = await study(scenario("two-phase-commit", { rate: 2000 }))
+    .sweep({ nodes: [3, 5] })
+    .compareWith("derived")
+    .run({ seed: 1, workers: 1, progress: false, runs: 5, operations: 1000 });
+  // A server coordinates 1/n of the requests with 2 (n - 1) + 1 messages each way, and votes on the others with 2.
+  const expected = [3, 5].map((n) => (2000 * 10e-6 * (4 * n - 3)) / n);
+  for (const [i, { comparisons }] of rows.entries()) {
+    const { prediction } = comparisons.find(({ measure }) => measure === "utilization") ?? {};
+    assert.ok(Math.abs(Number(prediction) / expected[i] - 1) < 0.02, `${prediction} is not ${expected[i]}`);
+  }
+});
