@@ -94,7 +94,7 @@ test("without a cost of execution, and with blockingExecution, seeded latencies 
     ["primary-backup cpuExecute=100us fsync=1ms rate=2000/s blockingExecution=true", 1.9688785042716734],
   ] as const) {
     const { system: name = "", settings } = splitDesign(text);
-    const released = text.includes("testbed") ? ["keys=1"] : ["transport=ideal", "clients=leader"];
+    const released = text.includes("testbed") ? [] : ["transport=ideal", "clients=leader"];
     const { system, workload } = readSystem("x", name, [...settings, ...released]);
     let total = 0;
     const completion = (_commit: number, latency: number): void => {

@@ -20,7 +20,7 @@ const CASES: readonly (readonly [system: string, model: string, settings: string
   ["prometheus", "alertDelay", "horizon=3h"],
   ["block-store", "blockRecovery", "nodes=9 blocks=50 horizon=900s", CRASH],
   ["two-phase-commit", "twoPhaseCommitFlow", `rtt=4ms payload=64KiB rate=50/s bandwidth=200Mbit/s ${SHORT}`],
-  ["two-phase-commit", "twoPhaseCommitFlow", `nodes=6 replicas=3 coordinator=one ${SHORT}`],
+  ["two-phase-commit", "twoPhaseCommitFlow", `nodes=6 replicas=3 coordinator=one clients=leader ${SHORT}`],
   ["transaction-store", "transactionLatency", `bandwidth=100Mbit/s rate=6000/s ${SHORT}`],
   ["transaction-store", "transactionLatency", `concurrency=optimistic rate=8000/s ${SHORT}`],
   [
