@@ -210,7 +210,7 @@ test("a refuted formula is called so first, and no paper prints it by accident",
 test("a hand-written model predicts the loads that it computes", async () => {
   const cases = [
     ["log", { payload: "5 kB", rate: 2000, transport: "ideal" }, 0.24],
-    ["commit-wait", { rate: 10_000 }, 0.2],
+    ["commit-wait", { nodes: 2, rate: 10_000 }, 0.2],
     ["lock-service", { rate: 17.35 }, 0.2],
     ["raft", { nodes: 5, payload: "100 B", batchDelay: "0.5 ms", batchMax: 16, rate: 16_000 }, 0.231],
   ] as const;
