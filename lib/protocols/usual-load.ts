@@ -11,6 +11,9 @@ export const LEADERLESS = { clients: NEAR_EVERY_NODE } as const satisfies UsualS
 /** For a system that orders or places requests by key. */
 export const BY_KEY = { keys: LOAD_SETTINGS.keys.max } as const satisfies UsualSettings;
 
+/** Values with which some systems spread their clients or keys. A sweep of such a setting does so at every point. */
+export const SPREADING: Readonly<Record<string, string>> = { chains: "2", readShare: "0.5" };
+
 /** Whether the setting `measure` names a metric of stale reads. */
 export const measuresStaleness = (measure: unknown = ""): boolean =>
   String(measure)

@@ -40,6 +40,7 @@ const isDecisiveOwn = ({ key, name, text }: UsedSetting, inputs: readonly Simula
       ? workload.reads > 0
       : protocol.traits &&
         system.faults?.length &&
+        system.settings.failover !== false &&
         hasFlag(protocol, key, "isTimeout") &&
         Number.parseFloat(text) > 0,
   );

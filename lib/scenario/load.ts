@@ -76,8 +76,11 @@ export function readLoad(reader: SettingReader, system: SystemSpec, paired?: Par
   const requests = readRequests(reader, system, paired);
   const readsCrossLink =
     requests.reads > 0 && [NEAR_LEADER, NEAR_EVERY_NODE].includes(reader.text("clients") ?? "");
-  const load = atLoad(reader, system, readsCrossLink ? { ...requests, readsCrossLink } : requests);
-  return withUnstated(withOrigin(load, "clients", { isUsual: !reader.has("clients") }), {
+  const failsOver = reader.text("clients") === NEAR_EVERY_NODE && (system.faults ?? []).length > 0;
+  const near = { ...(readsCrossLink && { readsCrossLink }), ...(failsOver && { failsOver }) };
+  const load = atLoad(reader, system, { ...requests, ...near });
+  const usual = withOrigin(load, "keys", { isUsual: !reader.has("keys") && !reader.has("testbed") });
+  return withUnstated(withOrigin(usual, "clients", { isUsual: !reader.has("clients") }), {
     clients: isDefault("clients", NEAR_LEADER),
     keys: isDefault("keys", "1"),
   });

@@ -27,7 +27,7 @@ import { isCountSetting } from "./processes/trials.ts";
 import { questionDefaults } from "./question-defaults.ts";
 import { withFewerRequests } from "./rare-requests.ts";
 import { withFits } from "./settings/calibration.ts";
-import { commonLoad } from "./settings/common-load.ts";
+import { commonLoad, sweptLoad } from "./settings/common-load.ts";
 import { checkSweptNames, resolvedAt, settingsOver } from "./settings/computed-settings.ts";
 import { replacedBy } from "./settings/merge.ts";
 import { readSeed, runOptionsOf } from "./settings/run-settings.ts";
@@ -398,7 +398,8 @@ function readPoint({ systems, designs, settings, faults }: Described, point: Poi
     protocol: protocolOf(one),
     stated: textsFor(one, { ...settings, ...swept, ...Object.values(designs ?? {})[i] }),
   }));
-  const input = readSystem("scenario", name, texts, faults, commonLoad(contenders));
+  const ofSweep = sweptLoad({ protocol: protocolOf(name), stated: texts }, Object.keys(swept));
+  const input = readSystem("scenario", name, texts, faults, { ...ofSweep, ...commonLoad(contenders) });
   const isShared = systems.indexOf(name) !== systems.lastIndexOf(name);
   const isCompared = new Set([name, ...systems]).size > 1;
   const notes = foreign.map((key) => `${key} applies only to ${ownersOf(key).join(", ")}`);

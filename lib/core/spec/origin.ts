@@ -28,7 +28,7 @@ export interface FieldOrigin {
   readonly unitless?: Readonly<Record<string, number>>;
   /** True if the user chose no `disk`, or if all `clients` use the leader or all requests one of the `keys` by default. */
   readonly isDefault?: boolean;
-  /** Of `clients`: true if the system chose where they are. */
+  /** Of `clients` and `keys`: true if the system chose them. */
   readonly isUsual?: boolean;
 }
 

@@ -281,6 +281,8 @@ export interface WorkloadSpec {
   readonly clients: readonly ClientSpec[];
   /** Present if the values that clients at a node read cross that node's outgoing link, without a delay after it. */
   readonly readsCrossLink?: true;
+  /** Present if clients at a node turn to the next one when their requests time out, as remote clients do. */
+  readonly failsOver?: true;
   /** Client timeout in seconds, after which the outcome is unknown. If null, clients wait forever. */
   readonly timeout: number | null;
   /**

@@ -179,10 +179,13 @@ export const hiddenStaleness = warning(
   CLIENTS,
   ({ system, workload, measures, summaries }) => {
     const { network, settings, faults = [] } = system;
-    const isMeasured = measures.some(({ measure }) => measure === "staleShare") && workload.reads > 0;
+    const isMeasured = measures.some(({ measure }) => measure === "staleShare");
     const hasManyKeys = workload.keys >= MANY_KEYS && workload.popularity === undefined;
     const hasEqualDelays = faults.length === 0 && network.sites.length === 1 && !hasJitter(system);
-    if (!isMeasured || !(hasManyKeys || hasEqualDelays)) return null;
+    // One simulation shows its stale reads unasked.
+    const isShown = summaries.some(({ own }) => "staleShare" in own) && originOf(workload, "keys").isUsual;
+    if (workload.reads === 0 || !(isMeasured ? hasManyKeys || hasEqualDelays : hasManyKeys && isShown))
+      return null;
     const isFresh =
       traitsOf(system).quorumsOverlap ||
       replySemanticsOf(protocolNamed(system.protocol), settings) === "register";

@@ -1,7 +1,8 @@
 /** Chooses one default workload for the systems of a comparison, whose own defaults may differ. */
-import type { Settings } from "../../core/settings/setting-texts.ts";
+import { only, type Settings } from "../../core/settings/setting-texts.ts";
 import { LOAD_SETTINGS } from "../../core/settings/shared/load.ts";
 import { parseQuantity } from "../../core/units.ts";
+import { SPREADING } from "../../protocols/usual-load.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { sharedSettingsOf, type UsualSettings } from "../../simulation/shared-settings.ts";
 
@@ -38,4 +39,15 @@ export function commonLoad(all: readonly Contender[]): Settings {
     return new Set(values).size === 1 ? {} : { [key]: texts[values.indexOf(choose(...values))] };
   };
   return { ...chosen("rate", Math.min), ...chosen("keys", Math.max), ...requestsOf(contenders, defaults) };
+}
+
+/** Returns the clients and the keys of a system whose swept settings would otherwise change them between points. */
+export function sweptLoad({ protocol, stated }: Contender, swept: readonly string[]): Settings {
+  const spreading = only(SPREADING, swept);
+  if (Object.keys(spreading).length === 0) return {};
+  const { clients, keys } = sharedSettingsOf(protocol, { ...stated, ...spreading });
+  return {
+    ...(clients !== undefined && { clients: String(clients) }),
+    ...(keys !== undefined && { keys: String(keys) }),
+  };
 }

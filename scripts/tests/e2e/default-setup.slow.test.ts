@@ -168,3 +168,63 @@ slow("probes keep clients at every server, also if a master has none", async () 
     assert.ok(Math.abs(Number(prediction) / expected[i] - 1) < 0.02, `${prediction} is not ${expected[i]}`);
   }
 });
+
+const BRIEF = { seed: 1, workers: 1, progress: false, runs: 5, operations: 1500 } as const;
+
+slow("default clients leave a node that has crashed, and clients on a node stay there", async () => {
+  const lost = async (clients: object): Promise<number> => {
+    const settings = { timeout: "100 ms", warmUp: 0, ...clients };
+    const [row] = (await study(scenario("abd", settings, ["crash node=0 at=100ms"])).run(BRIEF)).rows;
+    return row.unanswered / (BRIEF.runs * BRIEF.operations);
+  };
+  // A third of the requests is lost for one timeout of the run's 1.5 s, or for the last 1.4 s.
+  const shares = [await lost({}), await lost({ clients: "every node" })];
+  assert.ok(Math.abs(shares[0] - 0.022) < 0.01 && Math.abs(shares[1] - 0.311) < 0.03, String(shares));
+});
+
+slow("clients are near every node that proposes or serves reads, at every point of a sweep", () => {
+  const places = (name: string, point = {}, settings = {}): number =>
+    study(scenario(name, settings)).workloadAt(point).clients.length;
+  assert.deepEqual(
+    [
+      places("fast-paxos"),
+      places("zookeeper"),
+      places("zookeeper", {}, { readShare: 0.9 }),
+      places("zab", { readShare: 0 }),
+    ],
+    [3, 1, 3, 3],
+  );
+  const chains = study(scenario("chain", { nodes: 6 }));
+  assert.equal(
+    canonicalJson(chains.workloadAt({ chains: 1 })),
+    canonicalJson(chains.workloadAt({ chains: 2 })),
+  );
+});
+
+slow("EPaxos has no default model if every command depends on many others", async () => {
+  const { rows } = await study(scenario("epaxos", { nodes: 5, rtt: "10 ms" }))
+    .sweep({ conflictRate: [0.25, 1] })
+    .run({ ...BRIEF, operations: 300, warmUp: 100 });
+  assert.deepEqual(
+    rows.map(({ comparisons }) => comparisons.some(({ prediction }) => Number.isFinite(prediction))),
+    [true, false],
+  );
+});
+
+slow("a chain has no default model of the client latency that cpuDelay would make wrong", async () => {
+  const settings = { cpuDelay: "1 ms", measure: "clientLatency" };
+  const [{ comparisons }] = (await study(scenario("chain", settings)).run({ ...BRIEF, operations: 100 }))
+    .rows;
+  assert.deepEqual(
+    comparisons.filter(({ verdict }) => verdict === "differs"),
+    [],
+  );
+});
+
+slow("the setup states no timeout of a failover that is off", async () => {
+  const postgres = scenario("postgres", { timeout: "1 s" }, ["crash node=leader at=100ms"]);
+  assert.doesNotMatch(
+    String((await study(postgres).run({ ...BRIEF, operations: 200 })).table()),
+    /Setup:.*failoverTimeout/,
+  );
+});

@@ -25,7 +25,7 @@ const CORRECTED = ["pig-paxos"];
 /** The settings of the changelog that restore the released defaults without a testbed, besides ideal links. */
 const RESTORED: readonly (readonly [systems: string, settings: object])[] = [
   ["epaxos mencius multi-raft dynamo-store craq", { clients: "leader", keys: 1 }],
-  ["hotstuff tendermint narwhal mysticeti quorum-store crdt abd", { clients: "leader" }],
+  ["fast-paxos hotstuff tendermint narwhal mysticeti quorum-store crdt abd", { clients: "leader" }],
   ["atomic-commit saga redlock two-phase-commit spanner", { clients: "leader" }],
   ["transaction-store percolator calvin", { clients: "every node" }],
   ["sharded-store", { keys: 8 }],

@@ -34,6 +34,7 @@ import { DomainError } from "../../../core/errors.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
 import type { NodeId, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { fastPathMeasures, leaderMeasures } from "../../measure-shapes.ts";
+import { LEADERLESS } from "../../usual-load.ts";
 import { newBatching } from "../batching.ts";
 import { operationsOf } from "../commands.ts";
 import { greatestIn, leaderIn } from "../final-state.ts";
@@ -229,6 +230,7 @@ export const fastPaxos: Protocol<
   leavesOut: "uncoordinated recovery and snapshots",
   parameters,
   nodeLimit: "groupNodes",
+  defaults: LEADERLESS,
   rules: fastPaxosRules,
   entry: "any",
   traits: (_, nodes) => ({ copies: nodes, proneTo: ["concurrent proposers"] }),

@@ -27,6 +27,7 @@
 import { DomainError } from "../../../core/errors.ts";
 import type { NodeId, Operation, Protocol } from "../../../simulation/protocol.ts";
 import { leaderMeasures } from "../../measure-shapes.ts";
+import { LEADERLESS } from "../../usual-load.ts";
 import { batcherFor, noteOrigin, takeOrigin } from "../batching.ts";
 import { commandOf, operationsOf } from "../commands.ts";
 import { piggybacks, repeatsValue } from "../commit-messages.ts";
@@ -227,6 +228,8 @@ export const zab: Protocol<typeof parameters, ZabNode, ZabMessage, ZabDurable, Z
   leavesOut: "the vote exchange of Fast Leader Election, observers, reconfiguration, and snapshot transfer",
   parameters,
   nodeLimit: "groupNodes",
+  // Every server answers reads, so readers are near all of them
+  defaults: ({ readShare }) => (Number.parseFloat(String(readShare)) > 0 ? LEADERLESS : {}),
   rules: zabRules,
   entry: "any",
   traits: (_, nodes) => ({ copies: nodes, hasFixedDemand: true, proneTo: ["overtaken appends"] }),

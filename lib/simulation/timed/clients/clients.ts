@@ -48,6 +48,7 @@ export class Clients extends Measuring {
   readonly places: readonly Place[];
   /** See `WorkloadSpec.readsCrossLink`. */
   readonly readsCrossLink: boolean;
+  readonly failsOver: boolean;
   readonly path = new SamplePath();
   readonly marks = new SessionVersions();
   readonly answers = new CallReplies();
@@ -119,6 +120,7 @@ export class Clients extends Measuring {
       return { ...place, colocated: address, target: address, home: -1, runsHandlers: true };
     });
     this.readsCrossLink = workload.readsCrossLink === true;
+    this.failsOver = workload.failsOver === true;
     this.tagCount = workload.tags?.length ?? 1;
     this.grow();
   }

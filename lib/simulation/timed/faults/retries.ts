@@ -99,7 +99,8 @@ export class Retries {
     const clients = this.clients as Clients;
     const place = clients.placeOf(operation);
     const { target, colocated, followsLeader } = clients.places[place];
-    if (this.patience < clients.source.patience(place) || (target === colocated && !followsLeader)) return;
+    const isPinned = target === colocated && !followsLeader && !clients.failsOver;
+    if (this.patience < clients.source.patience(place) || isPinned) return;
     if (target !== this.nodes[operation.handle] || this.servedAt[place] > this.lastSentAt(operation)) return;
     let next = (target + 1) % this.group;
     while (next !== target && !followsLeader && isCut(place, next)) next = (next + 1) % this.group;
