@@ -1,5 +1,17 @@
 /** Finds the simplest expression in the cluster size that reproduces a list of measured counts. */
 import { mean, rootMeanSquare, sampleCorrelation, sampleStandardDeviation } from "simple-statistics";
+import {
+  type Term as Expression,
+  isNumber,
+  namesIn,
+  number,
+  product,
+  termOf,
+  textOf,
+  valueAt,
+} from "./closed/algebra.ts";
+import { negated, sumOfCounts } from "./items/count-sums.ts";
+import type { NamedCounts } from "./items/named-counts.ts";
 import { SubsetFits, subsets } from "./least-squares.ts";
 import type { Shape } from "./subject.ts";
 import { evaluated, type Term, termsFor } from "./terms.ts";
@@ -11,8 +23,6 @@ export interface Count {
   readonly isExact: boolean;
   /** The exact count over all nodes, if this count is one node's equal part of it. */
   readonly total?: Count;
-  /** The measured value at the first shape, if the sum is only a fitted curve. */
-  readonly sample?: number;
 }
 
 /** A count at one shape. `error` is its standard error, or 0 if nothing is random. */
@@ -22,6 +32,17 @@ export interface Measured {
 }
 
 export const ZERO: Count = { parts: [], isExact: true };
+
+/** Returns the count with a known expression. It is exact unless it has a name with listed values. */
+export function countFrom(term: Expression, names?: NamedCounts): Count {
+  const isExact = !namesIn(term).some((name) => names?.isListed(name));
+  if (!isNumber(term)) return { parts: [{ factor: 1, term: textOf(term) }], isExact };
+  const factor = valueAt(term, {});
+  return Math.abs(factor) < 1e-9 ? ZERO : { parts: [{ factor, term: "1" }], isExact };
+}
+
+const expressionOf = ({ parts }: Count): Expression[] =>
+  parts.map(({ factor, term }) => product([number(factor), termOf(term)]));
 
 /** Tolerance for rounding errors in a count. */
 const ROUNDING = 0.004;
@@ -58,6 +79,7 @@ function noisyConstant(measured: readonly Measured[], shapes: readonly Shape[]):
 export class CountFinder {
   readonly shapes: readonly Shape[];
   readonly swept: readonly number[] | undefined;
+  private readonly names: NamedCounts | undefined;
   private readonly isOwn: readonly boolean[];
   private readonly terms: readonly Term[];
   private readonly columns: readonly (readonly number[])[];
@@ -68,8 +90,15 @@ export class CountFinder {
   /**
    * @param variables the settings that the shapes vary independently of the cluster size
    * @param swept the cluster sizes of a sweep. They count as the user's, and an approximation then has at most two terms, both positive.
+   * @param names the named counts that other counts may contain
    */
-  constructor(shapes: readonly Shape[], variables: readonly string[] = [], swept?: readonly number[]) {
+  constructor(
+    shapes: readonly Shape[],
+    variables: readonly string[] = [],
+    swept?: readonly number[],
+    names?: NamedCounts,
+  ) {
+    this.names = names;
     this.shapes = shapes;
     this.swept = swept;
     this.isOwn = shapes.map(({ nodes }, i) => i === 0 || swept?.includes(nodes) === true);
@@ -88,9 +117,14 @@ export class CountFinder {
     const values = this.termValues.get(shape) ?? new Map<string, number>();
     this.termValues.set(shape, values);
     return parts.reduce((sum, { factor, term }) => {
-      if (!values.has(term)) values.set(term, evaluated(term, shape));
+      if (!values.has(term)) values.set(term, evaluated(term, this.names?.at(shape) ?? shape));
       return sum + factor * (values.get(term) as number);
     }, 0);
+  }
+
+  /** Returns the simplest count that reproduces every value, within sampling error, or null if there is none. */
+  lawOf(measured: readonly Measured[], unit = 1): Count | null {
+    return this.exactOrShared(measured, unit) ?? noisyConstant(measured, this.shapes);
   }
 
   /**
@@ -102,8 +136,7 @@ export class CountFinder {
     const key = `${unit} ${measured.map(({ value, error }) => `${value.toFixed(3)}±${error.toFixed(3)}`)}`;
     const count =
       this.known.get(key) ??
-      this.exactOrShared(measured, unit) ??
-      noisyConstant(measured, this.shapes) ??
+      this.lawOf(measured, unit) ??
       this.inLargeClusters(measured, unit) ??
       this.exact(measured, 1, undefined, true) ??
       this.approximate(measured);
@@ -112,15 +145,13 @@ export class CountFinder {
   }
 
   /** Returns `a` − `b`. */
-  difference(a: Count, b: Count, unit = 1): Count {
-    const values = this.shapes.map((shape) => ({ value: this.at(a, shape) - this.at(b, shape), error: 0 }));
-    const simple = a.isExact && b.isExact ? this.find(values, unit) : null;
-    if (simple?.isExact) return simple;
-    const factors = new Map(a.parts.map(({ term, factor }) => [term, factor]));
-    for (const { term, factor } of b.parts)
-      factors.set(term, significant((factors.get(term) ?? 0) - factor, 6));
-    const parts = [...factors].flatMap(([term, factor]) => (factor === 0 ? [] : [{ term, factor }]));
-    return { parts, isExact: a.isExact && b.isExact };
+  difference(a: Count, b: Count): Count {
+    const [first, ...others] = this.shapes.map((shape) => this.at(a, shape) - this.at(b, shape));
+    const isConstant = others.length > 0 && others.every((value) => Math.abs(value - first) < 1e-9);
+    const term = isConstant
+      ? number(first)
+      : sumOfCounts([...expressionOf(a), ...expressionOf(b).map(negated)]);
+    return { ...countFrom(term), isExact: a.isExact && b.isExact };
   }
 
   /** Returns whether `a` is at most `b` at every shape. */
@@ -240,10 +271,7 @@ export class CountFinder {
         const turnsNegative = values.every((value) => value >= 0) && this.at(count, beyond) < 0;
         if (!turnsNegative) best = { count, score };
       }
-    const isConstant = measured.every(
-      ({ value, error }) => Math.abs(value - values[0]) <= ROUNDING + 3 * error,
-    );
-    return isConstant ? best.count : { ...best.count, sample: values[0] };
+    return best.count;
   }
 
   private countOf(chosen: readonly number[], factors: readonly number[], isExact: boolean): Count {

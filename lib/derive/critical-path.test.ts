@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SpaceTime, TraceMessage } from "../core/trace.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
-import { chainTo, criticalPath, cut } from "./critical-path.ts";
+import { criticalPath, cut } from "./critical-path.ts";
 import { valuesAt } from "./evaluation.ts";
 import { MACHINES, screenedFor, structureFor, subjectFor } from "./structures.fixture.ts";
 import { epochs } from "./topologies.fixture.ts";
@@ -16,33 +16,6 @@ const message = (from: number, to: number, sent: number, handled: number | null)
   left: sent,
   arrived: handled,
   handled,
-});
-
-test("the chain follows the last message that was handled before each send and leads back to the request", () => {
-  const messages = [
-    message(9, 0, 0, 1),
-    message(0, 1, 1, 2),
-    message(0, 2, 1, 3),
-    message(1, 0, 2, 4),
-    message(2, 0, 3, 5),
-    // A message with another cause, one that is too late, and one that is never handled.
-    message(3, 0, 0, 6),
-    message(1, 0, 2, 8),
-    message(1, 0, 2, null),
-    message(0, 9, 7, 9),
-  ];
-  assert.deepEqual(
-    chainTo(8, 0, messages, () => true),
-    [0, 2, 4, 8],
-  );
-  assert.deepEqual(
-    chainTo(8, 0, messages, (cause) => cause !== 4),
-    [0, 1, 3, 8],
-  );
-  assert.deepEqual(
-    chainTo(8, 0, messages, () => false),
-    [0, 8],
-  );
 });
 
 test("a cut shifts and stretches time, and keeps the disk writes that overlap it", () => {
@@ -70,40 +43,30 @@ test("a cut shifts and stretches time, and keeps the disk writes that overlap it
   );
 });
 
-test("the terms along a ring add up to the time at which each hop is handled", () => {
+test("the terms along a ring add up to the time at which each hop arrives", () => {
   const structure = structureFor();
   const { steps, trace } = criticalPath(structure, 0);
   assert.deepEqual(
     steps.map((step) => trace.messages[step.message].to),
-    [0, 1, 2, 3, 4, 0, 5],
+    [1, 2, 3, 4, 0, 5],
   );
   assert.equal(trace.messages.length, 7);
   assert.equal(steps[2].term, "delay + (payload + header) * bitsPerByte / bandwidth + cpuSend + cpuReceive");
   let total = 0;
   for (const { term, waits, message: index } of steps) {
     total += valuesAt(structure, { term }, structure.screened.typical, 0).term;
-    near(Number(trace.messages[index].handled), total, 1e-3);
+    near(Number(trace.messages[index].arrived), total, 1e-3);
     assert.equal(waits, false);
   }
   near(total, 5 * (1e-3 + 10.4e-6) + 6 * 30e-6);
   near(trace.to, 1.05 * total, 1e-3);
-  assert.equal(criticalPath(structure, 1).steps.length, 2);
+  assert.equal(criticalPath(structure, 1).steps.length, 1);
 });
 
-test("a step that waits for a timer has no term", () => {
+test("a step that waits for a timer says so", () => {
   const screened = screenedFor(subjectFor(epochs(MACHINES)), { behavior: "timed" });
   assert.deepEqual(
     criticalPath(structureFor({ screened }), 0).steps.map(({ term, waits }) => [term, waits]),
-    [
-      ["cpuReceive", false],
-      ["0", true],
-    ],
-  );
-});
-
-test("a message to another node is no cause of the reply", () => {
-  assert.deepEqual(
-    chainTo(2, 0, [message(9, 0, 0, 1), message(0, 1, 1, 2), message(0, 9, 3, 4)], () => true),
-    [0, 2],
+    [["0", true]],
   );
 });

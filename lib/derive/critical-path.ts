@@ -1,21 +1,26 @@
 /** Follows one request through the cluster, and finds the term that each message adds to its latency. */
 import type { SpaceTime, TraceMessage } from "../core/trace.ts";
-import type { Atom } from "./costs.ts";
+import { number } from "./closed/algebra.ts";
 import { FormWriter } from "./expressions.ts";
-import { type Form, formAt } from "./forms.ts";
-import { evenGaps, probe } from "./probe.ts";
+import { type Hop, stepsOf } from "./items/hops.ts";
+import { formOfItems, tallyOf } from "./items/items.ts";
+import { isSameTime, type Use } from "./items/ledger.ts";
+import { Splitter } from "./items/pieces.ts";
+import { rolesAt } from "./items/roles.ts";
+import { evenGaps, type Probed, probe } from "./probe.ts";
 import { GOLDEN_RATIO } from "./screening.ts";
-import { quietGap, shrunk, slopesAt, variableCosts } from "./slopes.ts";
+import { quietGap, shrunk, variableCosts } from "./slopes.ts";
 import type { Structure } from "./structure.ts";
 import type { Point } from "./subject.ts";
 
-/** A message on the critical path. */
+/** A step of the critical path. */
 export interface PathStep {
-  /** Index of the message in the trace. */
+  /** Index in the trace of the message that ends it. */
   readonly message: number;
-  /** Expression for the time from the handling of the previous step to the handling of this one. */
+  readonly hop: Hop;
+  /** Expression for its time at this cluster size. */
   readonly term: string;
-  /** True if the step includes a wait for a timer, which the term does not show. */
+  /** True if it follows a wait for a timer, which the term does not show. */
   readonly waits: boolean;
 }
 
@@ -27,20 +32,8 @@ export interface CriticalPath {
 
 /** Number of requests, of which the last is followed. The others warm the protocol up. */
 const REQUESTS = 3;
-/** Tolerance when comparing counts, and when comparing a term with the time that its step took. */
-const SLACK = 0.02;
 /** Empty space around the request, as a fraction of its latency. */
 const MARGIN = 0.05;
-
-/** Names each message so that it can be found again in a run with slightly different costs. */
-function namesOf(messages: readonly TraceMessage[]): string[] {
-  const seen = new Map<string, number>();
-  return messages.map(({ from, to, kind }) => {
-    const name = `${from} ${to} ${kind}`;
-    seen.set(name, (seen.get(name) ?? 0) + 1);
-    return `${name} ${seen.get(name)}`;
-  });
-}
 
 /** Keeps the part of a trace from `from` to `to`, starting at time 0 and stretched by `factor`. */
 export function cut(
@@ -71,91 +64,60 @@ export function cut(
   };
 }
 
-/** Returns the chain of messages from the request to `last` along which no count ever decreases. */
-export function chainTo(
-  last: number,
-  first: number,
-  messages: readonly TraceMessage[],
-  isBelow: (a: number, b: number) => boolean,
-): number[] {
-  const known = new Map<number, number[] | null>([[first, [first]]]);
-  const chainOf = (index: number): number[] | null => {
-    if (known.has(index)) return known.get(index) as number[] | null;
-    known.set(index, null);
-    const { from, sent } = messages[index];
-    const causes = [...messages.keys()]
-      .filter(
-        (i) =>
-          messages[i].to === from &&
-          (messages[i].handled ?? Number.POSITIVE_INFINITY) <= sent &&
-          isBelow(i, index),
-      )
-      .sort((a, b) => (messages[b].handled as number) - (messages[a].handled as number));
-    for (const cause of causes) {
-      const chain = chainOf(cause);
-      if (chain === null) continue;
-      known.set(index, [...chain, index]);
-      break;
-    }
-    return known.get(index) as number[] | null;
-  };
-  return chainOf(last) ?? [first, last];
-}
-
 /** Traces one read (`reads` = 1) or write (0) at the operating point. */
 export function criticalPath({ screened, finder }: Structure, reads: number): CriticalPath {
   const { subject, behavior, typical } = screened;
   const real: Point = behavior === "timed" ? typical : { ...subject.at, reads };
-  const point = behavior === "timed" ? real : shrunk(subject, real);
+  const given = { ...real, payload: Math.max(1, real.payload) };
+  const point = behavior === "timed" ? given : shrunk(subject, given);
   const gap = behavior === "timed" ? 2 * GOLDEN_RATIO * screened.latency : quietGap(subject, point);
-  const traceAt = (at: Point): SpaceTime =>
-    probe(subject, at, { gaps: evenGaps(REQUESTS, gap), latency: gap, record: true }).trace as SpaceTime;
-  const trace = traceAt(point);
-  const { nodes } = point.shape;
-  const reply = trace.messages
-    .filter(({ to, kind }) => to >= nodes && kind === "answer")
+  const traceAt = (at: Point): Probed =>
+    probe(subject, at, {
+      gaps: evenGaps(REQUESTS, gap),
+      latency: gap,
+      record: true,
+      book: { longestTimer: gap },
+    });
+  const { trace, booked } = traceAt(point);
+  const splitter = new Splitter(subject, point);
+  splitter.learn(booked, point, (other) => traceAt(other).booked);
+  const last = booked[booked.length - 1];
+  const { messages: all } = trace as SpaceTime;
+  const reply = all
+    .filter(({ to, kind }) => to >= point.shape.nodes && kind === "answer")
     .at(-1) as TraceMessage;
-  const request = trace.messages
-    .filter(({ from, kind }) => from >= nodes && /^(read|write)$/.test(kind))
-    .at(-1) as TraceMessage;
+  const start = last.start.end;
   const end = reply.handled as number;
-  const isKept = trace.messages.map(({ sent }) => sent >= request.sent && sent <= end);
-  const messages = trace.messages.filter((_, i) => isKept[i]);
-  const names = namesOf(trace.messages).filter((_, i) => isKept[i]);
-  const { slopes } = slopesAt(subject, point, (at) => {
-    const { messages: all } = traceAt(at);
-    const times = new Map(namesOf(all).map((name, i) => [name, all[i].handled ?? Number.NaN]));
-    return names.map((name) => times.get(name) ?? Number.NaN);
-  });
-  const atoms = Object.keys(slopes) as Atom[];
-  const isBelow = (a: number, b: number): boolean =>
-    atoms.every((atom) => slopes[atom][a] <= slopes[atom][b] + SLACK);
-  const first = messages.indexOf(request);
-  const chain = chainTo(messages.indexOf(reply), first, messages, (a, b) => a === first || isBelow(a, b));
-  const writer = new FormWriter(subject, finder);
-  const steps = chain.map((message, i) => {
-    const counts = atoms.map(
-      (atom) =>
-        [
-          atom,
-          Math.round(64 * (slopes[atom][message] - (i === 0 ? 0 : slopes[atom][chain[i - 1]]))) / 64,
-        ] as const,
-    );
-    const form: Form = Object.fromEntries(
-      counts.flatMap(([atom, factor]) =>
-        factor > 0 ? [[atom, { parts: [{ factor, term: "1" }], isExact: true }]] : [],
-      ),
-    );
-    const took =
-      (messages[message].handled as number) -
-      (i === 0 ? request.sent : (messages[chain[i - 1]].handled as number));
-    const waits = Math.abs(formAt(subject, finder, form, point) - took) > SLACK * (end - request.sent);
-    // The counts of a step that waits include those of earlier rounds, which delayed its timer.
-    return { message, term: waits ? "0" : writer.time(form), waits };
+  const messages = all.filter(({ sent }) => sent >= start && sent <= end);
+  const indexOf = ({ activity, node, end: arrival }: Use): number =>
+    activity === "delay"
+      ? messages.findIndex(({ from, arrived }) => from === node && isSameTime(arrived ?? Number.NaN, arrival))
+      : -1;
+  const { steps, isWhole } = stepsOf(last, rolesAt(subject, point));
+  const writer = new FormWriter(finder);
+  const found = steps.map(({ hop, uses }, i): PathStep => {
+    const tally = tallyOf([uses.flatMap((use) => splitter.piecesOf(use, point))], false);
+    const items = [...tally.values()].map((item) => ({
+      ...item,
+      count: number(item.count.value),
+      payloads: number(item.payloads),
+      bytes: number(item.bytes),
+    }));
+    const message = uses.length === 0 ? -1 : indexOf(uses[uses.length - 1]);
+    const term = writer.time(formOfItems(subject, items));
+    return {
+      message: message < 0 ? messages.indexOf(reply) : message,
+      hop,
+      term,
+      waits: i === 0 && !isWhole,
+    };
   });
   const factor = variableCosts(subject).reduce(
     (most, { name }) => Math.max(most, real.costs[name] / point.costs[name]),
     0,
   );
-  return { trace: cut(trace, messages, request.sent, end + MARGIN * (end - request.sent), factor), steps };
+  return {
+    trace: cut(trace as SpaceTime, messages, start, end + MARGIN * (end - start), factor),
+    steps: found,
+  };
 }

@@ -77,7 +77,7 @@ const KEPT_FROM_SYSTEM: readonly Feature[] = [
 const REPRESENTED_IF_USED: readonly Feature[] = ["cost of execution", "one fsync per record"];
 
 /** Returns the notation of everything that the equations can contain. */
-export function symbolsFor({ protocol }: Subject): Symbols {
+export function symbolsFor({ protocol, counts }: Subject): Symbols {
   const taken = [...Object.values({ ...INPUTS, ...RESULTS }).map(({ text }) => text), ..."cdjLNQR"];
   const own = Object.entries(protocol.parameters).flatMap(([name, parameter]) => {
     if (!("dimension" in parameter)) return [];
@@ -85,7 +85,7 @@ export function symbolsFor({ protocol }: Subject): Symbols {
     const [text, tex] = sub(name, "set");
     return [[inputName(name), taken.includes(symbol.text) ? { ...symbol, text, tex } : symbol]];
   });
-  return { ...Object.fromEntries(own), ...INPUTS, ...RESULTS };
+  return { ...Object.fromEntries(own), ...counts.symbols, ...INPUTS, ...RESULTS };
 }
 
 /** Returns the symbols on which the given ones depend, including themselves. */
@@ -158,6 +158,7 @@ export function definitionOf(
   const words = protocol.name
     .split(/[^A-Za-z0-9]+/)
     .map((word) => word.charAt(0).toUpperCase() + word.slice(1));
+  const described = structure.finder.shapes.filter((shape) => !structure.others?.includes(shape));
   const represents = REPRESENTED_IF_USED.filter((feature) => isActive(feature, system, subject.workload));
   return {
     id: `derived${words.join("")}`,
@@ -178,7 +179,7 @@ export function definitionOf(
     inputs: mapValues(quantities(inputs), (input, name) => ({
       ...(input as NumberInput),
       ...(name === "nodes"
-        ? { integer: true, min: Math.min(...structure.finder.shapes.map(({ nodes }) => nodes)) }
+        ? { integer: true, min: Math.min(...described.map(({ nodes }) => nodes)) }
         : BANDWIDTHS.includes(name)
           ? { above: 0 }
           : { min: 0 }),

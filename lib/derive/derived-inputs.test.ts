@@ -21,7 +21,7 @@ test("inputs come from the machines, the workload, and the protocol's settings",
     effort: 2,
   };
   assert.deepEqual(read({ inputs: Object.keys(expected) }), expected);
-  assert.equal(inputsAt(subjectFor().at, 40, 0).diskBandwidth, UNLIMITED);
+  assert.equal(inputsAt(subjectFor(), subjectFor().at, 0).diskBandwidth, UNLIMITED);
 });
 
 test("a system is rejected if it differs from the derived one in anything but inputs and times", () => {

@@ -4,6 +4,7 @@ import { ZERO } from "./counts.ts";
 import { call, countText, FormWriter, grouped, product, sum } from "./expressions.ts";
 import type { Form } from "./forms.ts";
 import { inputsAt } from "./inputs.ts";
+import { definitionText } from "./items/named-counts.ts";
 import { type Load, RESOURCES, type Resource } from "./load.ts";
 import type { RequestKind, Structure } from "./structure.ts";
 import { evaluated } from "./terms.ts";
@@ -59,7 +60,7 @@ export function demandOf(
   resource: Resource,
 ): Limit {
   const { subject } = structure.screened;
-  const writer = new FormWriter(subject, structure.finder);
+  const writer = new FormWriter(structure.finder);
   const countsSyncs = resource === "disk" && subject.system.disk?.groupCommit === false;
   if (resource === "cpu" || resource === "worker" || countsSyncs) {
     const time = mixed(structure, (kind) => writer.time(formIn(loadOf(kind), role, resource)));
@@ -107,9 +108,9 @@ export function limitsOf(structure: Structure, loadOf: (kind: RequestKind) => Lo
  */
 export function staysUnbatched(structure: Structure): boolean {
   const { write, screened } = structure;
-  const { at, header, workload } = screened.subject;
+  const { at, workload } = screened.subject;
   if (write.alone === null || write.alone === write.saturated) return false;
-  const values = { ...CONSTANTS, ...inputsAt(at, header, 0) };
+  const values = { ...CONSTANTS, ...inputsAt(screened.subject, at, 0) };
   const demands = limitsOf(structure, ({ alone }) => alone as Load).map(({ demand }) =>
     evaluated(demand, values),
   );
@@ -129,7 +130,7 @@ export function queueLoad(structure: Structure): (kind: RequestKind) => Load {
  */
 export function exactEquations(structure: Structure, inFlight: number | null): Equations {
   const { screened, finder, write, read, slow } = structure;
-  const writer = new FormWriter(screened.subject, finder);
+  const writer = new FormWriter(finder);
   const limits = limitsOf(structure, ({ saturated }) => saturated);
   const queues = limitsOf(structure, queueLoad(structure));
   const demands = [...new Set(queues.map(({ resource }) => QUEUES[resource]))].map((queue) => [
@@ -149,7 +150,9 @@ export function exactEquations(structure: Structure, inFlight: number | null): E
       counts.find((count) => counts.every((other) => finder.isAtMost(other, count))) ?? counts[0],
     );
   });
+  const counts = [...screened.subject.counts.all.values()].map((one) => [one.name, definitionText(one)]);
   return {
+    ...Object.fromEntries(counts),
     writeLatency: writer.maximum(write.paths),
     ...(read === null ? {} : { readLatency: writer.maximum(read.paths) }),
     ...(slow === null ? {} : { slowPathLatency: writer.time(slow) }),

@@ -9,7 +9,7 @@ import type { Expected } from "./under-load.ts";
 
 /** Returns the inputs at a point and the value of every equation. */
 export function valuesAt({ screened }: Structure, equations: Equations, point: Point, rate: number): Values {
-  const values = { ...CONSTANTS, requestDelay: 0, ...inputsAt(point, screened.subject.header, rate) };
+  const values = { ...CONSTANTS, requestDelay: 0, ...inputsAt(screened.subject, point, rate) };
   for (const [name, text] of Object.entries(equations))
     Object.assign(values, { [name]: evaluated(text, values) });
   return values;

@@ -8,7 +8,7 @@ import { formAt } from "./forms.ts";
 import { type Counts, count, FINDER, form, structureFor, subjectFor } from "./structures.fixture.ts";
 
 const subject = subjectFor();
-const writer = new FormWriter(subject, FINDER);
+const writer = new FormWriter(FINDER);
 
 test("sums and products omit neutral elements, and group only where needed", () => {
   assert.deepEqual(

@@ -2,8 +2,7 @@
 import { loadMathjs } from "../formula/mathjs.ts";
 import { BANDWIDTHS } from "./costs.ts";
 import { type Count, type CountFinder, ZERO } from "./counts.ts";
-import { type Form, unitOf } from "./forms.ts";
-import type { Subject } from "./subject.ts";
+import type { Form } from "./forms.ts";
 
 /** Returns whether an expression is a sum or a difference at its top level. */
 function isSum(text: string): boolean {
@@ -58,11 +57,9 @@ export function countText({ parts, total }: Count): string {
 type Product = readonly [count: string, time: string];
 
 export class FormWriter {
-  private readonly subject: Subject;
   private readonly finder: CountFinder;
 
-  constructor(subject: Subject, finder: CountFinder) {
-    this.subject = subject;
+  constructor(finder: CountFinder) {
     this.finder = finder;
   }
 
@@ -72,14 +69,11 @@ export class FormWriter {
     const headers = form[`${cost}:header`] ?? ZERO;
     if (headers.parts.length === 0) return [countText(payloads), "payload"];
     if (payloads.parts.length === 0) return [countText(headers), "header"];
-    const more = this.finder.difference(headers, payloads, unitOf(this.subject, `${cost}:header`));
+    const more = this.finder.difference(headers, payloads);
     if (more.parts.length === 0) return [countText(payloads), "payload + header"];
     const isShorter = this.finder.isAtMost(ZERO, more) && countText(more).length < countText(headers).length;
-    const ratio = countText({
-      isExact: true,
-      parts: payloads.parts.map((part) => ({ ...part, factor: 2 * part.factor })),
-    });
-    if (ratio === countText(headers)) return [countText(payloads), "payload + 2 * header"];
+    if (this.finder.difference(more, payloads).parts.length === 0)
+      return [countText(payloads), "payload + 2 * header"];
     const [first, second] = isShorter ? ["payload + header", more] : ["payload", headers];
     const fixed = countText(second);
     const headerPart = /^-[\d.]+$/.test(fixed)
@@ -172,10 +166,7 @@ export class FormWriter {
   private without(form: Form, part: Form): Form {
     const rest = Object.keys({ ...form, ...part }).map((atom) => {
       const own = form[atom] ?? ZERO;
-      return [
-        atom,
-        part[atom] === undefined ? own : this.finder.difference(own, part[atom], unitOf(this.subject, atom)),
-      ] as const;
+      return [atom, part[atom] === undefined ? own : this.finder.difference(own, part[atom])] as const;
     });
     return Object.fromEntries(rest.filter(([, { parts }]) => parts.length > 0));
   }

@@ -158,7 +158,7 @@ export async function allEquations(
   const { screened, finder, write } = structure;
   const known = { ...exact, ...waitEquations(structure, exact) };
   const wait = await waitOf(structure, known, plan);
-  const writer = new FormWriter(screened.subject, finder);
+  const writer = new FormWriter(finder);
   const toClient = mixed(structure, (kind) => writer.time(kind.toClient ?? {}));
   const extra = screened.subject.system.cpu.requestDelay === undefined ? "0" : "requestDelay";
   return {

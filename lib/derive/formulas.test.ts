@@ -28,7 +28,7 @@ test("the longest path is critical, but message delays come from the deepest", (
 test("among paths within 2% of the longest, the one that is longest at other sizes is critical", () => {
   assert.deepEqual(
     [5.09, 5.11].map((delay) => paths({ delay }, { delay: "nodes" }).critical.text),
-    ["n·δ", "5.11δ"],
+    ["n·R/2", "2.555R"],
   );
 });
 

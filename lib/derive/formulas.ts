@@ -8,9 +8,8 @@ import { valuesAt } from "./evaluation.ts";
 import { call, countText, FormWriter } from "./expressions.ts";
 import { type Form, formAt, isExact } from "./forms.ts";
 import { type Load, RESOURCES } from "./load.ts";
-import { type Typeset, typeset } from "./notation.ts";
+import { ROUND_TRIP_SYMBOL, type Typeset, typeset } from "./notation.ts";
 import type { RequestKind, Structure } from "./structure.ts";
-import { RESULTS } from "./symbols.ts";
 import { evaluated } from "./terms.ts";
 
 /** An expression, and whether all of its counts were identified exactly rather than approximated. */
@@ -58,8 +57,8 @@ export class FormulaWriter {
 
   constructor(structure: Structure) {
     this.structure = structure;
-    this.symbols = symbolsFor(structure.screened.subject);
-    this.forms = new FormWriter(structure.screened.subject, structure.finder);
+    this.symbols = { ...symbolsFor(structure.screened.subject), delay: ROUND_TRIP_SYMBOL };
+    this.forms = new FormWriter(structure.finder);
   }
 
   formula(text: string, exact = true): Formula {
@@ -156,7 +155,9 @@ export class FormulaWriter {
     return [...needed].flatMap((name) => {
       if (!(name in equations) || shown.includes(name)) return [];
       const { text, latex } = typeset(equations[name], this.symbols);
-      return [{ text: `${RESULTS[name].text} = ${text}`, latex: `${RESULTS[name].tex} = ${latex}` }];
+      return [
+        { text: `${this.symbols[name].text} = ${text}`, latex: `${this.symbols[name].tex} = ${latex}` },
+      ];
     });
   }
 }

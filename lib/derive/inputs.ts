@@ -3,16 +3,20 @@
 import { mapValues } from "../core/collections/records.ts";
 import { BANDWIDTHS } from "./costs.ts";
 import { UNLIMITED } from "./derived-inputs.ts";
-import type { Point } from "./subject.ts";
+import type { Point, Subject } from "./subject.ts";
 
 export type Values = Readonly<Record<string, number>>;
 
 /** Returns the model inputs at a point. */
-export const inputsAt = ({ shape, costs, payload, reads }: Point, header: number, rate: number): Values => ({
+export const inputsAt = (
+  { header, counts }: Subject,
+  { shape, costs, payload, reads }: Point,
+  rate: number,
+): Values => ({
   ...mapValues(costs, (value, name) =>
     BANDWIDTHS.includes(name) ? (value > 0 ? 8 / value : UNLIMITED) : value,
   ),
-  ...shape,
+  ...counts.at(shape),
   payload,
   header,
   readShare: reads,

@@ -2,21 +2,28 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { slow } from "../slow.fixture.ts";
 import { rivals, rounds, scripted } from "./behaviors.fixture.ts";
-import { batches, busiestAmong, fastMachines, loadOf, rolesAt } from "./load.ts";
+import { rolesAt } from "./items/roles.ts";
+import { batches, busiestAmong, fastMachines, type Load, saturatedLoad } from "./load.ts";
+import type { Screened } from "./screening.ts";
+import { loadStructureOf } from "./structure.ts";
 import {
   clientsAt,
   copies,
   count,
-  FINDER,
-  finderFor,
   form,
   load,
   MACHINES,
   role,
   screenedFor,
+  structureFor,
   subjectFor,
 } from "./structures.fixture.ts";
 import { tree } from "./topologies.fixture.ts";
+
+const aloneLoad = async (screened: Screened): Promise<Load> =>
+  (await loadStructureOf(screened)).write.alone as Load;
+const inBursts = (screened: Screened): Promise<Load> =>
+  saturatedLoad(structureFor({ screened, near: [{ nodes: 3 }] }), 0);
 
 test("nodes within five standard errors of the busiest count as equally busy", () => {
   const busiest = (values: number[], error: number) =>
@@ -40,38 +47,32 @@ test("without a leader, the entry node stands apart only if there is just one", 
   );
 });
 
-test("every node of a ring forwards one copy, and the leader also serves the client", async () => {
+slow("every node of a ring forwards one copy, and the leader also serves the client", async () => {
   const expected = load(
     role("leader", { cpu: { cpuSend: 2, cpuReceive: 2 }, egress: copies(1) }),
     role("follower", { cpu: { cpuSend: 1, cpuReceive: 1 }, egress: copies(1) }),
   );
-  assert.deepEqual(await loadOf(screenedFor(), FINDER, 0, false), expected);
+  assert.deepEqual(await aloneLoad(screenedFor()), expected);
 });
 
-test("a role's load is that of its busiest node", async () => {
-  const {
-    roles: [, follower],
-  } = await loadOf(screenedFor(subjectFor(tree(MACHINES))), finderFor(5, 7, 9), 0, false);
-  assert.deepEqual([follower.isUniform, follower.busy.cpu], [false, form({ cpuSend: 3, cpuReceive: 3 })]);
-});
+slow(
+  "nodes that send other kinds of messages are a role of their own, whose load is that of its busiest node",
+  async () => {
+    const { roles } = await aloneLoad(screenedFor(subjectFor(tree(MACHINES))));
+    assert.deepEqual(roles.map(({ role: name, isUniform, busy }) => [name, isUniform, busy.cpu]).slice(1), [
+      ["follower that sends down and up", false, form({ cpuSend: "k_down + 1", cpuReceive: "k_down + 1" })],
+      ["follower that sends up", true, form({ cpuSend: 1, cpuReceive: 1 })],
+    ]);
+  },
+);
 
-test("varying and rare work is averaged", async () => {
-  for (const [period, changes] of [
-    [4, { behavior: "mixed" }],
-    [100, { hasRareWork: true }],
+slow("varying and rare work is averaged", async () => {
+  for (const [period, hasRareWork] of [
+    [4, false],
+    [100, true],
   ] as const) {
     const subject = subjectFor(scripted((i) => ({ notices: i % period === 0 ? period / 2 : 0 })));
-    assert.deepEqual(
-      (
-        await loadOf(
-          screenedFor({ ...subject, costs: subject.costs.slice(0, 1) }, changes),
-          finderFor(3),
-          0,
-          false,
-        )
-      ).messages,
-      count({ 1: 0.5 }),
-    );
+    assert.deepEqual((await aloneLoad(screenedFor(subject, { hasRareWork }))).messages, count({ 1: 0.5 }));
   }
 });
 
@@ -91,7 +92,7 @@ slow("a protocol batches if a burst saves 10% of the bottleneck's work", async (
     [batches(screened(2, 90e-6), 0), batches(screened(2, 110e-6), 0), batches(screened(1, 1e-6), 0)],
     [true, false, false],
   );
-  assert.deepEqual((await loadOf(screened(4, 1e-6), finderFor(3), 0, true)).messages, count({ 1: 0.5 }));
+  assert.deepEqual((await inBursts(screened(4, 1e-6))).messages, count({ 1: 0.5 }));
 });
 
 test("bursts run on machines of negligible cost, and only timed protocols keep their delay and timers", () => {
@@ -108,11 +109,6 @@ test("bursts run on machines of negligible cost, and only timed protocols keep t
   for (const time of [same.period, timed.cpuSend, 1040 * same.bandwidth]) assert.ok(time < 1e-5 * same.delay);
 });
 
-test("one disturbance does not change the load of requests that are all alike", async () => {
-  const subject = subjectFor(scripted((i) => ({ notices: i === 7 ? 60 : 1 })));
-  assert.deepEqual((await loadOf(screenedFor(subject), finderFor(3), 0, false)).messages, count({ 1: 1 }));
-});
-
 slow("bursts are three times as large if keys spread the requests, and start at a leader", async () => {
   const largest = async (workload: Parameters<typeof subjectFor>[1], dependsOnKeys: boolean) => {
     let most = 0;
@@ -123,12 +119,7 @@ slow("bursts are three times as large if keys spread the requests, and start at 
       }),
       workload,
     );
-    await loadOf(
-      screenedFor({ ...subject, costs: subject.costs.slice(0, 1) }, { dependsOnKeys }),
-      finderFor(3),
-      0,
-      true,
-    );
+    await inBursts(screenedFor({ ...subject, costs: subject.costs.slice(0, 1) }, { dependsOnKeys }));
     // Four requests warm the protocol up.
     return most - 4;
   };

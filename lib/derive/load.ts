@@ -1,17 +1,17 @@
-/** Derives the work that one request causes at each kind of node. */
+/** The work that one request causes at each kind of node, and its measurement in bursts, where requests share work. */
 import { mean } from "simple-statistics";
 import { mapValues } from "../core/collections/records.ts";
-import { sum } from "../core/math/sum.ts";
-import { placeOf } from "../simulation/timed/clients/clients.ts";
 import type { NodeUsage } from "../simulation/timed/stepped-run.ts";
 import { atomValue, type Cost } from "./costs.ts";
-import type { Count, CountFinder, Measured } from "./counts.ts";
+import { type Count, CountFinder, type Measured } from "./counts.ts";
 import { type Form, formOf, type MeasuredForm, summarized } from "./forms.ts";
+import { isLed, rolesAt } from "./items/roles.ts";
 import { clientsAtEntries } from "./layout.ts";
 import { evenGaps, inTurns, probe, type Reading, succeeded } from "./probe.ts";
 import type { Screened } from "./screening.ts";
+import type { TimedShapes } from "./shapes.ts";
 import { probePayload, quietGap, shrunk, slopesAt, variableCosts } from "./slopes.ts";
-import { type Point, type Shape, type Subject, systemAt, turnsAt, workloadAt } from "./subject.ts";
+import { type Point, type Shape, turnsAt, workloadAt } from "./subject.ts";
 
 /** The resources whose busy time limits throughput. With group commit, fsyncs do not. */
 export const RESOURCES = ["cpu", "worker", "egress", "ingress", "disk"] as const;
@@ -114,27 +114,6 @@ function inBursts(screened: Screened, given: Point, run: number): Meter {
   ];
 }
 
-const isLed = ({ protocol, system }: Subject): boolean =>
-  protocol.entry === "leader" || system.settings["initialLeader"] !== undefined;
-
-/** Names each node's role. Without roles from the protocol, the leader or the entry node stands apart. */
-export function rolesAt(subject: Subject, point: Point): string[] {
-  const { protocol } = subject;
-  const system = systemAt(subject, point);
-  const { clients } = workloadAt(subject, point);
-  const hasLeader = isLed(subject);
-  const special =
-    hasLeader || clients.length === 1
-      ? placeOf(system, hasLeader ? "leader" : clients[0].at, protocol.entry).target
-      : -1;
-  const [own, others] = hasLeader
-    ? ["leader", "follower"]
-    : ["entry node", special < 0 ? "node" : "other node"];
-  return system.network.placement.map(
-    (_, node) => protocol.role?.(node, system.settings) ?? (node === special ? own : others),
-  );
-}
-
 interface MeasuredRole {
   readonly isUniform: boolean;
   readonly busy: Readonly<Record<string, MeasuredForm>>;
@@ -170,42 +149,6 @@ const byRole =
       [...new Set(names)].map((role) => [role, names.flatMap((name, node) => (name === role ? node : []))]),
     );
   };
-
-/**
- * Splits each role in which some nodes serve more reads than others, as a chain's tail does. The busiest node for writes
- * may then be another one, and their loads must not be added.
- */
-export function byRoleAndReads(screened: Screened, shapes: readonly Shape[]): RoleNodes {
-  const known = new Map<Shape, ReadonlyMap<string, readonly (readonly number[])[]>>();
-  const partsAt = (shape: Shape): ReadonlyMap<string, readonly (readonly number[])[]> => {
-    const [point, observe] = oneAtATime(screened, { ...screened.typical, shape, reads: 1 }, 1);
-    const found = observe(point);
-    const work = (node: number): Measured =>
-      summarized(
-        found.map((batch) => sum(RESOURCES.map((_, i) => batch[node * FIELDS.length + i]))),
-        screened.behavior !== "same",
-      );
-    const parts = [...byRole(screened)(point)].map(([role, nodes]) => {
-      const readers = busiestAmong(nodes, work);
-      return [role, [nodes.filter((node) => !readers.includes(node)), readers]] as const;
-    });
-    return new Map(parts);
-  };
-  for (const shape of shapes) known.set(shape, partsAt(shape));
-  const isSplit = (role: string): boolean =>
-    2 * shapes.filter((shape) => known.get(shape)?.get(role)?.[0].length).length > shapes.length;
-  return ({ shape }) =>
-    new Map(
-      [...(known.get(shape) ?? [])].flatMap(([role, [others, readers]]): [string, readonly number[]][] =>
-        isSplit(role)
-          ? [
-              [role, others.length > 0 ? others : readers],
-              [`${role} that serves reads`, readers],
-            ]
-          : [[role, [...others, ...readers].sort((a, b) => a - b)]],
-      ),
-    );
-}
 
 function measure(
   screened: Screened,
@@ -303,36 +246,26 @@ export function batches(screened: Screened, reads: number): boolean {
   return together.demand < BATCHING_GAIN * alone.demand || (screened.hasBatchTimer === true && savesMessages);
 }
 
-/**
- * Derives the load of reads (`reads` = 1) or writes (0).
- *
- * @param isSaturated whether to measure requests in large bursts instead of one at a time
- */
-export async function loadOf(
-  screened: Screened,
-  finder: CountFinder,
+/** Measures the load of reads (`reads` = 1) or writes (0) in large bursts, and fits it in the cluster size. */
+export async function saturatedLoad(
+  { screened, near, finder: all }: TimedShapes,
   reads: number,
-  isSaturated: boolean,
   grouping?: RoleNodes,
 ): Promise<Load> {
   const { subject, typical } = screened;
-  const measured: MeasuredLoad[] = [];
-  for (const [run, shape] of finder.shapes.entries()) {
-    const point = { ...typical, shape, reads };
-    measured.push(
-      isSaturated
-        ? saturated(screened, point, run, grouping)
-        : measure(screened, point, oneAtATime(screened, point, run), grouping),
-    );
+  const measured = new Map<Shape, MeasuredLoad>();
+  for (const [run, shape] of near.entries()) {
+    measured.set(shape, saturated(screened, { ...typical, shape, reads }, run, grouping));
     await subject.pause();
   }
-  const everywhere = [...measured[0].roles.keys()].filter((role) =>
-    measured.every(({ roles }) => roles.has(role)),
-  );
+  const finderOf = (shapes: readonly Shape[]): CountFinder =>
+    new CountFinder(shapes, subject.variables, all.swept);
+  const loads = [...measured.values()];
   return {
-    messages: finder.find(measured.map(({ messages }) => messages)),
-    roles: everywhere.map((role) => {
-      const own = measured.map(({ roles }) => roles.get(role) as MeasuredRole);
+    messages: finderOf(near).find(loads.map(({ messages }) => messages)),
+    roles: [...new Set(loads.flatMap(({ roles }) => [...roles.keys()]))].map((role) => {
+      const finder = finderOf(near.filter((shape) => measured.get(shape)?.roles.has(role)));
+      const own = loads.flatMap(({ roles }) => roles.get(role) ?? []);
       return {
         role,
         isUniform: own.every(({ isUniform }) => isUniform),

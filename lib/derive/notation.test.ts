@@ -6,10 +6,13 @@ import { INPUTS, inputName } from "./symbols.ts";
 
 test("powers, signs, and logarithms get only the parentheses that they need", () => {
   for (const [expression, text] of [
-    ["(rate * delay) ^ 2 + nodes ^ 3", "(λ·δ)² + n^3"],
-    ["-(nodes + 1) * delay", "(−(n + 1))·δ"],
+    ["(rate * fsync) ^ 2 + nodes ^ 3", "(λ·t_fsync)² + n^3"],
+    ["delay + 2 * delay + 3 * delay + 4 * delay", "R/2 + R + 3R/2 + 2R"],
+    ["2 * (nodes - 1) * delay", "(n − 1)·R"],
+    ["nodes <= 4 ? 1 : 2.5", "1 if n ≤ 4, else 2.5"],
+    ["-(nodes + 1) * delay", "(−(n + 1))·R/2"],
     ["rate / nodes ^ 2", "λ/n²"],
-    ["log(nodes) / log(3) * delay", "log_3(n)·δ"],
+    ["log(nodes) / log(3) * delay", "log_3(n)·R/2"],
     ["log(nodes) / 2 + 2 / log(nodes)", "ln(n)/2 + 2/ln(n)"],
     ["fsync * (nodes - 1)", "t_fsync·(n − 1)"],
   ])

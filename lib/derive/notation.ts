@@ -1,7 +1,7 @@
 /** Typesets an expression the way papers do, as plain text and as LaTeX. */
 import { readEquation } from "../formula/equation.ts";
 import type { Expression } from "../formula/expression.ts";
-import type { Symbols } from "../formula/field-symbols.ts";
+import type { SymbolInfo, Symbols } from "../formula/field-symbols.ts";
 
 /** An expression for readers. Both forms take sizes and bandwidths in the same unit, so no factor 8 appears. */
 export interface Typeset {
@@ -30,12 +30,42 @@ const isBitsPerByte = (e: Expression): boolean => e.kind === "symbol" && e.name 
 const logOf = (e: Expression): Expression | undefined =>
   e.kind === "call" && e.name === "log" ? e.args[0] : undefined;
 
+/** A model's input is the one-way delay, but printed formulas have the round trip. */
+export const ROUND_TRIP_SYMBOL: SymbolInfo = {
+  text: "R",
+  tex: "R",
+  dimension: "time",
+  meaning: "round-trip time between nodes, with any cpuDelay",
+};
+
+const isDelay = (e: Expression): boolean => e.kind === "symbol" && e.name === "delay";
+const half = (e: Expression): Expression => ({
+  kind: "arithmetic",
+  op: "/",
+  left: e,
+  right: { kind: "number", value: 2 },
+});
+const ROUND_TRIP: Expression = { kind: "symbol", name: "roundTrip" };
+
+/** Writes a number of one-way delays in round trips, as a formula of a sweep does. */
+function inRoundTrips(e: Expression): Expression {
+  if (isDelay(e)) return half(ROUND_TRIP);
+  if (e.kind !== "arithmetic" || e.op !== "*" || !isDelay(e.right)) return e;
+  const { left } = e;
+  if (left.kind === "number" && left.value === 2) return ROUND_TRIP;
+  if (left.kind === "number" && left.value % 2 !== 1)
+    return { ...e, left: { ...left, value: left.value / 2 }, right: ROUND_TRIP };
+  const isDoubled =
+    left.kind === "arithmetic" && left.op === "*" && left.left.kind === "number" && left.left.value === 2;
+  return isDoubled ? { ...e, left: left.right, right: ROUND_TRIP } : half({ ...e, right: ROUND_TRIP });
+}
+
 class Printer {
   private readonly symbols: Symbols;
   private readonly style: Style;
 
   constructor(symbols: Symbols, style: Style) {
-    this.symbols = symbols;
+    this.symbols = { ...symbols, roundTrip: ROUND_TRIP_SYMBOL };
     this.style = style;
   }
 
@@ -45,7 +75,7 @@ class Printer {
 
   /** Prints an expression, in parentheses if it binds less tightly than `least`. */
   print(e: Expression, least = SUM): string {
-    const [text, level] = this.bare(e);
+    const [text, level] = this.bare(inRoundTrips(e));
     return level < least ? `(${text})` : text;
   }
 
@@ -71,9 +101,18 @@ class Printer {
           ATOM,
         ];
       }
+      case "choose":
+        return [this.cases(e), SUM];
       default:
         throw new TypeError(`derived formulas contain no ${e.kind}`);
     }
+  }
+
+  /** Prints the listed values of a count without a law. */
+  private cases(e: Expression): string {
+    if (e.kind !== "choose" || e.when.kind !== "compare") return this.print(e);
+    const limit = `${this.print(e.when.left)} ${this.choose("≤", "\\leq")} ${this.print(e.when.right)}`;
+    return `${this.print(e.yes)}${this.choose(" if ", "\\text{ if }")}${limit}${this.choose(", else ", "\\text{, else }")}${this.cases(e.no)}`;
   }
 
   private arithmetic({ op, left, right }: Arithmetic): string {

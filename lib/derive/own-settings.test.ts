@@ -5,10 +5,9 @@ import { slow } from "../slow.fixture.ts";
 import { symbolsFor } from "./definition.ts";
 import { derivedInputs } from "./derived-inputs.ts";
 import { FormulaWriter } from "./formulas.ts";
-import { loadOf } from "./load.ts";
 import { screen } from "./screening.ts";
-import { shapesFor } from "./shapes.ts";
-import { MACHINES, structureFor, subjectFor, WORKLOAD } from "./structures.fixture.ts";
+import { loadStructureOf } from "./structure.ts";
+import { MACHINES, subjectFor, WORKLOAD } from "./structures.fixture.ts";
 import { askingNearest } from "./topologies.fixture.ts";
 
 slow("a one-letter setting is a symbol, also at 1, and sizes at which check throws are skipped", async () => {
@@ -17,9 +16,8 @@ slow("a one-letter setting is a symbol, also at 1, and sizes at which check thro
     ["e", 2],
   ] as const) {
     const given = screen(subjectFor(askingNearest(name)({ ...MACHINES, [name]: value })));
-    const shapes = shapesFor(given, given.variables);
-    const load = await loadOf(shapes.screened, shapes.finder, 0, false);
-    const { text, latex } = new FormulaWriter(structureFor(shapes)).load(load).messages;
+    const shapes = await loadStructureOf(given);
+    const { text, latex } = new FormulaWriter(shapes).load(shapes.write.saturated).messages;
     assert.deepEqual([text, latex], [`2${name}`, `2 ${name}`]);
     assert.ok(shapes.finder.shapes.every(({ nodes }) => nodes >= 5));
   }

@@ -4,22 +4,15 @@ import { near } from "../models/queueing/checks.fixture.ts";
 import { slow } from "../slow.fixture.ts";
 import { LOCAL, rivals, scripted } from "./behaviors.fixture.ts";
 import { formAt } from "./forms.ts";
-import {
-  clientPath,
-  criticalPaths,
-  delayFirst,
-  errorsOf,
-  improved,
-  priceOf,
-  slowPath,
-  targetsFor,
-} from "./paths.ts";
+import { CountLaws } from "./items/count-laws.ts";
+import { delayFirst, slowPath } from "./measured-paths.ts";
+import { anyCosts, criticalPaths, errorsOf, improved, priceOf } from "./paths.ts";
 import { probe } from "./probe.ts";
-import { screen } from "./screening.ts";
+import { type Screened, screen } from "./screening.ts";
+import { shapesFor } from "./shapes.ts";
 import {
   clientsAt,
   count,
-  FINDER,
   finderFor,
   form,
   MACHINES,
@@ -34,16 +27,14 @@ const { at } = subjectFor();
 const target = (weight = 1, error = 0) => ({
   point: at,
   small: at,
-  run: 0,
   weight,
   latency: { value: 8, error },
 });
-const path = (ratios: number[], price = 0.01) => ({ form: {}, ratios, price });
+const path = (ratios: number[], price = 0.01) => ({ ratios, price });
 
-test("a path's price grows with its terms, and steeply with approximations and special cases", () => {
-  near(priceOf(form({ delay: count({ nodes: 1, 1: 2 }), fsync: 1 })), 3 * 5e-5);
-  near(priceOf(form({ delay: roughly(2) })), 21 * 5e-5);
-  near(priceOf(form({ delay: count({ "min(nodes - 1, 2)": 1, 1: 1 }) })), 22 * 5e-5);
+test("a path's price grows with its costs, and steeply with a count that has no law", () => {
+  near(priceOf(form({ delay: count({ nodes: 1, 1: 2 }), fsync: 1 })), 2e-4);
+  near(priceOf(form({ delay: roughly(2) })), 0.0401);
 });
 
 test("the error is that of the longest path, less the sampling error", () => {
@@ -73,50 +64,54 @@ test("a path is kept only if it lowers the weighted error by more than its price
   );
 });
 
+async function pathsOf(screened: Screened, budget: number) {
+  const shapes = shapesFor(screened, 0);
+  const found = await criticalPaths(shapes, shapes.traces, new CountLaws(shapes), anyCosts(shapes, budget));
+  return { ...shapes, paths: found?.paths ?? [] };
+}
+
 slow(
   "the paths of a quorum match the latency whichever cost dominates, with the critical one first",
   async () => {
-    const screened = screen(subjectFor(voting({ ...MACHINES, votes: 3 })));
+    const given = screen(subjectFor(voting({ ...MACHINES, votes: 3 })));
+    const { screened, finder, paths } = await pathsOf(given, 1e6);
     const { subject } = screened;
-    const finder = finderFor(5, 7, 9, 11, 13, 15);
-    const shapes = { screened, finder, sampled: finder.shapes, unseen: [] };
-    const paths = await criticalPaths(shapes, 0, 1e6);
     for (const changes of [{}, { cpuSend: 0.01 }, { cpuReceive: 0.01 }, { bandwidth: 1e-5 }]) {
-      const point = { ...subject.at, shape: { nodes: 9 }, costs: { ...subject.at.costs, ...changes } };
+      const point = {
+        ...subject.at,
+        shape: { nodes: 9, votes: 3 },
+        costs: { ...subject.at.costs, ...changes },
+      };
       near(
-        Math.max(...paths.map((one) => formAt(subject, finder, one, point))),
+        Math.max(...paths.map((one) => formAt(subject, finder, one.form, point))),
         probe(subject, point, { gaps: [1], latency: 1 }).latencies[0],
         0.004,
       );
     }
-    near(formAt(subject, finder, paths[0], subject.at), screened.latency);
-    assert.equal((await criticalPaths(shapes, 0, 0)).length, 1);
+    near(formAt(subject, finder, paths[0].form, subject.at), screened.latency);
+    assert.equal((await pathsOf(given, 0)).paths.length, 1);
   },
 );
 
 slow("varying paths are averaged", async () => {
-  const screened = screenedFor(subjectFor(scripted((i) => ({ trips: i % 4 === 0 ? 3 : 1 }))), {
-    behavior: "mixed",
-  });
-  const [{ delay }] = await criticalPaths(
-    structureFor({ screened, sampled: FINDER.shapes.slice(0, 1) }),
-    0,
+  const { paths } = await pathsOf(
+    screenedFor(subjectFor(scripted((i) => ({ trips: i % 4 === 0 ? 3 : 1 })))),
     0,
   );
-  assert.deepEqual(delay, count({ 1: 3 }));
+  assert.deepEqual(paths[0].form.delay, count({ 1: 3 }));
 });
 
-test("only a remote client adds a round trip", async () => {
-  assert.deepEqual(await clientPath(structureFor(), 0), {});
-  assert.deepEqual(
-    (await clientPath(structureFor({}, subjectFor(LOCAL, clientsAt("lan"))), 0)).delay,
-    count({ 1: 2 }),
-  );
+slow("only a remote client adds a round trip", async () => {
+  const toClient = async (workload = {}) =>
+    (await pathsOf(screenedFor(subjectFor(LOCAL, workload)), 0)).paths[0].toClient;
+  assert.deepEqual([await toClient(), (await toClient(clientsAt("lan"))).delay], [{}, count({ 1: 2 })]);
 });
 
 test("a slow path needs a conflict that costs message delays, and four sizes from 5 to 17", async () => {
   const slow = (penalty: number, finder = finderFor(5, 6, 7, 13)) =>
-    slowPath(structureFor({ finder }, subjectFor(rivals({ ...MACHINES, penalty }), clientsAt(1))));
+    slowPath(
+      structureFor({ near: finder.shapes }, subjectFor(rivals({ ...MACHINES, penalty }), clientsAt(1))),
+    );
   assert.deepEqual((await slow(1))?.delay, count({ 1: 4 }));
   assert.deepEqual(
     [
@@ -130,14 +125,11 @@ test("a slow path needs a conflict that costs message delays, and four sizes fro
 });
 
 test("the targets favor the operating point, and let each cost dominate in turn", () => {
-  const targets = targetsFor(structureFor({ sampled: [{ nodes: 5 }, { nodes: 9 }] }), () => [1, 1, 7], 1);
-  assert.equal(targets.map(({ weight }) => weight).join(""), `6${"22".repeat(5)}${"211111111".repeat(2)}`);
-  assert.deepEqual(
-    [targets[0].latency.value, targets[0].point.reads, targets[4].point.shape.nodes],
-    [1, 1, 9],
-  );
-  near(targets[4].point.costs.fsync, 0.004);
-  near(targets[6].point.costs.bandwidth, 0.016 / 1040);
+  const { points } = anyCosts(structureFor({ sampled: [{ nodes: 5 }, { nodes: 9 }] }), 0);
+  assert.equal(points.map(([, weight]) => weight).join(""), `6${"22".repeat(5)}${"211111".repeat(2)}`);
+  assert.equal(points[4][0].shape.nodes, 9);
+  near(points[4][0].costs.fsync, 0.004);
+  near(points[6][0].costs.bandwidth, 0.016 / 1040);
 });
 
 test("to count message delays, the delay is made the largest cost, and the others keep their order", () => {

@@ -6,8 +6,10 @@ import { average } from "../core/math/sum.ts";
 import type { WorkloadSpec } from "../core/spec/system.ts";
 import type { SpaceTime } from "../core/trace.ts";
 import { OK } from "../simulation/timed/history.ts";
-import { simulateRun } from "../simulation/timed/run.ts";
+import { simulateWith } from "../simulation/timed/run.ts";
 import type { NodeUsage, SteppedRun } from "../simulation/timed/stepped-run.ts";
+import type { Booked } from "./items/ledger.ts";
+import { type LedgerEngine, withLedger } from "./items/ledger-engine.ts";
 import { type Point, protocolAt, type Subject, systemAt, turnsAt, workloadAt } from "./subject.ts";
 
 export interface ProbePlan {
@@ -26,6 +28,8 @@ export interface ProbePlan {
   readonly places?: readonly number[];
   readonly keys?: number;
   readonly record?: boolean;
+  /** Books every use of a CPU, a link, or a disk, apart from those that follow a longer timer. */
+  readonly book?: { readonly longestTimer: number };
 }
 
 export interface Reading {
@@ -41,6 +45,8 @@ export interface Probed {
   readonly readings: readonly Reading[];
   readonly events: number;
   readonly trace: SpaceTime | null;
+  /** What each request caused, including any first writes. Empty unless the plan asks for it. */
+  readonly booked: readonly Booked[];
 }
 
 /** Maximum number of events in one probe. It stops protocols that retry without end. */
@@ -89,41 +95,53 @@ export function probe(subject: Subject, point: Point, plan: ProbePlan): Probed {
     for (let i = 0; i < (plan.waits ?? MAX_DOUBLINGS) && ended.length < own.length; i++)
       run.advance(run.now + plan.latency * 2 ** i);
   };
-  const { events, trace } = simulateRun(protocolAt(subject, point), systemAt(subject, point), workload, {
-    seed: (subject.seed + (plan.run ?? 0)) % Number.MAX_SAFE_INTEGER,
-    // The run would stop at its last measured reply, before the messages that follow it.
-    operations: writes + gaps.length + 1,
-    history: "off",
-    maxEvents: MAX_EVENTS,
-    ...(plan.record ? { record: { from: 0, to: Number.POSITIVE_INFINITY } } : {}),
-    completion(commit, client, _isRead, outcome, _parts, sentAt) {
-      ended.push([sentAt, commit, outcome === OK ? client : Number.NaN]);
-    },
-    drive(run) {
-      const read = (): Reading => ({ nodes: run.usage(), messages: run.sent });
-      if (writes > 0) {
-        const start = run.now;
-        run.writeKeys(writes);
-        send(run, evenGaps(writes, plan.latency), () => {});
-        // The slowest replicas get as long again.
-        run.advance(2 * run.now - start);
-        ended.length = 0;
-      }
-      const before = writes > 0 ? read() : undefined;
-      if (turns > 1) run.setPlaces(() => plan.places?.[run.issued - writes] ?? (run.issued - writes) % turns);
-      send(run, gaps, (start) => {
-        for (const time of readAt) {
-          run.advance(start + time);
-          readings.push(before ? since(before, read()) : read());
+  let booked: readonly Booked[] = [];
+  const keep = (engine: object): void => {
+    if (plan.book) ({ booked } = Object.assign(engine as LedgerEngine, plan.book));
+  };
+  const { events, trace } = simulateWith(
+    keep,
+    protocolAt(subject, point),
+    systemAt(subject, point),
+    workload,
+    {
+      ...(plan.book && { layer: withLedger }),
+      seed: (subject.seed + (plan.run ?? 0)) % Number.MAX_SAFE_INTEGER,
+      // The run would stop at its last measured reply, before the messages that follow it.
+      operations: writes + gaps.length + 1,
+      history: "off",
+      maxEvents: MAX_EVENTS,
+      ...(plan.record ? { record: { from: 0, to: Number.POSITIVE_INFINITY } } : {}),
+      completion(commit, client, _isRead, outcome, _parts, sentAt) {
+        ended.push([sentAt, commit, outcome === OK ? client : Number.NaN]);
+      },
+      drive(run) {
+        const read = (): Reading => ({ nodes: run.usage(), messages: run.sent });
+        if (writes > 0) {
+          const start = run.now;
+          run.writeKeys(writes);
+          send(run, evenGaps(writes, plan.latency), () => {});
+          // The slowest replicas get as long again.
+          run.advance(2 * run.now - start);
+          ended.length = 0;
         }
-      });
+        const before = writes > 0 ? read() : undefined;
+        if (turns > 1)
+          run.setPlaces(() => plan.places?.[run.issued - writes] ?? (run.issued - writes) % turns);
+        send(run, gaps, (start) => {
+          for (const time of readAt) {
+            run.advance(start + time);
+            readings.push(before ? since(before, read()) : read());
+          }
+        });
+      },
     },
-  });
+  );
   subject.spent.events += events;
   ended.sort(([a], [b]) => a - b);
   const column = (index: 1 | 2): number[] =>
     Array.from({ length: gaps.length }, (_, i) => ended[i]?.[index] ?? Number.NaN);
-  return { latencies: column(1), clientLatencies: column(2), readings, events, trace };
+  return { latencies: column(1), clientLatencies: column(2), readings, events, trace, booked };
 }
 
 /** Returns `count` equal gaps. */

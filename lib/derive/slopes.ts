@@ -29,6 +29,9 @@ export const weightOf = ({ header }: Subject, { costs, payload }: Point, { name,
 
 export const variableCosts = ({ costs }: Subject): Cost[] => costs.filter(({ name }) => name !== FIXED_DELAY);
 
+export const byWeight = (subject: Subject, point: Point): Cost[] =>
+  variableCosts(subject).sort((a, b) => weightOf(subject, point, b) - weightOf(subject, point, a));
+
 export const probePayload = (payload: number): number => Math.min(4096, Math.max(256, payload));
 
 /** Scales all costs by one factor, so that the smallest one is tiny. Costs of 0 become negligible. */

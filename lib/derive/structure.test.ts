@@ -1,22 +1,9 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { near } from "../models/queueing/checks.fixture.ts";
 import { slow } from "../slow.fixture.ts";
 import { rounds, scripted } from "./behaviors.fixture.ts";
-import { isExactKind, structureOf } from "./structure.ts";
-import {
-  count,
-  form,
-  kind,
-  LEADER,
-  load,
-  MACHINES,
-  role,
-  roughly,
-  screenedFor,
-  subjectFor,
-  WRITE,
-} from "./structures.fixture.ts";
+import { structureOf } from "./structure.ts";
+import { count, MACHINES, roughly, screenedFor, subjectFor } from "./structures.fixture.ts";
 import { epochs } from "./topologies.fixture.ts";
 
 slow(
@@ -31,23 +18,29 @@ slow(
   },
 );
 
-slow("a setting stays a variable only if its counts are exact, and unserved reads are omitted", async () => {
-  for (const [trips, expected] of [
-    [(width: number) => width, ["width"]],
-    [(width: number) => 1 + (width ** 3 % 5), []],
-  ] as const) {
-    const system = scripted(
-      (_, { kind }, { width }) => ({ trips: trips(width), isDropped: kind === "read" }),
-      { width: 3 },
-    );
-    const given = subjectFor(system);
-    const free = { ...given.at.costs, cpuSend: 0, cpuReceive: 0, bandwidth: 0 };
-    const subject = { ...given, costs: given.costs.slice(0, 1), at: { ...given.at, costs: free } };
-    const { screened, write, read } = await structureOf(screenedFor(subject, { variables: ["width"] }));
-    assert.deepEqual([screened.subject.variables, read], [expected, null]);
-    assert.equal(write.alone, write.saturated);
-  }
-});
+slow(
+  "a setting stays a variable, a count without a law is listed, and unserved reads are omitted",
+  async () => {
+    for (const [trips, expected] of [
+      [(width: number) => width, true],
+      [(width: number) => 1 + (width ** 3 % 5), false],
+    ] as const) {
+      const system = scripted(
+        (_, { kind }, { width }) => ({ trips: trips(width), isDropped: kind === "read" }),
+        { width: 3 },
+      );
+      const given = subjectFor(system);
+      const free = { ...given.at.costs, cpuSend: 0, cpuReceive: 0, bandwidth: 0 };
+      const subject = { ...given, costs: given.costs.slice(0, 1), at: { ...given.at, costs: free } };
+      const { screened, write, read } = await structureOf(screenedFor(subject, { variables: ["width"] }));
+      assert.deepEqual(
+        [screened.subject.variables, read, write.paths[0].delay.isExact],
+        [["width"], null, expected],
+      );
+      assert.equal(write.alone, write.saturated);
+    }
+  },
+);
 
 slow("a timed protocol has one kind of request, with an approximate fixed delay", async () => {
   const { write, read, screened } = await structureOf(
@@ -55,14 +48,4 @@ slow("a timed protocol has one kind of request, with an approximate fixed delay"
   );
   assert.deepEqual([write.paths[0].fixedDelay, write.alone, read], [roughly(1), null, null]);
   near(screened.subject.at.costs.fixedDelay, 0.002, 0.05);
-});
-
-test("a kind of request is exact if its critical path and all of its loads are", () => {
-  const rough = { cpuSend: roughly(1) };
-  const kinds = [
-    { ...WRITE, paths: [...WRITE.paths, form(rough)] },
-    kind(load(LEADER), rough),
-    kind(load(LEADER, role("follower", { cpu: rough }))),
-  ];
-  assert.deepEqual(kinds.map(isExactKind), [true, false, false]);
 });

@@ -1,16 +1,30 @@
 /** Collects the exact parts of a derivation: the idle latency and the load of each kind of request. */
 
+import { mapValues } from "../core/collections/records.ts";
+import { product, termOf } from "./closed/algebra.ts";
 import { FIXED_DELAY } from "./costs.ts";
-import { type Form, isExact } from "./forms.ts";
-import type { RoleNodes } from "./load.ts";
-import { batches, byRoleAndReads, type Load, loadOf, RESOURCES } from "./load.ts";
-import { clientPath, criticalPaths, slowPath } from "./paths.ts";
+import { countFrom } from "./counts.ts";
+import { countText } from "./expressions.ts";
+import type { Form } from "./forms.ts";
+import { CountLaws } from "./items/count-laws.ts";
+import type { ItemPath } from "./items/path-items.ts";
+import { itemLoad, Parts, type RoleItems } from "./items/role-items.ts";
+import { Traces } from "./items/traces.ts";
+import { batches, byResource, type Load, type RoleNodes, saturatedLoad } from "./load.ts";
+import { slowPath, timedClientPath } from "./measured-paths.ts";
+import { anyCosts, criticalPaths, type PathGoal, sweptCosts } from "./paths.ts";
 import { probe } from "./probe.ts";
 import { ifAllowed, type Screened } from "./screening.ts";
-import { type Shapes, shapesFor } from "./shapes.ts";
-import type { Point } from "./subject.ts";
-import { workloadAt } from "./subject.ts";
+import { type Shapes, type SweptSettings, shapesFor, type TimedShapes, timedShapes } from "./shapes.ts";
+import { type Point, type Shape, workloadAt } from "./subject.ts";
 import { timedPath } from "./timed-path.ts";
+
+/** The lists that the forms of one kind of request add up. */
+export interface KindItems {
+  /** One for each path. */
+  readonly paths: readonly ItemPath[];
+  readonly roles: readonly RoleItems[];
+}
 
 /** The derivation of one kind of request. */
 export interface RequestKind {
@@ -22,60 +36,105 @@ export interface RequestKind {
   readonly alone: Load | null;
   /** The load per request at saturation. It is lower than `alone` if the protocol batches. */
   readonly saturated: Load;
+  /** Absent if the protocol works in timed rounds. */
+  readonly items?: KindItems;
 }
 
-export interface Structure extends Shapes {
+export interface Structure extends TimedShapes {
   /** Writes, or all requests if the workload has transactions or other calls. */
   readonly write: RequestKind;
   /** Null if the workload has no plain reads, or if the protocol does not serve them. */
   readonly read: RequestKind | null;
   /** The path of a write that conflicts with another, or null if conflicts cost no message delay. */
   readonly slow: Form | null;
+  /** The probed shapes that the forms do not describe, because they lack a step or a role. */
+  readonly others?: readonly Shape[];
+  /** Lists the nodes of each role of the load. Absent if the protocol works in timed rounds. */
+  readonly parts?: RoleNodes;
+}
+
+/** A sweep, whose formulas are for its workload alone, as its clients see it. */
+export interface Sweep {
+  readonly settings: SweptSettings;
+  /** Returns the points that a derivation with these inputs can cover. */
+  points(screened: Screened): readonly Point[];
 }
 
 /** Number of events to spend on finding the paths of one kind of request. */
-const PATH_BUDGET = 2.5e6;
+const PATH_BUDGET = 1e6;
 
-async function kindOf(shapes: Shapes, reads: number, grouping: RoleNodes | undefined): Promise<RequestKind> {
-  const { screened, finder } = shapes;
-  const isUnused = reads === 1 && screened.subject.at.reads === 0;
-  const paths = await criticalPaths(shapes, reads, isUnused ? PATH_BUDGET / 6 : PATH_BUDGET);
-  const toClient = isUnused ? null : await clientPath(shapes, reads);
-  const alone = await loadOf(screened, finder, reads, false, grouping);
-  const isBatched = !isUnused && !screened.hasRareWork && ifAllowed(() => batches(screened, reads)) === true;
+/** What the kinds of requests of one derivation share. */
+interface Deriving {
+  readonly shapes: Shapes;
+  readonly laws: CountLaws;
+  readonly parts: Parts;
+}
+
+/** Gives each role the load that it has at saturation, where the role exists. */
+function inBatches({ shapes }: Deriving, alone: Load, roles: readonly RoleItems[], full: Load): Load {
+  const { counts } = shapes.screened.subject;
+  const own = alone.roles.map((usual, i) => {
+    const measured = full.roles.find(({ role }) => role === usual.role);
+    const { gate } = roles[i];
+    if (measured === undefined || gate.kind !== "symbol") return measured ?? usual;
+    const gated = (form: Form): Form =>
+      mapValues(form, (count) => ({
+        ...countFrom(product([gate, termOf(countText(count))]), counts),
+        isExact: count.isExact,
+      }));
+    return { ...measured, busy: byResource((name) => gated(measured.busy[name])) };
+  });
+  return { ...full, roles: own };
+}
+
+/** @param mayBatch whether to look for a lower load at saturation */
+async function loadsOf(deriving: Deriving, traces: Traces, mayBatch: boolean) {
+  const { shapes, laws, parts } = deriving;
+  const { screened } = shapes;
+  const { load: alone, roles } = await itemLoad(shapes, traces, laws, parts);
+  const isBatched =
+    mayBatch && !screened.hasRareWork && ifAllowed(() => batches(screened, traces.reads)) === true;
+  const full = isBatched ? await saturatedLoad(shapes, traces.reads, parts.nodesAt) : null;
+  return { alone, saturated: full ? inBatches(deriving, alone, roles, full) : alone, roles };
+}
+
+/** Returns one kind of request, and the shapes that it does not describe. It is null if replies wait for rounds. */
+async function kindOf(
+  deriving: Deriving,
+  traces: Traces,
+  goal: PathGoal,
+  isUsed = true,
+): Promise<{ readonly kind: RequestKind; readonly others: readonly Shape[] } | null> {
+  const found = await criticalPaths(deriving.shapes, traces, deriving.laws, goal);
+  if (found === null) return null;
+  const { paths, others } = found;
+  const { roles, ...loads } = await loadsOf(deriving, traces, isUsed);
+  const toClient = isUsed ? paths[0].toClient : null;
   return {
-    paths,
-    toClient,
-    alone,
-    saturated: isBatched ? await loadOf(screened, finder, reads, true, grouping) : alone,
+    kind: { paths: paths.map(({ form }) => form), toClient, ...loads, items: { paths, roles } },
+    others,
   };
 }
 
 /** Derives a protocol that is driven by timers. Its reads and writes share their rounds, so it has one kind. */
-async function timedStructure(shapes: Shapes, hasClientPath: boolean): Promise<Structure> {
+async function timedStructure(given: Screened, sweep?: Sweep): Promise<Structure> {
+  const shapes = timedShapes({ ...given, behavior: "timed" }, sweep?.settings);
   const { screened, finder } = shapes;
   const { subject, typical } = screened;
   const { form, fixedDelay } = await timedPath(screened, finder, subject.at.reads);
-  const saturated = await loadOf(screened, finder, subject.at.reads, true);
+  const saturated = await saturatedLoad(shapes, subject.at.reads);
   const once = { parts: [{ factor: 1, term: "1" }], isExact: false };
   const paths = [fixedDelay > 0 ? { ...form, [FIXED_DELAY]: once } : form];
   const add = (point: Point): Point => ({ ...point, costs: { ...point.costs, [FIXED_DELAY]: fixedDelay } });
+  const toClient = sweep ? await timedClientPath(shapes, subject.at.reads) : null;
   return {
     ...shapes,
     screened: { ...screened, subject: { ...subject, at: add(subject.at) }, typical: add(typical) },
-    write: {
-      paths,
-      toClient: hasClientPath ? await clientPath(shapes, subject.at.reads) : null,
-      alone: null,
-      saturated,
-    },
+    write: { paths, toClient, alone: null, saturated },
     read: null,
     slow: null,
   };
 }
-
-export const isExactKind = ({ paths, saturated }: RequestKind): boolean =>
-  isExact(paths[0]) && saturated.roles.every(({ busy }) => RESOURCES.every((name) => isExact(busy[name])));
 
 /** Whether plain reads are a kind of request that the protocol serves. */
 function servesReads({ subject, typical, latency }: Screened): boolean {
@@ -86,56 +145,74 @@ function servesReads({ subject, typical, latency }: Screened): boolean {
   return replies?.every(Number.isFinite) ?? false;
 }
 
-/**
- * Derives the exact parts. Integer settings become variables if the result stays as exact as without them.
- *
- * @param sizes the cluster sizes of a sweep, whose formulas are for this workload alone, as its clients see it. Without
- *   them, the model is for any workload, and has reads and conflicts.
- */
-export async function structureOf(given: Screened, sizes?: readonly number[]): Promise<Structure> {
-  const isWhole = sizes === undefined;
-  if (given.behavior === "timed") return timedStructure(shapesFor(given, [], sizes), !isWhole);
-  const isPlain = given.subject.workload.semantics === undefined;
-  const hasReads = (isWhole || given.subject.at.reads > 0) && servesReads(given);
-  const derive = async (variables: readonly string[]) => {
-    const shapes = shapesFor(given, variables, sizes);
-    const isMixed = hasReads && given.subject.at.reads > 0;
-    const grouping = isMixed ? byRoleAndReads(shapes.screened, shapes.finder.shapes) : undefined;
-    return { shapes, grouping, write: await kindOf(shapes, isPlain ? 0 : given.subject.at.reads, grouping) };
-  };
-  let chosen = await derive(given.variables);
-  if (given.variables.length > 0 && given.behavior === "same" && !isExactKind(chosen.write)) {
-    const fixed = await derive([]);
-    if (isExactKind(fixed.write)) chosen = fixed;
-  }
-  const { shapes, grouping, write } = chosen;
-  const { subject } = shapes.screened;
-  const hasRivals = isWhole || workloadAt(subject, subject.at).clients.length > 1;
+function derivingOf(given: Screened, sweep?: Sweep): Deriving {
+  const { workload, at } = given.subject;
+  const shapes = shapesFor(given, workload.semantics === undefined ? 0 : at.reads, sweep?.settings);
+  return { shapes, laws: new CountLaws(shapes), parts: new Parts(shapes) };
+}
+
+/** Lists the probed shapes that lack a step or a role which the forms always count. */
+function lackingShapes({ finder, swept }: Shapes, { paths, roles }: KindItems): Shape[] {
+  const always = roles.filter(({ gate, items }) => gate.kind !== "symbol" && items.length > 0);
+  return finder.shapes.filter(
+    (shape) => !swept.includes(shape) && [paths[0], ...always].some(({ shapes }) => !shapes.includes(shape)),
+  );
+}
+
+/** Derives the exact parts. Without a sweep, the model is for any workload, and has reads and conflicts. */
+export async function structureOf(given: Screened, sweep?: Sweep): Promise<Structure> {
+  if (given.behavior === "timed") return timedStructure(given, sweep);
+  const deriving = derivingOf(given, sweep);
+  const { shapes } = deriving;
+  const { screened } = shapes;
+  const { subject } = screened;
+  const points = sweep?.points(screened);
+  const goalWith = (budget: number): PathGoal =>
+    points ? sweptCosts(shapes, points, budget) : anyCosts(shapes, budget);
+  const write = await kindOf(deriving, shapes.traces, goalWith(PATH_BUDGET));
+  if (write === null) return timedStructure(given, sweep);
+  const usesReads = subject.at.reads > 0;
+  const read =
+    (usesReads || !sweep) && servesReads(given)
+      ? await kindOf(
+          deriving,
+          new Traces(screened, 1),
+          goalWith(PATH_BUDGET / (usesReads ? 1 : 6)),
+          usesReads,
+        )
+      : null;
+  if (read === null && usesReads && servesReads(given)) return timedStructure(given, sweep);
+  const hasRivals = !sweep || workloadAt(subject, subject.at).clients.length > 1;
+  const ofReads = usesReads ? (read?.others ?? []) : [];
   return {
     ...shapes,
-    write,
-    read: hasReads ? await kindOf(shapes, 1, grouping) : null,
-    slow: hasRivals && isPlain ? await slowPath(shapes) : null,
+    parts: deriving.parts.nodesAt,
+    write: write.kind,
+    read: read?.kind ?? null,
+    slow: hasRivals && subject.workload.semantics === undefined ? await slowPath(shapes) : null,
+    others: [...write.others, ...ofReads, ...lackingShapes(shapes, write.kind.items as KindItems)],
   };
 }
 
 /** Derives only the load, which is much quicker than the paths. */
 export async function loadStructureOf(given: Screened): Promise<Structure> {
-  const shapes = shapesFor(given, []);
-  const { screened, finder } = shapes;
-  const isTimed = screened.behavior === "timed";
-  const kindFor = async (reads: number): Promise<RequestKind> => {
-    const alone = isTimed ? null : await loadOf(screened, finder, reads, false);
-    const isBatched = !isTimed && !screened.hasRareWork && ifAllowed(() => batches(screened, reads)) === true;
-    const saturated = alone === null || isBatched ? await loadOf(screened, finder, reads, true) : alone;
-    return { paths: [], toClient: null, alone, saturated };
+  const { reads } = given.subject.at;
+  if (given.behavior === "timed") {
+    const shapes = timedShapes(given);
+    const write = { paths: [], toClient: null, alone: null, saturated: await saturatedLoad(shapes, reads) };
+    return { ...shapes, write, read: null, slow: null };
+  }
+  const deriving = derivingOf(given, { settings: [], points: () => [] });
+  const { shapes } = deriving;
+  const kindFor = async (traces: Traces): Promise<RequestKind> => {
+    const { roles, ...loads } = await loadsOf(deriving, traces, true);
+    return { paths: [], toClient: null, ...loads, items: { paths: [], roles } };
   };
-  const { reads } = screened.subject.at;
-  const isMixed = reads > 0 && !isTimed && servesReads(screened);
   return {
     ...shapes,
-    write: await kindFor(isMixed ? 0 : reads),
-    read: isMixed ? await kindFor(1) : null,
+    parts: deriving.parts.nodesAt,
+    write: await kindFor(shapes.traces),
+    read: reads > 0 && servesReads(given) ? await kindFor(new Traces(shapes.screened, 1)) : null,
     slow: null,
   };
 }

@@ -128,6 +128,11 @@ export const BATCHED: RequestKind = { ...WRITE, saturated: READ.saturated };
 export const structureFor = (changes: Partial<Structure> = {}, subject = subjectFor()): Structure => ({
   screened: screenedFor(subject),
   finder: FINDER,
+  swept: FINDER.shapes.slice(0, 1),
+  regular: FINDER.shapes,
+  near: FINDER.shapes,
+  listed: FINDER.shapes,
+  beyond: [],
   sampled: FINDER.shapes,
   unseen: [],
   write: WRITE,

@@ -19,6 +19,7 @@ import { factsOf } from "../simulation/timed/layout-facts.ts";
 import type { RunResult } from "../simulation/timed/run.ts";
 import { type Cost, type CostValues, machineCosts, machineCostsOf } from "./costs.ts";
 import { type HandlerCost, withHandlerTimes } from "./handler-time.ts";
+import { NamedCounts } from "./items/named-counts.ts";
 import { clientsAt, sitesAt } from "./layout.ts";
 import { inputName } from "./symbols.ts";
 
@@ -61,6 +62,8 @@ export interface Subject {
   /** Fixed size of a message, in bytes. Other fixed sizes are expressed as multiples of it. */
   readonly header: number;
   readonly seed: number;
+  /** The counts that have been given a name. */
+  readonly counts: NamedCounts;
   /** Number of events simulated so far. Searches are limited by events, so that their results are repeatable. */
   readonly spent: { events: number };
   /** Returns the utilization of the resources that a run does not sample, such as locks and pipelines. */
@@ -118,6 +121,7 @@ export function subjectOf(
     },
     header: Number(system.settings["headerBytes"] ?? 0) || DEFAULT_HEADER,
     seed,
+    counts: new NamedCounts(),
     spent: { events: 0 },
     pause,
   };

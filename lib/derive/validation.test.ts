@@ -49,7 +49,7 @@ test("a point that cannot be simulated fails, and probed sizes fill in for missi
   );
   const structure = structureFor({
     screened: screenedFor(broken),
-    finder: finderFor(3, 4, 5, 6, 7),
+    near: finderFor(3, 4, 5, 6, 7).shapes,
     unseen: [11, 12, 13, 14, 15, 16].map((nodes) => ({ nodes })),
   });
   const { latency, capacity } = await validate(structure, { skew: "0", ...EQUATIONS });

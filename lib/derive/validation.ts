@@ -74,13 +74,14 @@ export function idleErrorAt(structure: Structure, equations: Equations, point: P
  * points use probed sizes, because users care about small clusters too.
  */
 export async function validate(structure: Structure, equations: Equations): Promise<Checks> {
-  const { screened, finder, unseen } = structure;
+  const { screened, others = [], unseen } = structure;
+  const near = structure.near.filter((shape) => !others.includes(shape));
   const { subject } = screened;
   const random = randomStreams(subject.seed).stream("validation");
   const spread = unseen.filter((_, i) => unseen.length < 7 || (i !== 1 && i !== unseen.length - 2));
   const shapes = Array.from(
     { length: SHAPES },
-    (_, i) => spread[i] ?? finder.shapes[(3 * (i - spread.length)) % finder.shapes.length],
+    (_, i) => spread[i] ?? near[(3 * (i - spread.length)) % near.length],
   );
   const latency: CheckedPoint[] = [];
   const capacity: CheckedCapacity[] = [];
@@ -93,7 +94,7 @@ export async function validate(structure: Structure, equations: Equations): Prom
       const simulated = meanLatency(screened, point, rate, expected, FIRST_RUN + latency.length);
       const error = simulated === null ? null : simulated.mean / predicted - 1;
       const within = error !== null && Math.abs(error) <= LATENCY_TOLERANCE;
-      const inputs = inputsAt(point, subject.header, rate);
+      const inputs = inputsAt(subject, point, rate);
       latency.push({
         inputs,
         utilization: rate / expected.fullRate,
@@ -110,7 +111,7 @@ export async function validate(structure: Structure, equations: Equations): Prom
     const simulated = capacityOf(structure, point, expected, CAPACITY_BUDGET);
     if (simulated === null) continue;
     const error = simulated / expected.capacity - 1;
-    const inputs = inputsAt(point, subject.header, 0);
+    const inputs = inputsAt(subject, point, 0);
     capacity.push({
       inputs,
       predicted: expected.capacity,

@@ -18,7 +18,7 @@ export function queueWait(demand: string, cores: number): string {
 
 /** Writes the time that the busiest CPU spends on some of its costs. */
 function cpuPart(structure: Structure, costs: RegExp): string {
-  const writer = new FormWriter(structure.screened.subject, structure.finder);
+  const writer = new FormWriter(structure.finder);
   const loadOf = queueLoad(structure);
   const busiest = limitsOf(structure, loadOf).filter(({ resource }) => resource === "cpu");
   const parts = busiest.map(({ role }) =>

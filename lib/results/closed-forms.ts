@@ -1,4 +1,5 @@
 /** The closed forms of a sweep, as plain data. */
+import type { ItemList } from "../formula/item-list.ts";
 
 export interface ClosedSymbol {
   /** The name in the equations' text. */
@@ -26,6 +27,8 @@ export interface ClosedForm {
   readonly approximate?: readonly string[];
   /** The constants that were fitted to probes, with their values. */
   readonly fitted?: Readonly<Record<string, number>>;
+  /** The steps of a request and the work of each role, which the equations add up. Absent if requests wait for timers. */
+  readonly items?: ItemList;
   /** The metrics that the equations define. */
   readonly metrics: readonly string[];
   /** Sentences that say which formulas are missing, and why. */

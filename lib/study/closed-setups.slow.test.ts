@@ -113,7 +113,7 @@ test("a timer's batches share their work by their mean size", async () => {
   const result = await derived("raft", settings, { batchMax: [1, 4, 16, 64] });
   const loads = [1, 4, 8.5, 8.5].map((batch) => 15_000 * (10e-6 + 40e-6 / batch));
   assertPredicts(result, "utilization", loads, 0.01);
-  assert.match(assertHolds(result, 0.1), /capacity = 1 \/ \(D_request \+ D_batch \/ batchMax\)/);
+  assert.match(assertHolds(result, 0.1), /capacity = 1 \/ max\(D_request \+ D_batch \/ batchMax, /);
 });
 
 thorough(

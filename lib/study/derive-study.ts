@@ -242,7 +242,7 @@ function checkedModel(
   const { subject } = structure.screened;
   const { system, workload, at: point } = subject;
   const formulas = kindsOf(workload).flatMap(([kind]) =>
-    causal ? geographyFormula(subject, causal.graphs, kind, structure.finder.shapes) : [],
+    causal ? geographyFormula(subject, causal.graphs, kind, structure.near) : [],
   );
   const rate = "rate" in workload.arrivals ? workload.arrivals.rate : null;
   const values = valuesAt(structure, causal ? withoutSyncWait(equations) : equations, point, rate ?? 0);

@@ -65,7 +65,7 @@ test("a paper gets a refuted equation only as a comment, and headings only for s
   assert.doesNotMatch(closedFormsLatex(resultWith(["differs"])), /^[^%\n]/m);
   assert.match(
     closedFormsLatex(resultWith(["agrees"], [FORM, { ...FORM, approximate: ["wait"] }])),
-    /\\paragraph[\s\S]*fitted count/,
+    /\\paragraph[\s\S]*count without a law/,
   );
 });
 

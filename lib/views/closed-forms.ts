@@ -6,6 +6,7 @@ import { latexText } from "../core/latex-text.ts";
 import { counted } from "../core/words.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
 import type { ResultData } from "../results/result-data.ts";
+import { itemsHtml, itemsLatex, itemsMarkdown, itemsText, plainMarkdown } from "./item-list.ts";
 import { causesText, largestErrorText } from "./largest-error.ts";
 
 const ORIGIN =
@@ -80,7 +81,7 @@ function sentencesOf(result: ResultData, form: ClosedForm): Sentences {
   const refuted = verdicts.filter(({ isRefuted }) => isRefuted);
   const others = verdicts.filter(({ isRefuted }) => !isRefuted);
   const marks = form.approximate?.length
-    ? ["An equation with ≈ has a count that was fitted to the probed sizes, and may not hold beyond them."]
+    ? ["An equation with ≈ has a count without a law, and may not hold beyond the probed sizes."]
     : [];
   return {
     before: refuted.map(({ text }) => text).join(" "),
@@ -129,6 +130,7 @@ export const closedFormsText = (result: ResultData, { isBrief = false } = {}): s
       `${headingOf(form)}:`,
       before,
       commentedText(form).replace(/^(?=.)/gm, "  "),
+      form.items && !isBrief ? itemsText(form.items) : "",
       ...(isBrief ? form.missing : after),
     ],
     "\n",
@@ -150,12 +152,13 @@ const symbolsText = (
 const inDollars = (tex: string): string => `$${tex}$`;
 
 export const closedFormsMarkdown = (result: ResultData): string => {
-  const plain = (text: string): string => text.replace(/[\\`*_$<[]/g, "\\$&");
+  const plain = plainMarkdown;
   return each(result, (form, { before, after }) => [
     `**${plain(headingOf(form))}**`,
     plain(before),
     form.latex && `$$\n${form.latex}\n$$`,
     symbolsText(form, inDollars, plain),
+    form.items ? itemsMarkdown(form.items) : "",
     ...after.map(plain),
   ]);
 };
@@ -184,6 +187,9 @@ export function closedFormsHtml(result: ResultData, typeset: Typeset): string {
       form.latex &&
         `<div style="overflow-x:auto;white-space:pre-line">${typeset(form.latex, true, form.text)}</div>`,
       note(escapeHtml(form.missing.join(" "))),
+      form.items
+        ? `<details><summary>Steps and work</summary>${itemsHtml(form.items, (latex, text) => typeset(latex, false, text))}</details>`
+        : "",
       form.latex && `<details><summary>Symbols, range, and method</summary>${folded.join("")}</details>`,
     ].join("\n");
   });
@@ -213,8 +219,9 @@ function forPaper(form: ClosedForm, isOneOfMany: boolean): string {
     `\\begin{equation}\n${latex}\n\\end{equation}`,
     `{\\raggedright\n${meanings.join(";\n")}.`,
     latexText(countsText(form)),
-    ...(approximate.length > 0 ? ["An equation with $\\approx$ has a fitted count."] : []),
+    ...(approximate.length > 0 ? ["An equation with $\\approx$ has a count without a law."] : []),
     `Range: ${ranges.join(", ")}.\\par}`,
+    ...(form.items ? [itemsLatex(form.items)] : []),
   ].join("\n");
 }
 

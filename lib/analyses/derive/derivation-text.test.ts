@@ -20,7 +20,7 @@ const summary = (changes: Parameters<typeof structureFor>[0]): string =>
 
 test("a plain summary has no caveats", () => {
   const text = summary({});
-  assert.match(text, /\nLatency = 2δ \+ W\n\nPer request: n messages between nodes/);
+  assert.match(text, /\nLatency = R \+ W\n\nPer request: n messages between nodes/);
   assert.match(text, /Capacity = min.*\n.*the leader's CPU limits it to 400\/s/);
   assert.match(
     text,
@@ -33,7 +33,7 @@ test("a plain summary has no caveats", () => {
 });
 
 test("reads are part of the mean only if the workload has them", () => {
-  assert.match(summary({ read: READ }), /Write latency = 2δ \+ W\n\nIdle read latency = t_recv\n/);
+  assert.match(summary({ read: READ }), /Write latency = R \+ W\n\nIdle read latency = t_recv\n/);
   assert.match(summary({ read: WRITE }), /Read latency: the same formula/);
   assert.match(summary(MIXED), /Read latency = t_recv \+ W.*Per read/s);
   const read = { ...READ, paths: [form({ delay: roughly(1) })] };
@@ -42,8 +42,8 @@ test("reads are part of the mean only if the workload has them", () => {
       .map((one) => derivationOf(one).latency)
       .map(({ text, exact }) => [text, exact]),
     [
-      ["(1 − r)(2δ) + r·(δ) + W", false],
-      ["2δ + W", true],
+      ["(1 − r)(R) + r·(R/2) + W", false],
+      ["R + W", true],
     ],
   );
 });
@@ -54,10 +54,10 @@ test("batches, a slow path, and other paths are stated where they exist", () => 
     /Per request:.*\n.*sends.*\n\nPer request in full batches:.*\n {2}The leader uses t_recv/,
   );
   assert.doesNotMatch(summary({ write: { ...WRITE, alone: null } }), /full batches/);
-  assert.match(summary({ slow: form({ delay: roughly(4) }) }), /Conflicting write ≈ 4δ\n/);
+  assert.match(summary({ slow: form({ delay: roughly(4) }) }), /Conflicting write ≈ 2R\n/);
   assert.match(
     summary({ write: { ...WRITE, paths: [...WRITE.paths, form({ fsync: 1 })] } }),
-    /critical at your settings\. .* = max\(2δ, t_fsync\) \+ W/,
+    /critical at your settings\. .* = max\(R, t_fsync\) \+ W/,
   );
 });
 
@@ -108,8 +108,8 @@ test("the table signs each error, and the chart leaves out failed points", () =>
 
 test("the diagram follows the chosen kind of request", () => {
   const result = derivationOf(MIXED);
-  assert.match(result.diagram().svg(), /one write.*2: δ/s);
-  assert.doesNotMatch(result.diagram({ of: "read" }).svg(), /one write|δ/);
+  assert.match(result.diagram().svg(), /one write.*2: R\/2/s);
+  assert.doesNotMatch(result.diagram({ of: "read" }).svg(), /one write|R\/2/);
 });
 
 test("a capacity that every simulation contradicts is not stated", () => {

@@ -3,10 +3,11 @@ import { formatQuantity } from "../../core/units.ts";
 import { coveredRequests, restrictionOf } from "../../derive/causal/model.ts";
 import { STATISTICS } from "../../derive/causal/sampling.ts";
 import type { Formula, LoadFormulas, PathFormula, RoleFormulas } from "../../derive/formulas.ts";
+import { SLOW_PATH_SIZE } from "../../derive/measured-paths.ts";
 import type { Typeset } from "../../derive/notation.ts";
-import { SLOW_PATH_SIZE } from "../../derive/paths.ts";
 import { PATH_INPUTS } from "../../derive/symbols.ts";
 import { LATENCY_TOLERANCE } from "../../derive/validation.ts";
+import type { ItemRow } from "../../formula/item-list.ts";
 import type { Derivation, DerivedLatency } from "./derivation.ts";
 import { intervalText, timeText } from "./sites.ts";
 import { percent } from "./summary.ts";
@@ -67,15 +68,10 @@ const loadSentences = (
   ...roles.map((role) => roleText(style, role)).filter((text) => text !== ""),
 ];
 
-const numbersSentence = (nodes: number | undefined): string[] =>
-  nodes === undefined
-    ? []
-    : [`Formulas with ≈ hold for n = ${nodes}, because some counts have no exact form.`];
-
 /** Describes the work per request, as text and as a LaTeX `aligned` environment. */
-export function loadFormula(load: LoadFormulas, onlyAtNodes?: number): Typeset {
+export function loadFormula(load: LoadFormulas): Typeset {
   const row = (name: string, { latex, exact }: Formula): string =>
-    `\\text{${name}} &${exact ? "=" : "\\approx"} ${latex}${exact || onlyAtNodes === undefined ? "" : ` \\quad (n = ${onlyAtNodes})`}`;
+    `\\text{${name}} &${exact ? "=" : "\\approx"} ${latex}`;
   const rows = load.roles.flatMap(({ role, bytesSent, bytesReceived, cpuTime, workerTime, syncs }) =>
     Object.entries({
       "bytes sent": bytesSent,
@@ -88,7 +84,7 @@ export function loadFormula(load: LoadFormulas, onlyAtNodes?: number): Typeset {
       .map(([name, formula]) => row(`${role.replace(/[^\w -]|_/g, " ")}, ${name}`, formula)),
   );
   return {
-    text: [...loadSentences(PLAIN, load), ...numbersSentence(onlyAtNodes)].join(" "),
+    text: loadSentences(PLAIN, load).join(" "),
     latex: `\\begin{aligned}\n${[row("messages", load.messages), ...rows].join(" \\\\\n")}\n\\end{aligned}`,
   };
 }
@@ -184,8 +180,13 @@ function geographyParagraphs(style: Style, result: Derivation): Paragraph[] {
   ];
 }
 
+const itemParagraph = (style: Style, title: string, rows: readonly ItemRow[]): Paragraph => [
+  style.heading(`${title}:`),
+  ...rows.map((row) => `${row.label}:  ${style.math(row)}`),
+];
+
 function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
-  const { request, latency, load, capacity, onlyAtNodes } = result;
+  const { request, latency, load, capacity, items } = result;
   const loadParagraph = (name: string, own: LoadFormulas | null, none?: string): Paragraph[] => {
     if (own === null) return [];
     const [first, ...rest] = loadSentences(style, own, none);
@@ -205,14 +206,13 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
   return [
     ...leadingMiss(style, result),
     ...geographyParagraphs(style, result),
-    ...numbersSentence(onlyAtNodes).map((sentence) => [sentence]),
     pathParagraph(style, request === "write" ? "Write latency" : "Latency", latency.write, true),
     ...(latency.slowPath === null
       ? []
       : [
           [
             ...pathParagraph(style, "Conflicting write", latency.slowPath, false),
-            `It is the idle latency of the slower of two simultaneous writes to one key at different nodes, for n ${latency.slowPath.exact || onlyAtNodes === undefined ? `≥ ${SLOW_PATH_SIZE}` : `= ${Math.max(SLOW_PATH_SIZE, onlyAtNodes)}`}. More conflicts can take longer.`,
+            `It is the idle latency of the slower of two simultaneous writes to one key at different nodes, for n ≥ ${SLOW_PATH_SIZE}. More conflicts can take longer.`,
           ],
         ]),
     ...(latency.read === null
@@ -222,13 +222,15 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
             ? [`${style.heading("Read latency:")} the same formula.`]
             : pathParagraph(style, hasReads ? "Read latency" : "Idle read latency", latency.read, hasReads),
         ]),
-    ...loadParagraph(`Per ${request}`, load.write),
+    ...(items?.sections ?? []).map(({ title, rows }) => itemParagraph(style, title, rows)),
+    ...(items?.counts.length ? [itemParagraph(style, "Counts", items.counts)] : []),
+    ...(items ? [[items.notes.join(" ")]] : loadParagraph(`Per ${request}`, load.write)),
     ...loadParagraph(`Per ${request} in full batches`, load.batched, "a negligible fraction of a message."),
-    ...loadParagraph("Per read", hasReads ? load.read : null),
+    ...loadParagraph("Per read", hasReads && items === null ? load.read : null),
     [
       `${style.heading("Capacity")} ${capacity.exact ? "=" : "≈"} ${style.math(capacity)}`,
       capacitySentence(result),
-      ...(load.fromNodes === null ? [] : [`The load and the capacity are shown for n ≥ ${load.fromNodes}.`]),
+      ...(load.fromNodes === null ? [] : [`The formulas hold for n ≥ ${load.fromNodes}.`]),
     ],
     [
       `${style.heading("Validation:")} ${result.validation.text}`,

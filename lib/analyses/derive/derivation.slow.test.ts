@@ -19,7 +19,7 @@ const near = (actual: number | null, expected: number, tolerance: number): void 
   assert.ok(Math.abs((actual as number) / expected - 1) <= tolerance, `${actual} is not ${expected}`);
 
 test("a ring's formulas are those worked out by hand", () => {
-  assert.equal(around.latency.write.text, "n·δ + n(s + h)/b + (n + 1)(t_send + t_recv)");
+  assert.equal(around.latency.write.text, "n·R/2 + n(s + h)/b + (n + 1)(t_send + t_recv)");
   assert.equal(around.latency.read?.text, "t_send + t_recv");
   assert.equal(around.load.write.messages.text, "n");
   assert.equal(around.capacity.text, "min(1/(2(t_send + t_recv)), b/(s + h))");
@@ -73,10 +73,10 @@ test("a derived model rejects systems that it was not derived for", () => {
 
 test("the diagram labels every hop with its term", () => {
   const { marks } = around.diagram().data() as { marks: { label: string }[] };
-  const hop = "δ + (s + h)/b + t_send + t_recv";
+  const hop = "R/2 + (s + h)/b + t_send + t_recv";
   assert.deepEqual(
     marks.map(({ label }) => label),
-    ["t_recv", hop, hop, hop, hop, hop, "t_send"].map((term, i) => `${i + 1}: ${term}`),
+    [hop, hop, hop, hop, hop, "t_send + t_recv"].map((term, i) => `${i + 1}: ${term}`),
   );
 });
 
@@ -126,7 +126,7 @@ test("fixed handler time, a stated quorum, and a restriction to odd sizes are de
   const derived = await study(scenario(voting, { nodes: 7, votes: 3 })).derive(QUIET);
   assert.equal(
     derived.latency.write.critical.text,
-    "2δ + (votes·(s + h) + h)/b + 3(t_send + t_recv) + t_work",
+    "R + (votes·(s + h) + h)/b + 3(t_send + t_recv) + t_work",
   );
   assert.equal(derived.capacity.bottleneck, "the follower's CPU");
   near(derived.at.capacity, 1 / 210e-6, 1e-9);

@@ -12,11 +12,13 @@ import { criticalPath } from "../../derive/critical-path.ts";
 import type { DerivedDefinition } from "../../derive/definition.ts";
 import type { Equations } from "../../derive/equations.ts";
 import { type Formula, FormulaWriter, type LoadFormulas, type PathFormula } from "../../derive/formulas.ts";
+import { REPLY } from "../../derive/items/ledger.ts";
+import { itemListOf } from "../../derive/items/listing.ts";
 import { modelFile } from "../../derive/model-file.ts";
 import type { Typeset } from "../../derive/notation.ts";
-import { fromFourNodes, withNumbers } from "../../derive/shown-counts.ts";
 import type { Structure } from "../../derive/structure.ts";
 import type { CheckedPoint } from "../../derive/validation.ts";
+import type { ItemList } from "../../formula/item-list.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { verdict } from "../../statistics/verdict.ts";
@@ -59,7 +61,7 @@ export interface DerivedLoad extends Typeset {
   readonly read: LoadFormulas | null;
   /** The work per write at saturation, if batching makes it lower than that of a lone write. */
   readonly batched: LoadFormulas | null;
-  /** The smallest cluster for which the load and capacity formulas are shown, if the model also covers smaller ones. */
+  /** The smallest cluster for which the formulas hold, if a smaller one lacks a role or a step. */
   readonly fromNodes: number | null;
 }
 
@@ -96,9 +98,9 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
   /** The latency for any geography. Null if delays are equal and constant, or if requests wait for timers. */
   readonly geography: Geography | null;
   readonly load: DerivedLoad;
+  /** The steps of a request and the work of each role, which the formulas add up. Null if requests wait for timers. */
+  readonly items: ItemList | null;
   readonly capacity: Formula & { readonly bottleneck: string };
-  /** The cluster size at which the approximate formulas were measured, if some count has no exact form. */
-  readonly onlyAtNodes?: number | undefined;
   /** The symbols that appear in the model, with their meanings. */
   readonly symbols: readonly {
     readonly name: string;
@@ -115,9 +117,7 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
   constructor(parts: DerivationParts) {
     super();
     const { equations, definition } = parts;
-    const numeric = withNumbers(parts.structure);
-    const structure = numeric ?? parts.structure;
-    this.onlyAtNodes = numeric?.screened.subject.at.shape.nodes;
+    const { structure } = parts;
     const { write, read, slow } = structure;
     const writer = new FormulaWriter(structure);
     this.#parts = parts;
@@ -134,18 +134,17 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
       ...paths,
       wait: writer.wait(equations),
     };
-    const shown = fromFourNodes(structure) ?? structure;
-    const loads = new FormulaWriter(shown);
-    const lone = loads.load(shown.write.alone ?? shown.write.saturated);
+    const least = Number(definition.inputs["nodes"]?.min);
+    const lone = writer.load(write.alone ?? write.saturated);
     this.load = {
-      ...loadFormula(lone, this.onlyAtNodes),
+      ...loadFormula(lone),
       write: lone,
-      read: shown.read && loads.load(shown.read.alone ?? shown.read.saturated),
-      fromNodes: shown === structure ? null : 4,
-      batched:
-        write.alone === null || write.alone === write.saturated ? null : loads.load(shown.write.saturated),
+      fromNodes: structure.others?.some(({ nodes }) => nodes < least) ? least : null,
+      read: read && writer.load(read.alone ?? read.saturated),
+      batched: write.alone === null || write.alone === write.saturated ? null : writer.load(write.saturated),
     };
-    this.capacity = loads.capacity(equations);
+    this.capacity = writer.capacity(equations);
+    this.items = itemListOf(structure, (text) => writer.formula(text));
     this.symbols = Object.keys({ ...definition.inputs, ...definition.between, ...definition.outputs }).map(
       (name) => {
         const { text, tex, meaning } = writer.symbols[name];
@@ -213,19 +212,27 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
     const { trace, steps } = criticalPath(structure, reads);
     const writer = new FormulaWriter(structure);
     const labeled = steps.filter(({ term, waits }) => waits || term !== "0");
-    const terms = labeled.map(({ term, waits }) => (waits ? "wait for a timer" : writer.formula(term).text));
-    const marks = labeled.map(({ message }, i) => {
-      const { to, handled } = trace.messages[message];
-      return { process: to, time: handled as number, kind: "step" as const, label: `${i + 1}: ${terms[i]}` };
+    const terms = labeled.map(({ term, waits }) =>
+      [...(waits ? ["wait for a timer"] : []), ...(term === "0" ? [] : [writer.formula(term).text])].join(
+        " + ",
+      ),
+    );
+    const marks = labeled.map(({ message, hop }, i) => {
+      const { from, to, sent, arrived } = trace.messages[message];
+      const isAtServer = hop.kind === REPLY && !hop.isOfClient;
+      const place = isAtServer ? { process: from, time: sent } : { process: to, time: arrived as number };
+      return { ...place, kind: "step" as const, label: `${i + 1}: ${terms[i]}` };
     });
     const note = labeled
-      .map(({ message }, i) => `${i + 1}. ${trace.messages[message].kind}: ${terms[i]}`)
+      .map(({ hop }, i) => `${i + 1}. ${hop.from} → ${hop.to}, ${hop.kind}: ${terms[i]}`)
       .join("; ");
     return spaceTime(
       {
         ...trace,
         marks,
-        quorumEdges: steps.flatMap(({ message }) => (isInstant(trace.messages[message]) ? [] : [message])),
+        quorumEdges: [...new Set(steps.map(({ message }) => message))].filter(
+          (one) => !isInstant(trace.messages[one]),
+        ),
         highlight: "on the critical path",
       },
       {

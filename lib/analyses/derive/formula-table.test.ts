@@ -3,6 +3,7 @@ import { test } from "node:test";
 import {
   BATCHED,
   copies,
+  FINDER,
   form,
   kind,
   load,
@@ -41,7 +42,7 @@ test("the note has a caveat only for the rows that need one", () => {
     "Capacities assume full batches; the other columns do not.",
   );
   assert.equal(
-    caveat(structureFor({ write: kind(load(role("leader", { cpu: { cpuSend: "min(nodes - 1, 3)" } }))) })),
+    caveat(structureFor({ others: FINDER.shapes.filter(({ nodes }) => nodes < 4) })),
     "The row of other holds for n ≥ 4.",
   );
   assert.equal(
@@ -54,13 +55,11 @@ test("the note has a caveat only for the rows that need one", () => {
   );
 });
 
-test("a fitted curve is printed as its measured value, with its size, and stays in the model", () => {
-  const curve = { parts: [{ factor: 0.808, term: "sqrt(nodes)" }], isExact: false, sample: 1.9 };
+test("a fitted count is printed as the model has it, with its mark", () => {
+  const curve = { parts: [{ factor: 0.808, term: "nodes" }], isExact: false };
   const mine = derivationOf(structureFor({ write: kind(load(role("leader", { cpu: { cpuSend: curve } }))) }));
-  assert.match(String(mine), /≈ hold for n = 5.*uses ≈ 1\.9·t_send.*the leader's CPU limits it/s);
-  assert.match(mine.load.latex, /1\.9.*\(n = 5\)/);
-  assert.match(formulaTable({ mine }).latex(), /cells of mine with .* hold for n = 5/);
-  assert.match(mine.source(), /0\.808 \* sqrt/);
+  assert.match(String(mine), /uses ≈ 0\.808n·t_send/);
+  assert.match(mine.source(), /0\.808 \* nodes/);
 });
 
 test("a formula for only some requests says so in the summary and in LaTeX", () => {

@@ -130,11 +130,6 @@ export function formulaTable(
     ...named.flatMap(([, { load }], i) =>
       load.fromNodes === null ? [] : [`The row of ${rows[i][0]} holds for n ≥ ${load.fromNodes}.`],
     ),
-    ...named.flatMap(([, { onlyAtNodes }], i) =>
-      onlyAtNodes === undefined || rows[i][1].every(({ exact }) => exact)
-        ? []
-        : [`The cells of ${rows[i][0]} with ≈ hold for n = ${onlyAtNodes}.`],
-    ),
     ...named.flatMap(([, { latency }], i) =>
       latency.slowPath === null ? [] : [`The row of ${rows[i][0]} assumes no conflicts.`],
     ),

@@ -1,5 +1,6 @@
 /** Implements `Study.perRequest`: the load formulas of each role and the capacity, beside simulated values. */
 
+import { groupBy } from "../../core/collections/records.ts";
 import { isRejection } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
@@ -9,9 +10,10 @@ import { valuesAt } from "../../derive/evaluation.ts";
 import { call, countText, FormWriter } from "../../derive/expressions.ts";
 import { isExact } from "../../derive/forms.ts";
 import { type Formula, FormulaWriter } from "../../derive/formulas.ts";
-import { type RoleLoad, rolesAt } from "../../derive/load.ts";
+import { definitionText } from "../../derive/items/named-counts.ts";
+import { rolesAt } from "../../derive/items/roles.ts";
+import type { RoleLoad } from "../../derive/load.ts";
 import { screen } from "../../derive/screening.ts";
-import { withNumbers } from "../../derive/shown-counts.ts";
 import { loadStructureOf, type RequestKind, type Structure } from "../../derive/structure.ts";
 import type { Subject } from "../../derive/subject.ts";
 import { boundsOf } from "../../measure/capacity/saturation-search.ts";
@@ -40,16 +42,12 @@ export type PerRequest = Result<PerRequestRow> & { readonly title: string };
 /** An expression over the symbols of a derivation, and whether its counts are exact. */
 type Expression = readonly [text: string, exact: boolean];
 
-function expressionOf(
-  { screened, finder }: Structure,
-  load: RoleLoad | undefined,
-  name: WorkQuantity,
-): Expression {
+function expressionOf({ finder }: Structure, load: RoleLoad | undefined, name: WorkQuantity): Expression {
   if (load === undefined) return ["0", true];
   const { cpu, egress, ingress } = load.busy;
   if (name === "bytes sent" || name === "bytes received") {
     const form = name === "bytes sent" ? egress : ingress;
-    return [new FormWriter(screened.subject, finder).bytes(form), isExact(form)];
+    return [new FormWriter(finder).bytes(form), isExact(form)];
   }
   // A node pays one of these costs for each message.
   const costs = name === "messages sent" ? ["cpuSend", "cpuReply"] : ["cpuReceive", "cpuRequest"];
@@ -136,9 +134,11 @@ function tableOf(
     error === null ? "" : signedPercent(error),
     formula === null ? "" : `${formula.exact ? "" : "≈ "}${formula.text}`,
   ]);
-  const used = new Set(rows.flatMap(({ formula }) => formula?.text.match(/[\p{L}_]+/gu) ?? []));
-  const symbols = Object.values(structure === null ? {} : new FormulaWriter(structure).symbols).filter(
-    ({ text }) => used.has(text),
+  const used = new Set(rows.flatMap(({ formula }) => formula?.text.match(/\p{L}[\p{L}\d_]*/gu) ?? []));
+  const writer = structure && new FormulaWriter(structure);
+  const symbols = Object.values(writer?.symbols ?? {}).filter(({ text }) => used.has(text));
+  const counts = [...(structure?.screened.subject.counts.all.values() ?? [])].filter(({ name }) =>
+    used.has(name),
   );
   const headings = ["role", "per request", "simulated", "predicted", "error", "derived formula"];
   return new TextTable(
@@ -148,8 +148,9 @@ function tableOf(
     [
       "± 95% confidence intervals, at the busiest node of each role. Messages include those of clients. Bytes omit packet headers, and those besides the payload are in units of h.",
       ...(rows.some(({ formula }) => formula?.exact === false)
-        ? ["Formulas with ≈ hold only for this number of nodes."]
+        ? ["Formulas with ≈ have a count without a law."]
         : []),
+      ...counts.map((one) => `${one.name} = ${writer?.formula(definitionText(one)).text}.`),
       ...(symbols.length === 0
         ? []
         : [`Symbols: ${symbols.map(({ text, meaning }) => `${text} ${meaning}`).join("; ")}.`]),
@@ -171,12 +172,12 @@ export async function perRequestOf(subject: Subject): Promise<PerRequest> {
     }
   };
   const workAt = await simulatedWork(subject);
-  const general = await ifPossible(() => loadStructureOf(screen(subject)));
-  const structure = general && (withNumbers(general) ?? general);
-  const roles = rolesAt(subject, subject.at);
+  const structure = await ifPossible(() => loadStructureOf(screen(subject)));
+  const named = rolesAt(subject, subject.at);
+  const byRole = groupBy(named.keys(), (node) => named[node]);
+  const roles = structure?.parts?.(structure.screened.subject.at) ?? byRole;
   const quantities = QUANTITIES.filter((name) => name !== "disk writes" || subject.system.disk !== null);
-  const rows = [...new Set(roles)].flatMap((role) => {
-    const nodes = roles.flatMap((name, node) => (name === role ? [node] : []));
+  const rows = [...roles].flatMap(([role, nodes]) => {
     return quantities.map((quantity) => {
       const { mean, low, high } = workAt(nodes, quantity);
       return rowOf(structure, structure && roleExpression(structure, role, quantity), {

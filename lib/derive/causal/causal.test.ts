@@ -112,15 +112,15 @@ slow("a rank that does not name its setting says for which value it holds", () =
 slow("a quorum of the nearest nodes is the k-th smallest round trip, for the requests of every site", () => {
   const workload = load(1, [..."abcde"]);
   const formulaFor = (system: SystemSpec, variables: string[]) => {
-    const { screened, finder } = shapesFor(
-      screenedFor(subjectOf(system, workload, { seed: 1, pause })),
-      variables,
+    const { screened, near: shapes } = shapesFor(
+      screenedFor(subjectOf(system, workload, { seed: 1, pause }), { variables }),
+      0,
     );
     const { text, share, nodes } = geographyFormula(
       screened.subject,
       graphsOf(system, workload),
       "write",
-      finder.shapes,
+      shapes,
     );
     assert.deepEqual([share, nodes], [1, [5, 6, 7, 8, 9]]);
     return text;

@@ -156,7 +156,7 @@ export async function basisOf(
 ): Promise<Basis> {
   const structure = withMarks(given);
   const counted = withWindow(
-    demandsOf(structure, batching, situations[0].inputs),
+    demandsOf(structure, batching, situations[batching ? situations.length - 1 : 0].inputs),
     situations.map(({ inputs }) => inputs),
   );
   const ofPackets = withPackets(

@@ -1,7 +1,7 @@
 /** Writes the time per request at the busiest resource of each kind, and the capacity that follows from it. */
 import { ZERO } from "../counts.ts";
-import { demandOf, limitsOf, mixesReads, QUEUES } from "../equations.ts";
-import { type Form, unitOf } from "../forms.ts";
+import { demandOf, type Limit, limitsOf, mixesReads, QUEUES } from "../equations.ts";
+import type { Form } from "../forms.ts";
 import type { Values } from "../inputs.ts";
 import type { Load } from "../load.ts";
 import { byResource } from "../load.ts";
@@ -25,11 +25,11 @@ export interface Demands {
 }
 
 /** Returns the work that a request needs alone, but not as one more request of a batch. */
-function perBatchOf({ screened, finder }: Structure, { alone, saturated }: RequestKind): Load {
+function perBatchOf({ finder }: Structure, { alone, saturated }: RequestKind): Load {
   const less = (whole: Form, part: Form): Form =>
     Object.fromEntries(
       Object.entries(whole).flatMap(([atom, count]) => {
-        const rest = finder.difference(count, part[atom] ?? ZERO, unitOf(screened.subject, atom));
+        const rest = finder.difference(count, part[atom] ?? ZERO);
         return rest.parts.length > 0 && finder.isAtMost(ZERO, rest) ? [[atom, rest]] : [];
       }),
     );
@@ -43,19 +43,36 @@ function perBatchOf({ screened, finder }: Structure, { alone, saturated }: Reque
 
 const highest = (terms: readonly Term[]): Term => (terms.length === 0 ? number(0) : call("max", terms));
 
-/** Returns the time per request at the node and resource of a queue that are busiest at some inputs. */
-function busiestOf(structure: Structure, queue: string, inputs: Values) {
-  const [{ role, resource }] = limitsOf(structure, ({ alone, saturated }) => alone ?? saturated)
+/** Returns the time per request at the node and resource of a queue that are busiest at some inputs and size of batches. */
+function busiestOf(structure: Structure, queue: string, inputs: Values, batchSize = 1) {
+  const timeOf = ({ role, resource, demand }: Limit): number => {
+    const full = demandOf(structure, ({ saturated }) => saturated, role, resource).demand;
+    const [alone, shared] = [demand, full].map((text) => valueAt(inBytes(text), inputs));
+    return shared + (alone - shared) / batchSize;
+  };
+  const ofLoad = (loadOf: (kind: RequestKind) => Load): Limit[] =>
+    limitsOf(structure, loadOf).map(({ role, resource }) =>
+      demandOf(structure, ({ alone, saturated }) => alone ?? saturated, role, resource),
+    );
+  const [{ role, resource }] = [
+    ...ofLoad(({ alone, saturated }) => alone ?? saturated),
+    ...ofLoad(({ saturated }) => saturated),
+  ]
     .filter((one) => QUEUES[one.resource] === queue)
-    .sort((a, b) => valueAt(inBytes(b.demand), inputs) - valueAt(inBytes(a.demand), inputs));
+    .sort((a, b) => timeOf(b) - timeOf(a));
   return (loadOf: (kind: RequestKind) => Load): Term =>
     inBytes(demandOf(structure, loadOf, role, resource).demand);
 }
 
-function splitDemands(structure: Structure, inputs: Values): System {
+/** The size of a batch under load if neither a timer nor a limit gives it. */
+const USUAL_BATCH = 8;
+
+function splitDemands(structure: Structure, { limit, timer }: Batching, inputs: Values): System {
+  const gathered = timer && inputs["rate"] > 0 ? 1 + inputs["rate"] * inputs[timer] : USUAL_BATCH;
+  const size = Math.min(gathered, limit ? inputs[inputName(limit)] : gathered);
   const limits = limitsOf(structure, ({ alone, saturated }) => alone ?? saturated);
   const entries = [...new Set(limits.map(({ resource }) => QUEUES[resource]))].flatMap((queue) => {
-    const timeOf = busiestOf(structure, queue, inputs);
+    const timeOf = busiestOf(structure, queue, inputs, size);
     return [
       [`${queue}PerRequest`, timeOf(({ saturated }) => saturated)],
       [`${queue}PerBatch`, timeOf((kind) => perBatchOf(structure, kind))],
@@ -98,7 +115,7 @@ export function demandsOf(structure: Structure, batching: Batching | null, input
     const capacity = queues.length === 0 ? call("min", []) : product([], [busiest]);
     return { fixed: Object.assign({}, ...demands, { capacity }), ofBatches: {}, busiest, batched: [] };
   }
-  const parts = splitDemands(structure, inputs);
+  const parts = splitDemands(structure, batching, inputs);
   const batched = QUEUE_NAMES.filter((queue) => `${queue}PerBatch` in parts);
   const withSize = (queue: string, size: string | undefined): Term =>
     termOf(size === undefined ? `${queue}PerRequest` : `${queue}PerRequest + ${queue}PerBatch / ${size}`);

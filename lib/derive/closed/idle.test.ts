@@ -2,15 +2,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
-import type { Count } from "../counts.ts";
-import type { Form } from "../forms.ts";
 import type { Values } from "../inputs.ts";
 import type { Structure } from "../structure.ts";
 import {
   type Counts,
   constant,
   copies,
-  count,
   form,
   kind,
   LEADER,
@@ -18,7 +15,6 @@ import {
   MIXED,
   READ,
   RING,
-  roughly,
   structureFor,
   subjectFor,
   WRITE,
@@ -26,7 +22,7 @@ import {
 } from "../structures.fixture.ts";
 import { batchingFor, nearValues, situationFor } from "./bases.fixture.ts";
 import type { Batching } from "./batching.ts";
-import { idleOf, mayNeedDelays, withCriticalPaths } from "./idle.ts";
+import { idleOf, mayNeedDelays } from "./idle.ts";
 import { solved } from "./shorten.ts";
 
 const idleAt = (structure: Structure, inputs: Values = {}, batching: Batching | null = null): Values => {
@@ -90,28 +86,4 @@ test("delays are probed only if they are random or differ", () => {
     mayNeedDelays(situationFor(subjectFor({ ...RING, network: { ...RING.network, ...changes } })));
   assert.equal(needsDelays({}), false);
   assert.equal(needsDelays({ oneWay: [[{ distribution: "exponential", mean: 0.001 }]] }), true);
-});
-
-const { at: AT } = subjectFor();
-
-test("a path that is never the longest is dropped, and so is one that exceeds the probed latency", () => {
-  // A request goes around the ring of five nodes.
-  const ring = { delay: "nodes", cpuSend: "nodes", cpuReceive: "nodes" };
-  const kept = (other: Counts): readonly Form[] =>
-    withCriticalPaths(withPaths(ring, other), [AT], []).write.paths;
-  assert.deepEqual(kept({ delay: 4 }), [form(ring)]);
-  assert.deepEqual(kept({ delay: 9 }), [form(ring)]);
-  assert.deepEqual(withCriticalPaths(withPaths({ delay: 4 }, ring), [AT], []).write.paths, [form(ring)]);
-});
-
-test("a fitted count becomes a whole number if its path moves by 2% at most, or 4% in a larger cluster", () => {
-  const countOf = (factor: number, larger: number[]): Count => {
-    const fitted = { ...count({ 1: factor - 0.05, nodes: 0.01 }), isExact: false };
-    const points = larger.map((nodes) => ({ ...AT, shape: { nodes } }));
-    return withCriticalPaths(withPaths({ delay: fitted }), [AT], points).write.paths[0]["delay"];
-  };
-  assert.deepEqual(countOf(2.03, [9]), roughly(2));
-  assert.deepEqual(countOf(1.01, []), roughly(1));
-  assert.notDeepEqual(countOf(2.05, []), roughly(2));
-  assert.notDeepEqual(countOf(2.03, [12]), roughly(2));
 });

@@ -1,15 +1,12 @@
 /** Writes the latency of a request that meets no other, and the time between the client and the servers. */
 
-import { average } from "../../core/math/sum.ts";
 import { hasJitter } from "../../core/spec/one-way-delay.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import { type Count, ZERO } from "../counts.ts";
 import { mixed, mixesReads, QUEUES } from "../equations.ts";
 import { FormWriter } from "../expressions.ts";
-import { type Form, formAt } from "../forms.ts";
+import type { Form } from "../forms.ts";
 import { RESOURCES } from "../load.ts";
-import { ratiosAt } from "../paths.ts";
-import { ifAllowed } from "../screening.ts";
 import type { RequestKind, Structure } from "../structure.ts";
 import type { Point } from "../subject.ts";
 import { isNumber, number, substituted, sum, symbol, type Term, termOf, termsIn, textOf } from "./algebra.ts";
@@ -18,85 +15,8 @@ import type { System } from "./shorten.ts";
 import { type Covered, inBytes, type Situation } from "./situation.ts";
 import { QUEUE_TITLES } from "./symbols.ts";
 
-/** A path is spare if another is always within this fraction of the longest, at the swept points and in a larger cluster. */
-const SPARE_PATH = 0.001;
-const SPARE_BEYOND = 0.08;
-/** A count without an exact form becomes a whole number if that changes its path by at most this fraction. */
-const PLAIN_COUNT = 0.02;
 /** Random delays get their own symbol once they move the path by this fraction of its counted delays. */
 const NOTABLE_JITTER = 0.02;
-
-/** Replaces each fitted curve in a path by a whole number, if the path hardly changes. */
-function withPlainCounts(
-  { screened, finder }: Structure,
-  path: Form,
-  swept: readonly Point[],
-  larger: readonly Point[],
-): Form {
-  let form = path;
-  for (const [atom, count] of Object.entries(path)) {
-    if (count.isExact) continue;
-    const factor = Math.max(1, Math.round(average(swept.map(({ shape }) => finder.at(count, shape)))));
-    const plain = { ...form, [atom]: { parts: [{ factor, term: "1" }], isExact: false } };
-    const holdsIn = (points: readonly Point[], margin: number): boolean =>
-      points.every((point) => {
-        const own = formAt(screened.subject, finder, path, point);
-        const other = formAt(screened.subject, finder, plain, point);
-        return Math.abs(other / own - 1) <= margin;
-      });
-    if (holdsIn(swept, PLAIN_COUNT) && holdsIn(larger, 2 * PLAIN_COUNT)) form = plain;
-  }
-  return form;
-}
-
-/**
- * Drops the paths that are critical at no swept point, so that the others are written as one sum. An approximate path
- * can also exceed the idle latency far from where it was found, so a probe checks each where it leads the most.
- *
- * @param larger the swept points in a cluster of about twice the size
- */
-export function withCriticalPaths(
-  structure: Structure,
-  swept: readonly Point[],
-  larger: readonly Point[],
-): Structure {
-  const { screened, finder, write, read } = structure;
-  const { subject } = screened;
-  const trimmed = (kind: RequestKind, reads: number): RequestKind => {
-    const leadsIn = (
-      points: readonly Point[],
-      margin: number,
-      path: Form,
-      others: readonly Form[],
-    ): boolean => {
-      const leads = points.map((point) => {
-        const own = formAt(subject, finder, path, point);
-        const rest = others.map((one) => formAt(subject, finder, one, point));
-        return 1 - Math.max(...rest) / own || 0;
-      });
-      const most = leads.reduce((best, lead, i) => (lead > leads[best] ? i : best), 0);
-      if (!(leads[most] > margin)) return false;
-      const point = { ...points[most], payload: Math.round(points[most].payload), reads };
-      const [own, ...rest] = ifAllowed(() => ratiosAt(structure, [path, ...others], point)) ?? [1];
-      return own - 1 <= Math.abs(1 - Math.max(...rest));
-    };
-    const paths = kind.paths.reduceRight((kept, path) => {
-      const others = kept.filter((one) => one !== path);
-      const isNeeded =
-        others.length === 0 ||
-        leadsIn(swept, SPARE_PATH, path, others) ||
-        leadsIn(larger, SPARE_BEYOND, path, others);
-      return isNeeded ? kept : others;
-    }, kind.paths);
-    return { ...kind, paths: paths.map((path) => withPlainCounts(structure, path, swept, larger)) };
-  };
-  const isPlain = subject.workload.semantics === undefined;
-  return {
-    ...structure,
-    write: trimmed(write, isPlain ? 0 : subject.at.reads),
-    read: read && trimmed(read, 1),
-  };
-}
 
 const hasOneDelay = ({ subject: { system, workload } }: Covered): boolean =>
   SETTING_VALUES["rtt"][1](system, workload) !== undefined;
@@ -160,7 +80,7 @@ export function idleOf(
   situations: readonly Situation[],
 ): Idle {
   const { screened, finder, write, read, slow } = structure;
-  const writer = new FormWriter(screened.subject, finder);
+  const writer = new FormWriter(finder);
   const delaysOn = (form: Form | null): Count => form?.["delay"] ?? ZERO;
   const deepest = ({ paths }: RequestKind): Count =>
     paths.map(delaysOn).reduce((most, count) => (finder.isAtMost(count, most) ? most : count));

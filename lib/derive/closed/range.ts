@@ -3,7 +3,8 @@ import { meanOf } from "../../core/distributions.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { machineCosts } from "../costs.ts";
 import { mixesReads } from "../equations.ts";
-import { ifAllowed, numberSettings } from "../screening.ts";
+import { isExact } from "../forms.ts";
+import { ifAllowed, numberSettings, type Screened } from "../screening.ts";
 import type { Structure } from "../structure.ts";
 import { type Point, type Subject, systemAt, workloadAt } from "../subject.ts";
 import { inputName } from "../symbols.ts";
@@ -15,8 +16,8 @@ export interface Case {
   readonly workload: WorkloadSpec;
 }
 
-/** Number of larger clusters that must all be rejected for a setting to count as fixing the cluster size. */
-const LARGER_SIZES = 4;
+/** The changes of the cluster size that must all be rejected for a setting to count as fixing it. */
+const OTHER_SIZES = [1, 2, 3, 4, -1, -2];
 
 /**
  * Frees the stated settings that only restate the cluster size, such as a balancer's `servers`. Probes could not vary
@@ -25,8 +26,8 @@ const LARGER_SIZES = 4;
 export function withFreeSize(subject: Subject): Subject {
   const settingsAt = (one: Subject, more: number): SystemSpec["settings"] | null =>
     ifAllowed(() => systemAt(one, { ...one.at, shape: { nodes: one.at.shape.nodes + more } }).settings);
-  const larger = Array.from({ length: LARGER_SIZES }, (_, i) => i + 1);
-  if (larger.some((more) => settingsAt(subject, more) !== null)) return subject;
+  if (OTHER_SIZES.some((more) => subject.at.shape.nodes + more > 0 && settingsAt(subject, more) !== null))
+    return subject;
   for (const [name, value, { integer, default: usual }] of numberSettings(subject)) {
     const freed = { ...subject, given: { ...subject.given, [name]: usual } };
     if (integer && subject.given[name] !== usual && settingsAt(freed, 0)?.[name] === value) return freed;
@@ -51,17 +52,24 @@ function pointOf({ costs, at }: Subject, { system, workload }: Case): Point {
 }
 
 /** Describes what a probe at a point simulates. Times that changed nothing in the screening count only as on or off. */
-function probedAt({ screened }: Structure, subject: Subject, point: Point): string | null {
+function probedAt(screened: Screened, subject: Subject, point: Point): string | null {
   return ifAllowed(() => {
     const system = systemAt(subject, point);
-    const { load: _, keys, ...workload } = workloadAt(subject, point);
+    const { load: _, keys, readsCrossLink, ...workload } = workloadAt(subject, point);
     const times = numberSettings(subject).flatMap(([name, , { dimension }]) =>
       dimension === "time" ? [[name, system.settings[name] !== 0]] : [],
     );
     const settings = { ...system.settings, ...Object.fromEntries(times) };
     const { arrivals } = subject.workload;
     const spread = arrivals.process === "closed" ? arrivals.think.distribution : arrivals.process;
-    return canonicalJson([{ ...system, settings }, workload, spread, screened.dependsOnKeys ? keys : 0]);
+    const ofReads = point.reads > 0 && readsCrossLink;
+    return canonicalJson([
+      { ...system, settings },
+      workload,
+      spread,
+      ofReads,
+      screened.dependsOnKeys ? keys : 0,
+    ]);
   });
 }
 
@@ -71,14 +79,12 @@ function probedAt({ screened }: Structure, subject: Subject, point: Point): stri
  *
  * @param limit the setting that limits a batch, which the formulas contain
  */
-export function coveredPoint(structure: Structure, other: Subject, limit?: string): Point | null {
-  const { subject } = structure.screened;
+export function coveredPoint(screened: Screened, other: Subject, limit?: string): Point | null {
+  const { subject } = screened;
   const isClosed = ({ workload }: Subject): boolean => workload.arrivals.process === "closed";
   if (other.protocol !== subject.protocol || isClosed(other) !== isClosed(subject)) return null;
-  // Probes draw a variable from 2 upward. A smaller value often turns a step of the protocol off.
-  const isProbed = (name: string): boolean =>
-    Number(other.system.settings[name]) >= Math.min(2, Number(subject.system.settings[name]));
-  if (!subject.variables.every(isProbed)) return null;
+  // A value of 0 often turns a step of the protocol off.
+  if (subject.variables.some((name) => other.system.settings[name] === 0)) return null;
   const point = pointOf(subject, other);
   const isSwitched = subject.costs.some(
     ({ name, setting }) => setting !== undefined && point.costs[name] === 0,
@@ -87,14 +93,28 @@ export function coveredPoint(structure: Structure, other: Subject, limit?: strin
     ["fsync", "diskBandwidth"].includes(name)
       ? subject.at.costs[name] > 0 || point.costs[name] === 0
       : subject.costs.some((one) => one.name === name);
-  const hasReads = point.reads === subject.at.reads || mixesReads(structure);
-  if (isSwitched || !hasReads || !other.costs.every(isCounted)) return null;
+  if (isSwitched || !other.costs.every(isCounted)) return null;
   const { system, workload, given, sendsWhole } = withoutLimit(other, { limit });
-  const own = probedAt(structure, subject, point);
+  const own = probedAt(screened, subject, point);
   return own !== null &&
-    own === probedAt(structure, { ...subject, system, workload, given, sendsWhole }, point)
+    own === probedAt(screened, { ...subject, system, workload, given, sendsWhole }, point)
     ? point
     : null;
+}
+
+/** Whether a derivation describes a point: its mix of requests, its steps, and the settings of its listed counts. */
+export function describes(structure: Structure, { shape, reads }: Point): boolean {
+  const { screened, others = [], write, read } = structure;
+  const { at, variables } = screened.subject;
+  const isOther = others.some((other) => Object.keys(other).every((name) => other[name] === shape[name]));
+  const forms = [write, read].flatMap((kind) =>
+    kind?.items
+      ? [...kind.paths, ...(kind.alone?.roles ?? []).flatMap(({ busy }) => Object.values(busy))]
+      : [],
+  );
+  const listed = structure.listed.find(({ nodes }) => nodes === shape.nodes) ?? at.shape;
+  const isListed = variables.map(inputName).every((name) => shape[name] === listed[name]);
+  return (reads === at.reads || mixesReads(structure)) && !isOther && (isListed || forms.every(isExact));
 }
 
 /** Chooses where to derive: among the points that have the most costs and features, the one of median size. */

@@ -1,24 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../../models/queueing/checks.fixture.ts";
-import { atRate, structureFor } from "../structures.fixture.ts";
+import { atRate } from "../structures.fixture.ts";
 import { nearValues, singleQueue, systemFor } from "./bases.fixture.ts";
-import { largerShape, shortForms, spaced, targetAt } from "./short-forms.ts";
+import { shortForms, spaced, targetAt } from "./short-forms.ts";
 import { solved } from "./shorten.ts";
 
 test("of many points, a hundred evenly spaced ones remain, and the extremes of each input", () => {
   const all = Array.from({ length: 300 }, (_, x) => ({ x, y: x === 7 ? -1 : 0 }));
   const kept = spaced(all).map(({ x }) => x);
   assert.deepEqual(kept, [...Array.from({ length: 100 }, (_, i) => 3 * i), 299, 7]);
-});
-
-test("the larger cluster is the probed one that is nearest to 2n + 1", () => {
-  const structure = structureFor({
-    sampled: [5, 8, 12].map((nodes) => ({ nodes })),
-    unseen: [{ nodes: 15 }, { nodes: 9 }],
-  });
-  const sizes = [4, 5, 7, 12, 15].map((nodes) => largerShape(structure, { nodes }, nodes)?.nodes);
-  assert.deepEqual(sizes, [9, 12, 15, 15, undefined]);
 });
 
 test("an overloaded point counts at half of its capacity", () => {

@@ -4,14 +4,13 @@ import type { Symbols } from "../../formula/field-symbols.ts";
 import { BANDWIDTHS } from "../costs.ts";
 import { symbolsFor } from "../definition.ts";
 import type { Values } from "../inputs.ts";
+import type { Listed } from "../items/named-counts.ts";
 import type { Structure } from "../structure.ts";
-import type { Point, Shape } from "../subject.ts";
 import { leftOutOf } from "../subject.ts";
-import { inputName } from "../symbols.ts";
 import { type Basis, basisOf } from "./basis.ts";
 import type { Batching } from "./batching.ts";
 import { closedLoopOf } from "./closed-loop.ts";
-import { mayNeedDelays, withCriticalPaths } from "./idle.ts";
+import { mayNeedDelays } from "./idle.ts";
 import { openLoopOf } from "./open-loop.ts";
 import { NEGLIGIBLE, pruned, type System, solved, type Target } from "./shorten.ts";
 import { type Covered, isClosed, situationOf } from "./situation.ts";
@@ -20,6 +19,9 @@ import { CLOSED_SYMBOLS, FACTORS } from "./symbols.ts";
 export interface ShortForms {
   /** The equations, in which sizes and bandwidths have the same unit. */
   readonly system: System;
+  /** The names of the counts, and the values of those without a law. */
+  readonly counts: readonly string[];
+  readonly listed: Readonly<Record<string, Listed>>;
   readonly symbols: Symbols;
   /** The inputs at each covered point, with bandwidths in bit/s. */
   readonly inputs: readonly Values[];
@@ -35,8 +37,10 @@ const RESULT_NAMES = ["utilization", "capacity", "throughput", ...LATENCIES];
 
 /** Most points at which the effect of dropping a term is evaluated, besides the extremes of each input. */
 const MAX_TARGETS = 100;
-/** In a cluster of about twice the size, the dropped terms may change a result by this fraction. */
-const NEGLIGIBLE_BEYOND = 0.06;
+/** In larger clusters and with other values of a setting, the dropped terms may change a result by this fraction. */
+const NEGLIGIBLE_BEYOND = 0.03;
+/** The same for the latency of a single user. */
+const NEGLIGIBLE_ALONE = 0.06;
 
 /** Returns some evenly spaced items, and those with the lowest and the highest value of each input. */
 export function spaced(all: readonly Values[]): Values[] {
@@ -45,19 +49,6 @@ export function spaced(all: readonly Values[]): Values[] {
     [1, -1].map((sign) => all.reduce((best, one) => (sign * one[name] > sign * best[name] ? one : best))),
   );
   return [...new Set([...all.filter((_, i) => i % stride === 0), ...extremes])];
-}
-
-/** Returns a probed shape of about twice the largest swept size, with the swept point's variables. */
-export function largerShape(
-  { screened, sampled, unseen }: Structure,
-  own: Shape,
-  largest: number,
-): Shape | undefined {
-  const [nearest] = [...sampled, ...unseen]
-    .filter(({ nodes }) => nodes > largest)
-    .sort((a, b) => Math.abs(a.nodes - 2 * largest - 1) - Math.abs(b.nodes - 2 * largest - 1));
-  const variables = screened.subject.variables.map(inputName).map((name) => [name, own[name]]);
-  return nearest && { ...nearest, ...Object.fromEntries(variables) };
 }
 
 /** Returns the results at some inputs. An overloaded point has no latency, so it counts at a lower rate. */
@@ -84,21 +75,15 @@ export async function shortForms(
   covered: readonly Covered[],
   latencies: readonly string[],
 ): Promise<ShortForms> {
-  const largest = covered.reduce((most, { point }) => Math.max(most, point.shape.nodes), 0);
-  const shapeBeyond = ({ shape }: Point): Shape | undefined =>
-    shape.nodes === largest ? largerShape(given, shape, largest) : undefined;
-  const points = covered.map(({ point }) => point);
-  const larger = points.flatMap((point) => {
-    const shape = shapeBeyond(point);
-    return shape ? { ...point, shape } : [];
-  });
-  const trimmed = withCriticalPaths(given, points, larger);
   // The equations have terms for reads only if their operating point has reads.
   const { subject: own, point: at } = covered.find(({ point }) => point.reads > 0) ?? covered[0];
-  const subject = { ...trimmed.screened.subject, at, workload: own.workload };
-  const structure = { ...trimmed, screened: { ...trimmed.screened, subject } };
+  const subject = { ...given.screened.subject, at, workload: own.workload };
+  const structure = { ...given, screened: { ...given.screened, subject } };
+  const { counts } = subject;
   const needsDelays = covered.some(mayNeedDelays);
-  const situations = covered.map((one) => situationOf(one, needsDelays));
+  const situations = covered.map((one) =>
+    situationOf({ ...one, subject: { ...one.subject, counts } }, needsDelays),
+  );
   const basis = await basisOf(structure, batching, situations, latencies);
   const { system: whole, symbols: ofWaits } = await (isClosed(covered[0])
     ? closedLoopOf(basis)
@@ -106,17 +91,21 @@ export async function shortForms(
   const symbols = { ...symbolsFor(subject), ...CLOSED_SYMBOLS, ...ofWaits };
   const hasClientPath = structure.write.toClient !== null;
   const results = RESULT_NAMES.filter((name) => name in whole && (hasClientPath || name !== "clientLatency"));
-  const beyond = situations.flatMap(({ point, inputs }) => {
-    const shape = shapeBeyond(point);
-    if (shape === undefined) return [];
-    const before = solved(whole, inputs)["capacity"];
-    const after = solved(whole, { ...inputs, ...shape })["capacity"];
-    return { ...inputs, ...shape, rate: inputs["rate"] * (Math.min(1, after / before) || 1) };
-  });
+  const largest = Math.max(...covered.map(({ point }) => point.shape.nodes));
+  const shapes = given.beyond
+    .filter((shape) => !given.others?.includes(shape))
+    .map((shape) => counts.at(shape));
+  const beyond = situations.flatMap(({ point, inputs }) =>
+    (point.shape.nodes === largest ? shapes : []).map((shape) => {
+      const before = solved(whole, inputs)["capacity"];
+      const after = solved(whole, { ...inputs, ...shape })["capacity"];
+      return { ...inputs, ...shape, rate: inputs["rate"] * (Math.min(1, after / before) || 1) };
+    }),
+  );
   // The lower bound on the users' latency must hold even if they saturate the system at every swept point.
   const alone = isClosed(covered[0]) ? spaced(situations.map(({ inputs }) => inputs)) : [];
   const targets = [
-    ...alone.map((one) => targetAt(whole, ["aloneLatency"], { ...one, userCount: 1 }, NEGLIGIBLE_BEYOND)),
+    ...alone.map((one) => targetAt(whole, ["aloneLatency"], { ...one, userCount: 1 }, NEGLIGIBLE_ALONE)),
     ...spaced(situations.map(({ inputs }) => inputs)).map((one) => targetAt(whole, results, one, NEGLIGIBLE)),
     ...(beyond.length === 0 ? [] : spaced(beyond)).map((one) =>
       targetAt(whole, results, one, NEGLIGIBLE_BEYOND),
@@ -130,8 +119,17 @@ export async function shortForms(
     ...FACTORS,
     ...(isClosed(covered[0]) ? ["clientLatency", "throughput"] : []),
   ];
+  const laws = [...counts.all.values()].flatMap(({ name, definition }) =>
+    "law" in definition ? [[name, definition.law]] : [],
+  );
+  const listed = [...counts.all.values()].flatMap(({ name, definition }) =>
+    "listed" in definition ? [[name, definition.listed]] : [],
+  );
+  const short = pruned(whole, results, targets, (name) => symbols[name].dimension === "one", kept);
   return {
-    system: pruned(whole, results, targets, (name) => symbols[name].dimension === "one", kept),
+    system: { ...Object.fromEntries(laws), ...short },
+    counts: [...counts.all.keys()],
+    listed: Object.fromEntries(listed),
     symbols,
     inputs: situations.map(({ inputs }) =>
       mapValues(inputs, (value, name) => (BANDWIDTHS.includes(name) ? 8 * value : value)),

@@ -59,8 +59,8 @@ export function withFields(term: Term, header: number): Term {
 }
 
 /** Returns the inputs that follow from a point's shape and costs. */
-export const costInputs = ({ header }: Subject, point: Point, rate: number): Values =>
-  mapValues(inputsAt(point, header, rate), (value, name) => (BANDWIDTHS.includes(name) ? value / 8 : value));
+export const costInputs = (subject: Subject, point: Point, rate: number): Values =>
+  mapValues(inputsAt(subject, point, rate), (value, name) => (BANDWIDTHS.includes(name) ? value / 8 : value));
 
 export const isClosed = ({ subject }: Covered): boolean => subject.workload.arrivals.process === "closed";
 

@@ -109,6 +109,8 @@ export interface SimulateOptions {
   readonly traffic?: boolean;
   /** A `LagWatch`, which only studies create. It adds `lag` to the result, and passes delays to `observation`. */
   readonly lag?: object | undefined;
+  /** Extends the engine's class. Only derivations use it. */
+  readonly layer?: <Class>(Base: Class) => Class;
   /** A hook that fires once the run has handled many events. */
   readonly long?: LongRun;
   /** A hook that receives the progress of the run. */
@@ -143,6 +145,7 @@ const OPTIONS: readonly (keyof SimulateOptions)[] = [
     "queuedCpu",
     "traffic",
     "lag",
+    "layer",
     "long",
     "watch",
     "observation",
@@ -327,7 +330,8 @@ export function simulateWith(
   const recorder = options.record === undefined ? null : new Recorder(watched, options.record);
   const traced = recorder?.listening() ?? watched;
   const engineOptions = engineOptionsOf(protocol, options, tracer, retry, deviants);
-  const Engine = engineFor(protocol, system, faulty);
+  const Usual = engineFor(protocol, system, faulty);
+  const Engine = options.layer?.(Usual) ?? Usual;
   const counted = protocol.isUserDefined ? new CountedStreams(streams) : null;
   const engine: RunEngine = new Engine(traced, system, clients, counted ?? streams, engineOptions);
   invariants?.listenTo(engine);

@@ -155,7 +155,7 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
       "",
       `{ protocol, title, request, latency: { ${FORMULA}, write: ${PATH}, read, slowPath, wait: [{ text, latex }] }, ` +
         `geography: { formulas: [{ kind, share, text, latex, parts: [{ text, latex }], nodes: [], onlyFor?: [] }], sites: ${SITES}, needsTimeout, miss }, ` +
-        `load: { text, latex, write: ${LOAD}, read, batched, fromNodes }, capacity: { ${FORMULA}, bottleneck }, onlyAtNodes?, symbols: [{ name, text, latex, meaning }], ` +
+        `load: { text, latex, write: ${LOAD}, read, batched, fromNodes }, capacity: { ${FORMULA}, bottleneck }, items, symbols: [{ name, text, latex, meaning }], ` +
         `validation: { text, fits, tolerance, within, total, points: [{ inputs: { INPUT }, utilization, predicted, simulated: { ${INTERVAL} }, error, within, idleError }], ` +
         "capacity: { fits, tolerance, within, total, points: [{ inputs: { INPUT }, predicted, simulated, error, within }] } }, " +
         `at: { commitLatency, capacity, rate, utilization, simulated: { ${INTERVAL} }, error }, ${CAVEATS}, seed }`,

@@ -2,13 +2,20 @@
 import { DomainError, isRejection, LimitError } from "../../../core/errors.ts";
 import { breaksCapacity } from "../../../derive/causal/machines.ts";
 import { batchingOf, withoutLimit } from "../../../derive/closed/batching.ts";
-import { coveredPoint, mostTelling, withFreeSize, withOneSharing } from "../../../derive/closed/range.ts";
+import {
+  coveredPoint,
+  describes,
+  mostTelling,
+  withFreeSize,
+  withOneSharing,
+} from "../../../derive/closed/range.ts";
 import type { ShortForms } from "../../../derive/closed/short-forms.ts";
 import { LATENCIES, shortForms } from "../../../derive/closed/short-forms.ts";
 import type { Covered } from "../../../derive/closed/situation.ts";
-import { screen } from "../../../derive/screening.ts";
+import { type Screened, screen } from "../../../derive/screening.ts";
 import { structureOf } from "../../../derive/structure.ts";
-import { type Subject, subjectOf } from "../../../derive/subject.ts";
+import { type Point, type Subject, subjectOf } from "../../../derive/subject.ts";
+import type { ItemList } from "../../../formula/item-list.ts";
 import type { EquationModel } from "../../../formula/short-equations.ts";
 import type { Case } from "../../../measure/comparison/bound-inputs.ts";
 import { UTILIZATION } from "../../../measure/metrics/load-metrics.ts";
@@ -17,6 +24,7 @@ import { ownProtocol } from "../../../protocols/registry.ts";
 import { currentCode } from "../../../runs/code/protocol-code.ts";
 import { reused } from "../../../runs/reuse.ts";
 import { gapsOf } from "./gaps.ts";
+import { itemsInSettings } from "./items-in-settings.ts";
 import { type Naming, type WrittenForm, writtenForm } from "./written-form.ts";
 
 /** The formulas of some points, or the reason why they have none. */
@@ -30,6 +38,8 @@ export interface Group extends Omit<WrittenForm, "model"> {
 const MAX_GROUPS = 12;
 /** Probes have their own seed, so that the formulas do not change with the sweep's. */
 const SEED = 1;
+
+const TIMED = "Replies wait for rounds or timers, so the counts are fitted, and no steps are listed.";
 
 const without = (cases: readonly Case[], reason: string): Group => ({
   cases,
@@ -67,20 +77,38 @@ async function formsAt(
   chosen: Subject,
   alike: readonly Subject[],
   latencies: readonly string[],
-): Promise<{ readonly forms: ShortForms; readonly covered: readonly number[] }> {
+  caseOf: (subject: Subject) => Case,
+): Promise<{
+  readonly forms: ShortForms;
+  readonly covered: readonly number[];
+  readonly items: ItemList | null;
+}> {
   const screened = screen(chosen);
   const batching = batchingOf(screened);
   const subject = withoutLimit(screened.subject, { limit: batching?.limit });
+  const pointsIn = (own: Screened): (Point | null)[] =>
+    alike.map((one) => (one === chosen ? own.subject.at : coveredPoint(own, one, batching?.limit)));
   const structure = await structureOf(
     { ...screened, subject, hasBatchTimer: batching?.timer !== undefined },
-    alike.map(({ at }) => at.shape.nodes),
+    {
+      settings: alike.map(({ at, system }) => ({ nodes: at.shape.nodes, settings: system.settings })),
+      points: (own) => pointsIn(own).flatMap((point) => point ?? []),
+    },
   );
-  const points = alike.map((one) =>
-    one === chosen ? structure.screened.subject.at : coveredPoint(structure, one, batching?.limit),
+  const points = pointsIn(structure.screened).map((point, i) =>
+    point && (alike[i] === chosen || describes(structure, point)) ? point : null,
   );
   const covered = points.flatMap((point, i): Covered[] => (point ? [{ subject: alike[i], point }] : []));
+  const forms = await shortForms(structure, batching, covered, latencies);
+  const cases = covered.map((one) => caseOf(one.subject));
+  const withReads = covered.find(({ point }) => point.reads > 0)?.point ?? structure.screened.subject.at;
+  const listed = {
+    ...structure,
+    screened: { ...structure.screened, subject: { ...structure.screened.subject, at: withReads } },
+  };
   return {
-    forms: await shortForms(structure, batching, covered, latencies),
+    forms,
+    items: itemsInSettings(listed, forms, cases, latencies.includes("clientLatency")),
     covered: points.flatMap((point, i) => (point ? i : [])),
   };
 }
@@ -103,8 +131,8 @@ async function nextGroup(
       sendsWhole,
     ]);
     const code = ownProtocol(protocol) === undefined ? "" : currentCode(protocol);
-    const { forms, covered } = await reused([inputs, latencies], code, () =>
-      formsAt(chosen, alike, latencies),
+    const { forms, covered, items } = await reused([inputs, latencies], code, () =>
+      formsAt(chosen, alike, latencies, caseOf),
     );
     const cases = covered.map((index) => caseOf(alike[index]));
     const known = latencies.filter((name) => name in forms.system);
@@ -115,7 +143,8 @@ async function nextGroup(
       ...("throughput" in forms.system ? ["throughput"] : []),
     ];
     const written = writtenForm(forms, cases, wanted, { name: "Derived formula", taken, labelOf });
-    return { ...written, cases, missing: [...gapsOf(forms, written.metrics), ...written.missing] };
+    const missing = [...gapsOf(forms, written.metrics), ...written.missing, ...(items ? [] : [TIMED])];
+    return { ...written, cases, missing, ...(items && written.model && { items }) };
   } catch (error) {
     if (!(isRejection(error) || error instanceof LimitError)) throw error;
     return without(alike.map(caseOf), error.message);

@@ -5,7 +5,7 @@ import { termOf, textOf } from "../../../derive/closed/algebra.ts";
 import { coveredPoint, mostTelling, withOneSharing } from "../../../derive/closed/range.ts";
 import { symbolsFor } from "../../../derive/definition.ts";
 import type { Values } from "../../../derive/inputs.ts";
-import type { Structure } from "../../../derive/structure.ts";
+import type { Screened } from "../../../derive/screening.ts";
 import { type Subject, subjectOf } from "../../../derive/subject.ts";
 import { scenario, study } from "../../../index.ts";
 import { type InSettings, inSettings } from "./in-settings.ts";
@@ -21,6 +21,8 @@ function rewritten(texts: Record<string, string>, ...inputs: Values[]): InSettin
   const forms = {
     system: mapValues(texts, termOf),
     symbols: symbolsFor(subjects[0]),
+    counts: [],
+    listed: {},
     capacityRatio: 1,
     idleRatio: 1,
     leftOut: [],
@@ -63,12 +65,12 @@ test("a derivation covers other sizes and costs, but not a cost that is switched
   const at = { ...subject.at, costs: { ...subject.at.costs, batchDelay: 0.001 } };
   const screened = { subject: { ...subject, costs: [...subject.costs, delay], at } };
   const covered = (settings: Record<string, string | number>): number | undefined =>
-    coveredPoint({ screened, read: null } as unknown as Structure, subjectWith({ batchMax: 8, ...settings }))
-      ?.costs["batchDelay"];
+    coveredPoint(screened as unknown as Screened, subjectWith({ batchMax: 8, ...settings }))?.costs[
+      "batchDelay"
+    ];
   assert.equal(covered({ nodes: 7, batchDelay: "3 ms" }), 0.003);
   assert.equal(covered({ batchDelay: 0 }), undefined);
   assert.equal(covered({ batchDelay: "1 ms", fsync: "1 ms" }), undefined);
-  assert.equal(covered({ batchDelay: "1 ms", readShare: 0.5 }), undefined);
 });
 
 test("small messages share the formulas of large ones only if they leave quickly", () => {

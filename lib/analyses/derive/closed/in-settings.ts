@@ -18,6 +18,7 @@ import {
 import { LATENCIES, type ShortForms } from "../../../derive/closed/short-forms.ts";
 import { collected, inlined, neededFor, type System } from "../../../derive/closed/shorten.ts";
 import { FACTORS, SETUP_INPUTS, WAITS } from "../../../derive/closed/symbols.ts";
+import { listedText } from "../../../derive/items/named-counts.ts";
 import { inputName } from "../../../derive/symbols.ts";
 import { type Case, inputAt, settingAt } from "../../../measure/comparison/bound-inputs.ts";
 
@@ -54,8 +55,16 @@ function inSweptCount(values: readonly number[], cases: readonly Case[]): Bindin
 }
 
 /** Finds the settings that give an input its value at every point, or else takes it as a constant if it is one. */
-function bindingOf(name: string, forms: ShortForms, cases: readonly Case[]): Binding | undefined {
+export function bindingOf(name: string, forms: ShortForms, cases: readonly Case[]): Binding | undefined {
   const { dimension, text } = forms.symbols[name];
+  if (name in forms.listed) {
+    const masters = forms.inputs[0]["nodes"] - Number(inputAt(cases[0], "nodes", "one"));
+    return {
+      term: symbol(name),
+      setting: "nodes",
+      constant: [name, listedText(forms.listed[name], masters)],
+    };
+  }
   const values = forms.inputs.map((one) => one[name]);
   const own = Object.keys(cases[0].system.settings).find((key) => inputName(key) === name);
   const [setting, factor] = MULTIPLES[name] ?? [own ?? name, 1];
@@ -173,7 +182,7 @@ export function inSettings(
   const system = inlined(Object.fromEntries(renamed), (label, term, { count, isSummand }) => {
     const name = String(nameOf.get(label));
     const size = namesIn(term).length;
-    if ([...results, ...FACTORS, "batchRequests", "slots"].includes(name)) return true;
+    if ([...results, ...FACTORS, ...forms.counts, "batchRequests", "slots"].includes(name)) return true;
     if (waits.includes(name)) return !hasOneWait;
     if (NAMED.includes(name)) return size > (name === "wait" ? 0 : TRIVIAL);
     const isLong = term.kind === "sum" ? !isSummand && size > LONG_IN_PARENTHESES : size > LONG;
@@ -184,7 +193,7 @@ export function inSettings(
   );
   return {
     system: mapValues(withResultsReused(system, results), (term) =>
-      collected(term, (name) => counts.includes(name)),
+      collected(term, (name) => [...counts, ...forms.counts].includes(name)),
     ),
     fitted: Object.fromEntries(fitted.map((name) => [labels[name], valueAt(needed[name], {})])),
     constants: Object.fromEntries(bound.flatMap(([, { constant }]) => (constant ? [constant] : []))),

@@ -27,6 +27,8 @@ function written(texts: Record<string, string>): WrittenForm {
     system: systemFor(texts),
     symbols: { ...symbolsFor(subjectFor(cases[0].system)), ...CLOSED_SYMBOLS, ...namedWaits(WAITS).symbols },
     inputs: [0.002, 0.001].map((delay) => ({ delay, rate: 100, cpuSend: 20e-6 })),
+    counts: [],
+    listed: {},
     capacityRatio: 1,
     idleRatio: 1,
     leftOut: [],

@@ -1,0 +1,54 @@
+/** Writes the lists behind a sweep's closed forms in the names of its settings. */
+import { mapValues } from "../../../core/collections/records.ts";
+import { namesIn, number, product, substituted, symbol, textOf } from "../../../derive/closed/algebra.ts";
+import type { ShortForms } from "../../../derive/closed/short-forms.ts";
+import { collected } from "../../../derive/closed/shorten.ts";
+import { inBytes } from "../../../derive/closed/situation.ts";
+import { BANDWIDTHS } from "../../../derive/costs.ts";
+import { UNLIMITED } from "../../../derive/derived-inputs.ts";
+import { itemListOf, type Printer } from "../../../derive/items/listing.ts";
+import { definitionText, listedText } from "../../../derive/items/named-counts.ts";
+import type { Structure } from "../../../derive/structure.ts";
+import { paperLatex } from "../../../formula/equation.ts";
+import { FIELD } from "../../../formula/field-symbols.ts";
+import type { ItemList } from "../../../formula/item-list.ts";
+import { type Case, inputAt } from "../../../measure/comparison/bound-inputs.ts";
+import { bindingOf } from "./in-settings.ts";
+
+/** @param hasClients whether to list the way between the client and the cluster */
+export function itemsInSettings(
+  structure: Structure,
+  forms: ShortForms,
+  cases: readonly Case[],
+  hasClients: boolean,
+): ItemList | null {
+  const { counts } = structure.screened.subject;
+  const masters = forms.inputs[0]["nodes"] - Number(inputAt(cases[0], "nodes", "one"));
+  const isFree = (name: string): boolean =>
+    forms.inputs.every((one) => (BANDWIDTHS.includes(name) ? one[name] >= UNLIMITED : one[name] === 0)) &&
+    forms.symbols[name].dimension !== "one";
+  const hasPackets = forms.inputs.some((one) => one["setupPackets"] > 1);
+  const tex: Record<string, string> = mapValues(FIELD, ([, own]) => own);
+  const latexOf = (text: string): string =>
+    paperLatex(text, { symbol: (name) => tex[name] ?? `\\mathrm{${name}}`, call: () => "" });
+  const inSettings = (name: string) => {
+    if (isFree(name)) return number(BANDWIDTHS.includes(name) ? Number.POSITIVE_INFINITY : 0);
+    const { term = symbol(name) } = counts.all.has(name) ? {} : (bindingOf(name, forms, cases) ?? {});
+    if (term.kind === "symbol") tex[term.name] ??= forms.symbols[name].tex;
+    return name === "bandwidth" && hasPackets ? product([term], [symbol("packetFactor")]) : term;
+  };
+  const print: Printer = (expression) => {
+    const listed = [...counts.all.values()].find(
+      (one) => counts.isListed(one.name) && definitionText(one) === expression,
+    );
+    const term = listed ? null : inBytes(expression);
+    const renamed =
+      term && substituted(term, Object.fromEntries(namesIn(term).map((name) => [name, inSettings(name)])));
+    const isCount = (name: string): boolean => (forms.symbols[name]?.dimension ?? "time") === "one";
+    const text = renamed
+      ? textOf(collected(renamed, isCount))
+      : listedText(forms.listed[String(listed?.name)], masters);
+    return text === "0" ? null : { text, latex: latexOf(text) };
+  };
+  return itemListOf(structure, print, { masters, hasClients });
+}

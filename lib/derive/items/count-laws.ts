@@ -1,0 +1,176 @@
+/** Turns the values of a count at the probed shapes into an expression: its law, or a name with listed values. */
+import { namesIn, number, product, sum, symbol, type Term, termOf } from "../closed/algebra.ts";
+import type { Shapes } from "../shapes.ts";
+import type { Shape } from "../subject.ts";
+import { sumOfCounts } from "./count-sums.ts";
+import { type LawTerm, lawTerms, NAMED_RANK } from "./law-terms.ts";
+import { type Division, exactLaw, type Law, lawAt, lawOfEqualGroups, ROUNDING, type Sample } from "./laws.ts";
+import type { NamedCounts, Wish } from "./named-counts.ts";
+
+export interface Found {
+  readonly term: Term;
+  /** Present if the law is exact only for equal groups. */
+  readonly equalGroups?: Division | undefined;
+}
+
+/** A term that is at least `least` exactly where something exists, such as a role or a step. */
+export interface Threshold {
+  readonly term: LawTerm;
+  readonly least: number;
+}
+
+/** A law of two terms needs this many shapes, and its second term is the cluster size or a setting. */
+const SHAPES_FOR_TWO = 10;
+const PLAIN_RANK = 2.5;
+
+export class CountLaws {
+  private readonly shapes: Shapes;
+  private readonly names: NamedCounts;
+  private readonly terms: readonly LawTerm[];
+  private readonly plain: readonly LawTerm[];
+  private readonly settings: readonly string[];
+  /** The offset that the name of a term includes, so that `k + 1` needs no second name. */
+  private readonly offsets = new Map<LawTerm, number>();
+
+  constructor(shapes: Shapes) {
+    const { nodes: _, ...settings } = shapes.finder.shapes[0];
+    this.shapes = shapes;
+    this.names = shapes.screened.subject.counts;
+    this.settings = Object.keys(settings);
+    this.terms = lawTerms(this.settings);
+    this.plain = this.terms.filter(({ rank }) => rank <= PLAIN_RANK);
+  }
+
+  private written({ term, factor, offset }: Law, wish: Wish): Term {
+    if (term === null) return number(offset);
+    if (term.rank < NAMED_RANK)
+      return sumOfCounts([product([number(factor), termOf(term.text)]), number(offset)]);
+    const inName = this.offsets.get(term) ?? (factor === 1 ? offset : 0);
+    this.offsets.set(term, inName);
+    const name = this.names.define(wish, { law: sum([termOf(term.text), number(inName)]) });
+    return sumOfCounts([product([number(factor), symbol(name)]), number(offset - factor * inName)]);
+  }
+
+  /** Lists the laws by which a mean may be a whole number's share: of the nodes, the locations, or a setting. */
+  private divisors(): Law[] {
+    const [nodes, ...settings] = this.terms.slice(0, this.settings.length + 1);
+    return [
+      ...[0, -1, -2].map((offset) => ({ term: nodes, factor: 1, offset })),
+      ...settings.map((term) => ({ term, factor: 1, offset: 0 })),
+    ];
+  }
+
+  /** Returns the terms that a law may have. Means that are left to chance cannot tell the unusual ones apart. */
+  private termsFor(samples: readonly Sample[]): readonly LawTerm[] {
+    const known = samples.filter(({ error }) => error <= ROUNDING);
+    return known.length >= SHAPES_FOR_TWO / 2 || known.length === samples.length ? this.terms : this.plain;
+  }
+
+  private asOneTerm(samples: readonly Sample[], wish: Wish): Term | null {
+    const law = exactLaw(this.termsFor(samples), samples);
+    return law && this.written(law, wish);
+  }
+
+  private asTwoTerms(samples: readonly Sample[], wish: Wish): Term | null {
+    const seconds = samples.length < SHAPES_FOR_TWO ? [] : this.terms.slice(0, this.settings.length + 1);
+    for (const term of seconds)
+      for (const factor of [1, -1, 2]) {
+        const rests = samples.map((one) => ({ ...one, value: one.value - factor * term.at(one.shape) }));
+        const rest = exactLaw(this.plain, rests);
+        if (rest !== null)
+          return sumOfCounts([rest, { term, factor, offset: 0 }].map((law) => this.written(law, wish)));
+      }
+    return null;
+  }
+
+  /** Writes a count as the law of a total, over the number of those who share it. */
+  private asShare(
+    samples: readonly Sample[],
+    wish: Wish,
+    members: readonly number[],
+    lawOf: (totals: readonly Sample[]) => Term | null,
+  ): Term | null {
+    const sizes = members.map((value, i) => ({ shape: samples[i].shape, value, error: 0 }));
+    const ofMembers = sizes.length === 0 ? null : exactLaw(this.terms, sizes);
+    for (const divisor of [...(ofMembers?.term ? [ofMembers] : []), ...this.divisors()]) {
+      const totals = samples.map(({ shape, value, error }) => {
+        const size = lawAt(divisor, shape);
+        return { shape, value: size > 0 ? value * size : Number.NaN, error: error * size };
+      });
+      const total = lawOf(totals);
+      if (total !== null) return product([total], [this.written(divisor, wish)]);
+    }
+    return null;
+  }
+
+  /**
+   * Returns the law of a count, or null if it has none.
+   *
+   * @param members the number of nodes that share the count at each shape, if it is one node's part
+   */
+  find(samples: readonly Sample[], wish: Wish, members: readonly number[] = []): Found | null {
+    const isWhole = samples.every(
+      ({ value, error }) => error <= ROUNDING && Math.abs(value - Math.round(value)) < ROUNDING,
+    );
+    const inShares = (lawOf: (totals: readonly Sample[], wish: Wish) => Term | null): Term | null =>
+      lawOf(samples, wish) ??
+      (isWhole ? null : this.asShare(samples, wish, members, (totals) => lawOf(totals, wish)));
+    const term = inShares((...given) => this.asOneTerm(...given));
+    if (term !== null) return { term };
+    const divisions = this.settings.flatMap((setting) =>
+      ([1, 0] as const).map((spared) => ({ setting, spared })),
+    );
+    const ofGroups = lawOfEqualGroups(this.termsFor(samples), samples, divisions);
+    if (ofGroups !== null) return { term: this.written(ofGroups, wish), equalGroups: ofGroups.equalGroups };
+    const ofTwo = inShares((...given) => this.asTwoTerms(...given));
+    return ofTwo && { term: ofTwo };
+  }
+
+  /** Returns a name for the values of a count at the user's own settings. */
+  listed(samples: readonly Sample[], wish: Wish): Term {
+    const own = samples.filter(({ shape }) => this.shapes.listed.includes(shape));
+    const values = new Map((own.length > 0 ? own : samples).map(({ shape, value }) => [shape.nodes, value]));
+    const listed = [...values]
+      .sort(([a], [b]) => a - b)
+      .map(([nodes, value]) => [nodes, Number(value.toPrecision(3))] as const);
+    return symbol(
+      this.names.define(
+        { ...wish, letter: wish.letter.toUpperCase(), meaning: `${wish.meaning}, as traced` },
+        { listed },
+      ),
+    );
+  }
+
+  /** Gives a name to a law that is no plain number, because a reader needs its meaning. */
+  named(term: Term, wish: Wish): Term {
+    return namesIn(term).length === 0 || term.kind === "symbol"
+      ? term
+      : symbol(this.names.define(wish, { law: term }));
+  }
+
+  isExact(term: Term): boolean {
+    return !namesIn(term).some((name) => this.names.isListed(name));
+  }
+
+  /** Returns the plainest term that is higher at all shapes that have something than at all that lack it. */
+  threshold(having: readonly Shape[], lacking: readonly Shape[]): Threshold | null {
+    for (const term of this.terms) {
+      const least = Math.max(...lacking.map(term.at)) + 1;
+      if (having.every((shape) => term.at(shape) >= least)) return { term, least };
+    }
+    return null;
+  }
+
+  /** Returns a name for 1 at the shapes that have something, and 0 at those that lack it. */
+  gate(having: readonly Shape[], lacking: readonly Shape[], wish: Wish): Term {
+    const found = this.threshold(having, lacking);
+    const samples = [...having, ...lacking].map((shape) => ({
+      shape,
+      value: Number(having.includes(shape)),
+      error: 0,
+    }));
+    if (found === null) return this.listed(samples, wish);
+    const law = termOf(`min(1, max(0, ${found.term.text} - ${found.least - 1}))`);
+    return symbol(this.names.define(wish, { law }));
+  }
+}

@@ -1,0 +1,81 @@
+/** Small protocols with roles that only larger clusters have. */
+import { defineProtocol } from "../../protocols/define-protocol.ts";
+import type { Operation } from "../../simulation/protocol.ts";
+
+type TreeMessage =
+  | { readonly kind: "propose"; readonly write: Operation }
+  | { readonly kind: "forward"; readonly write: Operation }
+  | { readonly kind: "vote"; readonly id: number }
+  | { readonly kind: "votes"; readonly id: number; readonly voters: number };
+
+interface Open {
+  readonly write: Operation;
+  voters: number;
+}
+
+/** The leader sends a write to fixed relays, each of which collects the votes of all its leaves. A majority commits. */
+export const relayTree = defineProtocol({
+  name: "test-relay-tree",
+  entry: "leader",
+  answers: "none",
+  parameters: { relays: { dimension: "one", integer: true, min: 1, default: 3, meaning: "relays" } },
+  role: (node, { relays }) => (node === 0 ? "leader" : node <= relays ? "relay" : "leaf"),
+  boot: () => new Map<number, Open>(),
+  bytes: (message: TreeMessage) => 64 + ("write" in message ? message.write.bytes : 0),
+  request(open, write, context) {
+    open.set(write.id, { write, voters: 1 });
+    const relays = Math.min(context.settings.relays, context.nodes - 1);
+    for (let to = 1; to <= relays; to++) context.send(to, { kind: "propose", write });
+  },
+  messages: {
+    propose(open, { write }, _from, context) {
+      const { self, nodes, settings } = context;
+      if (self + settings.relays >= nodes) context.send(0, { kind: "votes", id: write.id, voters: 1 });
+      else open.set(write.id, { write, voters: 1 });
+      for (let to = self + settings.relays; to < nodes; to += settings.relays)
+        context.send(to, { kind: "forward", write });
+    },
+    forward: (_open, { write }, from, context) => context.send(from, { kind: "vote", id: write.id }),
+    vote(open, { id }, _from, context) {
+      const group = Math.floor((context.nodes - 1 - context.self) / context.settings.relays) + 1;
+      if (++(open.get(id) as Open).voters < group) return;
+      open.delete(id);
+      context.send(0, { kind: "votes", id, voters: group });
+    },
+    votes(open, { id, voters }, _from, context) {
+      const own = open.get(id);
+      if (own === undefined) return;
+      own.voters += voters;
+      if (2 * own.voters <= context.nodes) return;
+      open.delete(id);
+      context.reply(own.write, id);
+    },
+  },
+});
+
+type Store =
+  | { readonly kind: "store"; readonly write: Operation }
+  | { readonly kind: "stored"; readonly write: Operation };
+
+/** Nodes 1 and 2 vote, and every further node is a learner that spends 200 us on each write. */
+export const withLearners = defineProtocol({
+  name: "test-learners",
+  entry: "leader",
+  answers: "none",
+  role: (node) => (node === 0 ? "leader" : node <= 2 ? "voter" : "learner"),
+  boot: () => new Set<number>(),
+  bytes: ({ kind, write }: Store) => 64 + (kind === "store" ? write.bytes : 0),
+  request(open, write, context) {
+    open.add(write.id);
+    context.broadcast({ kind: "store", write });
+  },
+  messages: {
+    store(_open, { write }, from, context) {
+      if (context.self <= 2) context.send(from, { kind: "stored", write });
+      else context.compute(0.0002);
+    },
+    stored(open, { write }, _from, context) {
+      if (open.delete(write.id)) context.reply(write, write.id);
+    },
+  },
+});

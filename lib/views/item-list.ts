@@ -1,0 +1,57 @@
+/** Shows the lists behind a derived formula as text, Markdown, HTML, and LaTeX. */
+import { escapeHtml } from "../core/html-text.ts";
+import { latexText } from "../core/latex-text.ts";
+import type { ItemList, ItemSection } from "../formula/item-list.ts";
+
+const sectionsOf = ({ sections, counts }: ItemList): readonly ItemSection[] =>
+  counts.length === 0 ? sections : [...sections, { title: "Counts", rows: counts }];
+
+/** Returns each title with its rows indented below it, and then the notes. */
+export const itemsText = (list: ItemList): string =>
+  [
+    ...sectionsOf(list).flatMap(({ title, rows }) => [
+      `${title}:`,
+      ...rows.map(({ label, text }) => `  ${label}:  ${text}`),
+    ]),
+    list.notes.join(" "),
+  ].join("\n");
+
+export const plainMarkdown = (text: string): string => text.replace(/[\\`*_$<[|]/g, "\\$&");
+
+export const itemsMarkdown = (list: ItemList): string =>
+  [
+    ...sectionsOf(list).map(({ title, rows }) =>
+      [
+        `| ${plainMarkdown(title)} | |`,
+        "| :-- | :-- |",
+        ...rows.map(({ label, latex }) => `| ${plainMarkdown(label)} | $${latex}$ |`),
+      ].join("\n"),
+    ),
+    plainMarkdown(list.notes.join(" ")),
+  ].join("\n\n");
+
+/** @param math typesets a row's expression */
+export function itemsHtml(list: ItemList, math: (latex: string, text: string) => string): string {
+  const cell = (html: string): string => `<td style="text-align:left;white-space:normal">${html}</td>`;
+  const rows = sectionsOf(list).flatMap(({ title, rows: own }) => [
+    `<tr><th colspan="2" style="text-align:left">${escapeHtml(title)}</th></tr>`,
+    ...own.map(({ label, latex, text }) => `<tr>${cell(escapeHtml(label))}${cell(math(latex, text))}</tr>`),
+  ]);
+  return `<div style="overflow-x:auto"><table>${rows.join("")}</table></div><p class="note">${escapeHtml(list.notes.join(" "))}</p>`;
+}
+
+/** Writes each row as a paragraph, so that a long one breaks in a column. */
+export function itemsLatex(list: ItemList): string {
+  const plain = (text: string): string =>
+    text
+      .split(/(→|≥)/)
+      .map((part) => MATH[part] ?? latexText(part))
+      .join("");
+  const sections = sectionsOf(list).flatMap(({ title, rows }) => [
+    `\\smallskip\\noindent\\emph{${plain(title)}}\\par`,
+    ...rows.map(({ label, latex }) => `\\noindent\\hangindent=1em ${plain(label)}: $${latex}$\\par`),
+  ]);
+  return `{\\raggedright\\small\n${sections.join("\n")}\n\\smallskip\\noindent ${plain(list.notes.join(" "))}\\par}`;
+}
+
+const MATH: Readonly<Record<string, string>> = { "→": "$\\to$", "≥": "$\\geq$" };
