@@ -29,7 +29,7 @@ test("payload, bandwidth, rate, disks, and timers do not change it", () => {
 });
 
 test("it is a mean over reads and writes", () => {
-  assertNear(symbolAt("pathDelay", "zab", { rtt: "4 ms", readShare: 0.75 }), 0.001);
+  assertNear(symbolAt("pathDelay", "zab", { rtt: "4 ms", readShare: 0.75, clients: "leader" }), 0.001);
 });
 
 test("the clients' delay is apart from it", () => {

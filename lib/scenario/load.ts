@@ -79,7 +79,9 @@ export function readLoad(reader: SettingReader, system: SystemSpec, paired?: Par
   const failsOver = reader.text("clients") === NEAR_EVERY_NODE && (system.faults ?? []).length > 0;
   const near = { ...(readsCrossLink && { readsCrossLink }), ...(failsOver && { failsOver }) };
   const load = atLoad(reader, system, { ...requests, ...near });
-  const usual = withOrigin(load, "keys", { isUsual: !reader.has("keys") && !reader.has("testbed") });
+  const usual = withOrigin(load, "keys", {
+    isUsual: !reader.has("keys") && !reader.has("testbed") && requests.popularity === undefined,
+  });
   return withUnstated(withOrigin(usual, "clients", { isUsual: !reader.has("clients") }), {
     clients: isDefault("clients", NEAR_LEADER),
     keys: isDefault("keys", "1"),

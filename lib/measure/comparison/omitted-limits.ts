@@ -1,8 +1,6 @@
 /** Finds the service times, windows, and timers that a model omits and that decide the result at a point. */
 import { meanOf } from "../../core/distributions.ts";
-import { hottestShare } from "../../core/random/key-popularity.ts";
 import { mayFillWindow } from "../../core/spec/features.ts";
-import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { windowOf } from "../../core/spec/tcp.ts";
 import { protocolNamed } from "../../protocols/index.ts";
@@ -34,18 +32,6 @@ function readsFillLink(
   const { readsCrossLink, reads, payload, clients } = workload;
   const seconds = readsCrossLink && network.egress ? (8 * reads * meanOf(payload)) / network.egress : 0;
   return seconds > NOTABLE * latency || (seconds * rate) / clients.length > QUEUES_FORM;
-}
-
-/** Commands that one key may get per round trip before chains of dependencies delay them by a tenth. */
-const SHORT_CHAINS = 4;
-
-function chainsDependencies(
-  { network }: SystemSpec,
-  { keys, popularity, reads }: WorkloadSpec,
-  rate: number,
-): boolean {
-  const share = popularity === undefined ? 1 / keys : hottestShare(popularity, 1);
-  return (1 - reads) * share * rate * longestRtt(network, "sites") > SHORT_CHAINS;
 }
 
 /** Whether users return within the pause between blocks. Each then waits for a whole pause, not for half of one. */
@@ -83,8 +69,7 @@ export function omittedLimit(
     unsampledDemands(system, workload).some(({ utilization }) => utilization * rate > QUEUES_FORM)
   )
     return "a busy pipeline";
-  if ("fastVotes" in inputs && "keys" in inputs && chainsDependencies(system, workload, rate))
-    return "long chains of dependencies";
+  if (omits("long chains of dependencies")) return "long chains of dependencies";
   // A chain's tail replies to clients near its head, over a delay that flow models know only with its software part.
   const software = system.cpu.delay === undefined ? 0 : meanOf(system.cpu.delay);
   if (["chain", "craq"].includes(system.protocol) && "oneWay" in inputs && software > NOTABLE * clientLatency)

@@ -186,12 +186,12 @@ slow("least connections treats idle servers alike, and keeps busy ones equally f
   assert.equal(at({ rate: 6, policy: "d-choices" }), undefined);
 });
 
-test("conflicts of EPaxos across regions choose the model that has them, which names long chains", () => {
+test("conflicts of EPaxos across regions choose the model that has them, unless chains are long", () => {
   const at = (conflictRate: number) => predicted("epaxos", { testbed: "regions", rate: 50, conflictRate });
   assert.equal(at(0.1)?.model, "epaxosWanCommit");
   assert.deepEqual(
-    [0.1, 1].map((rate) => at(rate)?.notRepresented.includes("long chains of dependencies")),
-    [false, true],
+    [at(0.1)?.notRepresented.includes("long chains of dependencies"), at(1)],
+    [false, undefined],
   );
 });
 

@@ -20,12 +20,9 @@ const textOf = (...given: Parameters<typeof warningsOf>): string =>
     .map(({ code, message }) => `${code}: ${message}`)
     .join("\n");
 
-test("local reads that all enter at one node are named, although the protocol declares no trait", () => {
+test("local reads enter at every node, so they need no warning", () => {
   for (const readShare of [1, 0.99])
-    assert.match(
-      textOf("zookeeper", { readShare, users: 64 }, [3, 5, 7]),
-      /^handicap: by default, all clients use one node.*$/,
-    );
+    assert.equal(textOf("zookeeper", { readShare, users: 64 }, [3, 5, 7]), "");
   assert.equal(textOf("zookeeper", { readShare: 1, users: 64, testbed: "lan" }, [3, 7]), "");
 });
 
