@@ -168,7 +168,7 @@ export function headerOf(subject: Subject, point: Point): number {
 const leastVariable = ({ protocol }: Subject, setting: string): number =>
   [...protocolIndex.values()].some(({ parameters }) => parameters[setting] === protocol.parameters[setting])
     ? 2
-    : 1;
+    : Number(!protocol.isUserDefined);
 
 /** Lists the protocol's time settings that change the requests at a point. */
 function timesAt(machines: Subject, start: Point, sample: Sampler, base: Sample): string[] {
@@ -230,7 +230,9 @@ export function screen(stated: Subject): Screened {
   const variables = numberSettings(given).flatMap(([name, value, { integer, dimension }]) => {
     const isStated = given.given[name] === value && value >= leastVariable(given, name);
     if (!integer || dimension !== "one" || !isStated || value > MAX_VARIABLE) return [];
-    const changed = (value > 1 ? [1, -1] : [1])
+    // A limit or a period may show only at a much smaller value.
+    const steps = value > 1 ? [1, -1, ...(given.protocol.isUserDefined ? [2 - value] : [])] : [1];
+    const changed = steps
       .map((step) =>
         ifAllowed(() =>
           sample(

@@ -21,6 +21,8 @@ export interface ItemList {
   readonly sections: readonly ItemSection[];
   /** The named counts and shares of the rows, each with its meaning as the label. */
   readonly counts: readonly ItemRow[];
+  /** The other symbols of the rows, each with its meaning as the label. Absent if the formulas explain them. */
+  readonly symbols?: readonly ItemRow[];
   /** Sentences about the condition under which the list holds, and the sizes at which it was confirmed. */
   readonly notes: readonly string[];
 }

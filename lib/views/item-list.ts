@@ -4,7 +4,16 @@ import { latexText } from "../core/latex-text.ts";
 import type { ItemList, ItemSection } from "../formula/item-list.ts";
 
 const sectionsOf = ({ sections, counts }: ItemList): readonly ItemSection[] =>
-  counts.length === 0 ? sections : [...sections, { title: "Counts", rows: counts }];
+  counts.length === 0 ? sections : [...sections, { title: "Names", rows: counts }];
+
+/** Explains the symbols of typeset rows, which lack the names of the settings, and then gives the notes. */
+const notesOf = ({ symbols = [], notes }: ItemList, math: (latex: string, text: string) => string, plain: (text: string) => string): string =>
+  [
+    ...(symbols.length === 0 ? [] : [`${symbols.map(({ latex, text, label }) => `${math(latex, text)}: ${plain(label)}`).join("; ")}.`]),
+    plain(notes.join(" ")),
+  ].join(" ");
+
+const inDollars = (latex: string): string => `$${latex}$`;
 
 /** Returns each title with its rows indented below it, and then the notes. */
 export const itemsText = (list: ItemList): string =>
@@ -27,7 +36,7 @@ export const itemsMarkdown = (list: ItemList): string =>
         ...rows.map(({ label, latex }) => `| ${plainMarkdown(label)} | $${latex}$ |`),
       ].join("\n"),
     ),
-    plainMarkdown(list.notes.join(" ")),
+    notesOf(list, inDollars, plainMarkdown),
   ].join("\n\n");
 
 /** @param math typesets a row's expression */
@@ -37,7 +46,7 @@ export function itemsHtml(list: ItemList, math: (latex: string, text: string) =>
     `<tr><th colspan="2" style="text-align:left">${escapeHtml(title)}</th></tr>`,
     ...own.map(({ label, latex, text }) => `<tr>${cell(escapeHtml(label))}${cell(math(latex, text))}</tr>`),
   ]);
-  return `<div style="overflow-x:auto"><table>${rows.join("")}</table></div><p class="note">${escapeHtml(list.notes.join(" "))}</p>`;
+  return `<div style="overflow-x:auto"><table>${rows.join("")}</table></div><p class="note">${notesOf(list, math, escapeHtml)}</p>`;
 }
 
 /** Writes each row as a paragraph, so that a long one breaks in a column. */
@@ -51,7 +60,7 @@ export function itemsLatex(list: ItemList): string {
     `\\smallskip\\noindent\\emph{${plain(title)}}\\par`,
     ...rows.map(({ label, latex }) => `\\noindent\\hangindent=1em ${plain(label)}: $${latex}$\\par`),
   ]);
-  return `{\\raggedright\\small\n${sections.join("\n")}\n\\smallskip\\noindent ${plain(list.notes.join(" "))}\\par}`;
+  return `{\\raggedright\\small\n${sections.join("\n")}\n\\smallskip\\noindent ${notesOf(list, inDollars, plain)}\\par}`;
 }
 
 const MATH: Readonly<Record<string, string>> = { "→": "$\\to$", "≥": "$\\geq$" };

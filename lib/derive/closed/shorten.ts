@@ -1,6 +1,7 @@
 /** Shortens a system of equations by dropping whatever does not matter at some points. */
 import { mapValues } from "../../core/collections/records.ts";
 import type { Values } from "../inputs.ts";
+import { sumOfCounts } from "../items/count-sums.ts";
 import {
   APPROXIMATE,
   call,
@@ -170,6 +171,8 @@ export function collected(given: Term, isCount: (name: string) => boolean): Term
     partsOf(given).map((part) => collected(part, isCount)),
   );
   const isPlain = (part: Term): boolean => namesIn(part).every(isCount);
+  const isNested = termsIn(term).some((one) => partsOf(one).length === 1 && partsOf(one)[0].kind === "sum" && one.kind === "product");
+  if (term.kind === "sum" && isPlain(term) && isNested) return sumOfCounts([term]);
   if (term.kind !== "sum" || isPlain(term)) return withoutCommonFactor(term);
   const groups = new Map<string, { readonly cost: Term; readonly whole: Term[] }>();
   for (const one of term.terms) {

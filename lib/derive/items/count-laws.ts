@@ -22,6 +22,8 @@ export interface Threshold {
 /** A law of two terms needs this many shapes, and its second term is the cluster size or a setting. */
 const SHAPES_FOR_TWO = 10;
 const PLAIN_RANK = 2.5;
+/** A third or a quarter beside another term would match by accident. */
+const SUM_RANK = 1.8;
 
 export class CountLaws {
   private readonly shapes: Shapes;
@@ -72,11 +74,12 @@ export class CountLaws {
   }
 
   private asTwoTerms(samples: readonly Sample[], wish: Wish): Term | null {
+    const plainest = this.terms.filter(({ rank }) => rank <= SUM_RANK);
     const seconds = samples.length < SHAPES_FOR_TWO ? [] : this.terms.slice(0, this.settings.length + 1);
     for (const term of seconds)
       for (const factor of [1, -1, 2]) {
         const rests = samples.map((one) => ({ ...one, value: one.value - factor * term.at(one.shape) }));
-        const rest = exactLaw(this.plain, rests);
+        const rest = exactLaw(plainest, rests);
         if (rest !== null)
           return sumOfCounts([rest, { term, factor, offset: 0 }].map((law) => this.written(law, wish)));
       }

@@ -12,7 +12,8 @@ export interface Hop {
   readonly isOfClient: boolean;
 }
 
-export const hopKey = ({ from, to, kind, isOfClient }: Hop): string => `${from} ${to} ${kind} ${isOfClient}`;
+/** Hops of one kind are one step, because a path that repeats them may visit the roles in any order. */
+export const hopKey = ({ kind, isOfClient }: Hop): string => `${kind} ${isOfClient}`;
 
 export interface TracedStep {
   readonly hop: Hop;

@@ -6,6 +6,7 @@ import { type Term, textOf } from "../closed/algebra.ts";
 import { mixesReads } from "../equations.ts";
 import { FormWriter } from "../expressions.ts";
 import { RESOURCES, type Resource } from "../load.ts";
+import { numberSettings } from "../screening.ts";
 import type { KindItems, Structure } from "../structure.ts";
 import type { Shape } from "../subject.ts";
 import { sumOfCounts } from "./count-sums.ts";
@@ -221,7 +222,7 @@ const rangeOf = (shapes: readonly Shape[], name: string, less = 0): string =>
 /** States when the list holds, and where traces confirmed it. */
 function notesOf({ screened, write }: Structure, print: Printer, masters: number): string[] {
   const { paths, roles } = write.items as KindItems;
-  const { variables, counts } = screened.subject;
+  const { variables, counts, protocol } = screened.subject;
   const shapes = paths[0]?.shapes ?? roles[0].shapes;
   const kinds = [...new Set(paths[0]?.classes.flatMap((one) => one.kinds))].filter(
     (kind) => ![REQUEST, REPLY].includes(kind),
@@ -249,6 +250,9 @@ function notesOf({ screened, write }: Structure, print: Printer, masters: number
       ? `${equalGroups.setting} divides ${print(equalGroups.spared ? "nodes - 1" : "nodes")?.text}`
       : [],
   );
+  const fixed = numberSettings(screened.subject).flatMap(([name, value, { dimension }]) =>
+    protocol.isUserDefined && dimension === "one" && !variables.includes(name) ? `${name}=${value}` : [],
+  );
   const isListed = items.some(({ count }) =>
     textOf(count)
       .match(/\w+/g)
@@ -261,6 +265,7 @@ function notesOf({ screened, write }: Structure, print: Printer, masters: number
       : [
           `They are exact if ${listed([...new Set(divisions)])}. With unequal groups, some are off by about one.`,
         ]),
+    ...(fixed.length === 0 ? [] : [`They were traced only with ${listed(fixed)}.`]),
     ...(isListed
       ? ["A count with a capital letter has no law, so it holds only at the traced sizes and your settings."]
       : []),

@@ -10,7 +10,7 @@ import type { Shapes } from "../shapes.ts";
 import type { Point, Shape, Subject } from "../subject.ts";
 import type { CountLaws, Threshold } from "./count-laws.ts";
 import { negated, sumOfCounts } from "./count-sums.ts";
-import { type Hop, hopKey, stepsOf } from "./hops.ts";
+import { type Hop, hopKey, stepsOf, type TracedStep } from "./hops.ts";
 import {
   atomsIn,
   formFrom,
@@ -81,7 +81,8 @@ function classesAt(traces: Traces, splitter: Splitter, point: Point): Classes {
         all.flatMap(({ uses }) => uses.flatMap((use) => splitter.piecesOf(use, point))),
       );
       const share = mean(found.map(({ length }) => Math.min(1, length)));
-      return [name, { hop, share, tally: tallyOf(pieces, traces.varies) }] as const;
+      const { from } = (found.find(({ length }) => length > 0) as TracedStep[])[0].hop;
+      return [name, { hop: { ...hop, from }, share, tally: tallyOf(pieces, traces.varies) }] as const;
     });
     const share = meanOf(
       requests.map((one) => Number(own.includes(one))),

@@ -32,7 +32,7 @@ const MULTIPLES: Readonly<Record<string, readonly [setting: string, factor: numb
 };
 
 /** An input in terms of settings. `constant` is the value of a symbol that no setting holds. */
-interface Binding {
+export interface Binding {
   readonly term: Term;
   readonly setting?: string;
   readonly constant?: readonly [name: string, text: string];

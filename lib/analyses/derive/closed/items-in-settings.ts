@@ -1,5 +1,6 @@
 /** Writes the lists behind a sweep's closed forms in the names of its settings. */
 import { mapValues } from "../../../core/collections/records.ts";
+import { latexText } from "../../../core/latex-text.ts";
 import { namesIn, number, product, substituted, symbol, textOf } from "../../../derive/closed/algebra.ts";
 import type { ShortForms } from "../../../derive/closed/short-forms.ts";
 import { collected } from "../../../derive/closed/shorten.ts";
@@ -13,7 +14,7 @@ import { paperLatex } from "../../../formula/equation.ts";
 import { FIELD } from "../../../formula/field-symbols.ts";
 import type { ItemList } from "../../../formula/item-list.ts";
 import { type Case, inputAt } from "../../../measure/comparison/bound-inputs.ts";
-import { bindingOf } from "./in-settings.ts";
+import { type Binding, bindingOf } from "./in-settings.ts";
 
 /** @param hasClients whether to list the way between the client and the cluster */
 export function itemsInSettings(
@@ -31,10 +32,20 @@ export function itemsInSettings(
   const tex: Record<string, string> = mapValues(FIELD, ([, own]) => own);
   const latexOf = (text: string): string =>
     paperLatex(text, { symbol: (name) => tex[name] ?? `\\mathrm{${name}}`, call: () => "" });
+  const meanings = new Map<string, string>();
+  /** The symbols that no setting holds. */
+  const values = new Map<string, readonly [meaning: string, value: string]>();
   const inSettings = (name: string) => {
     if (isFree(name)) return number(BANDWIDTHS.includes(name) ? Number.POSITIVE_INFINITY : 0);
-    const { term = symbol(name) } = counts.all.has(name) ? {} : (bindingOf(name, forms, cases) ?? {});
+    if (counts.all.has(name)) tex[name] = forms.symbols[name].tex;
+    const binding: Binding | undefined = counts.all.has(name) ? { term: symbol(name) } : bindingOf(name, forms, cases);
+    const { term = symbol(name), setting, constant } = binding ?? {};
+    const { meaning } = forms.symbols[name];
     if (term.kind === "symbol") tex[term.name] ??= forms.symbols[name].tex;
+    if (setting !== undefined) meanings.set(setting, name === "delay" ? FIELD.rtt[3] : meaning);
+    if (name === "bandwidth" && hasPackets) meanings.set("packetFactor", FIELD.packetFactor[3]);
+    if (constant !== undefined) values.set(constant[0], [meaning, constant[1]]);
+    if (binding === undefined) values.set(name, [meaning, "as in each setup"]);
     return name === "bandwidth" && hasPackets ? product([term], [symbol("packetFactor")]) : term;
   };
   const print: Printer = (expression) => {
@@ -50,5 +61,12 @@ export function itemsInSettings(
       : listedText(forms.listed[String(listed?.name)], masters);
     return text === "0" ? null : { text, latex: latexOf(text) };
   };
-  return itemListOf(structure, print, { masters, hasClients });
+  const list = itemListOf(structure, print, { masters, hasClients });
+  const constants = [...values].map(([name, [label, value]]) => ({
+    label,
+    text: `${name} = ${value}`,
+    latex: `${latexOf(name)} = \\text{${latexText(value)}}`,
+  }));
+  const symbols = [...meanings].map(([text, label]) => ({ label, text, latex: latexOf(text) }));
+  return list && { ...list, counts: [...list.counts, ...constants], symbols };
 }
