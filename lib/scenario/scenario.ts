@@ -398,8 +398,8 @@ function readPoint({ systems, designs, settings, faults }: Described, point: Poi
     protocol: protocolOf(one),
     stated: textsFor(one, { ...settings, ...swept, ...Object.values(designs ?? {})[i] }),
   }));
-  const ofSweep = sweptLoad({ protocol: protocolOf(name), stated: texts }, Object.keys(swept));
-  const input = readSystem("scenario", name, texts, faults, { ...ofSweep, ...commonLoad(contenders) });
+  const load = sweptLoad({ protocol: protocolOf(name), stated: texts }, contenders, Object.keys(swept));
+  const input = readSystem("scenario", name, texts, faults, load);
   const isShared = systems.indexOf(name) !== systems.lastIndexOf(name);
   const isCompared = new Set([name, ...systems]).size > 1;
   const notes = foreign.map((key) => `${key} applies only to ${ownersOf(key).join(", ")}`);

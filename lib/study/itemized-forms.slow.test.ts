@@ -127,6 +127,8 @@ test("a stated quorum is a symbol, and one set covers all sizes", async () => {
 });
 
 test("the header has the size of the protocol's own messages, and the list defines it", async () => {
-  const { closedForms } = await study(scenario("pbft", { rate: 50 })).compareWith("derived").run(RUN);
+  const { closedForms } = await study(scenario("pbft", { rate: 50 }))
+    .compareWith("derived")
+    .run(RUN);
   assert.ok(closedForms[0].items?.counts.some(({ text }) => text === "h = 100 B"));
 });

@@ -7,9 +7,15 @@ const sectionsOf = ({ sections, counts }: ItemList): readonly ItemSection[] =>
   counts.length === 0 ? sections : [...sections, { title: "Names", rows: counts }];
 
 /** Explains the symbols of typeset rows, which lack the names of the settings, and then gives the notes. */
-const notesOf = ({ symbols = [], notes }: ItemList, math: (latex: string, text: string) => string, plain: (text: string) => string): string =>
+const notesOf = (
+  { symbols = [], notes }: ItemList,
+  math: (latex: string, text: string) => string,
+  plain: (text: string) => string,
+): string =>
   [
-    ...(symbols.length === 0 ? [] : [`${symbols.map(({ latex, text, label }) => `${math(latex, text)}: ${plain(label)}`).join("; ")}.`]),
+    ...(symbols.length === 0
+      ? []
+      : [`${symbols.map(({ latex, text, label }) => `${math(latex, text)}: ${plain(label)}`).join("; ")}.`]),
     plain(notes.join(" ")),
   ].join(" ");
 

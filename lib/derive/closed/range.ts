@@ -84,7 +84,10 @@ export function coveredPoint(screened: Screened, other: Subject, limit?: string)
   const isClosed = ({ workload }: Subject): boolean => workload.arrivals.process === "closed";
   if (other.protocol !== subject.protocol || isClosed(other) !== isClosed(subject)) return null;
   // A value of 0 often turns a step of the protocol off.
-  if (subject.variables.some((name) => other.system.settings[name] === 0 && subject.system.settings[name] !== 0)) return null;
+  if (
+    subject.variables.some((name) => other.system.settings[name] === 0 && subject.system.settings[name] !== 0)
+  )
+    return null;
   const point = pointOf(subject, other);
   const isSwitched = subject.costs.some(
     ({ name, setting }) => setting !== undefined && point.costs[name] === 0,

@@ -171,7 +171,9 @@ export function collected(given: Term, isCount: (name: string) => boolean): Term
     partsOf(given).map((part) => collected(part, isCount)),
   );
   const isPlain = (part: Term): boolean => namesIn(part).every(isCount);
-  const isNested = termsIn(term).some((one) => partsOf(one).length === 1 && partsOf(one)[0].kind === "sum" && one.kind === "product");
+  const isNested = termsIn(term).some(
+    (one) => partsOf(one).length === 1 && partsOf(one)[0].kind === "sum" && one.kind === "product",
+  );
   if (term.kind === "sum" && isPlain(term) && isNested) return sumOfCounts([term]);
   if (term.kind !== "sum" || isPlain(term)) return withoutCommonFactor(term);
   const groups = new Map<string, { readonly cost: Term; readonly whole: Term[] }>();

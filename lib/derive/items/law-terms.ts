@@ -87,7 +87,10 @@ export function lawTerms(settings: readonly string[]): LawTerm[] {
     [1, all.flatMap((one) => rounded(over(one, whole(2))))],
     [1.5, sums],
     [2, all.flatMap((one) => [one, lessOne(one)]).flatMap(fractionsOf)],
-    [1.8, [times(NODES, others),
+    [
+      1.8,
+      [
+        times(NODES, others),
         ...pairs.flatMap(([a, b]) => [times(a, b), times(b, lessOne(a)), times(a, lessOne(b))]),
       ],
     ],

@@ -5,6 +5,7 @@ import type { Step } from "../../semantics/transaction.ts";
 import { lengthenedTimeout } from "../../simulation/adaptive-timeout.ts";
 import type { Context, MessageShape, NodeId, Operation, SystemFacts } from "../../simulation/protocol.ts";
 import { nodeCountSetting, timeoutSetting, timeSetting } from "../setting-shapes.ts";
+import { BY_KEY } from "../usual-load.ts";
 
 export const serversSetting = nodeCountSetting(
   "number of nodes that store keys, starting at node 0; 0 means all nodes",
@@ -20,7 +21,7 @@ export const rpcTimeoutSetting = timeoutSetting(
 );
 
 /** Default workload. It uses many keys, because a single hot key would measure only lock contention. */
-export const TRANSACTION_LOAD = { transactionSize: 4, keys: 1000, readShare: 0.5 } as const;
+export const TRANSACTION_LOAD = { transactionSize: 4, ...BY_KEY, readShare: 0.5 } as const;
 
 interface Timeouts {
   readonly restartDelay: number;

@@ -1,6 +1,6 @@
 /** Chooses one default workload for the systems of a comparison, whose own defaults may differ. */
 import { only, type Settings } from "../../core/settings/setting-texts.ts";
-import { LOAD_SETTINGS } from "../../core/settings/shared/load.ts";
+import { LOAD_SETTINGS, NEAR_EVERY_NODE, NEAR_LEADER } from "../../core/settings/shared/load.ts";
 import { parseQuantity } from "../../core/units.ts";
 import { SPREADING } from "../../protocols/usual-load.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
@@ -26,7 +26,13 @@ function requestsOf(contenders: readonly Contender[], defaults: readonly UsualSe
   return kindOf(transactional !== undefined && contenders.every(takesTransactions) ? transactional : {});
 }
 
-/** Returns the lowest default rate, the most keys, and one kind of request, wherever the contenders' defaults differ. */
+/** Returns clients near every node if only some contenders have them, so that a leader also pays for the way to it. */
+function clientsOf(defaults: readonly UsualSettings[]): Settings {
+  const places = new Set(defaults.map(({ clients = NEAR_LEADER }) => clients));
+  return places.has(NEAR_EVERY_NODE) && places.has(NEAR_LEADER) ? { clients: NEAR_EVERY_NODE } : {};
+}
+
+/** Returns the lowest default rate, the most keys, one kind of request, and one set of clients, where defaults differ. */
 export function commonLoad(all: readonly Contender[]): Settings {
   const usualOf = ({ protocol, stated }: Contender): UsualSettings => sharedSettingsOf(protocol, stated);
   const contenders = all.filter((one) => usualOf(one).clients !== "none");
@@ -38,16 +44,26 @@ export function commonLoad(all: readonly Contender[]): Settings {
     const values = texts.map((text) => parseQuantity(`defaults: ${key}`, text, dimension));
     return new Set(values).size === 1 ? {} : { [key]: texts[values.indexOf(choose(...values))] };
   };
-  return { ...chosen("rate", Math.min), ...chosen("keys", Math.max), ...requestsOf(contenders, defaults) };
+  return {
+    ...chosen("rate", Math.min),
+    ...chosen("keys", Math.max),
+    ...clientsOf(defaults),
+    ...requestsOf(contenders, defaults),
+  };
 }
 
-/** Returns the clients and the keys of a system whose swept settings would otherwise change them between points. */
-export function sweptLoad({ protocol, stated }: Contender, swept: readonly string[]): Settings {
+/** Returns the default workload of `own` in a sweep: the same at every point, and the same as that of its `rivals`. */
+export function sweptLoad(own: Contender, rivals: readonly Contender[], swept: readonly string[]): Settings {
   const spreading = only(SPREADING, swept);
-  if (Object.keys(spreading).length === 0) return {};
-  const { clients, keys } = sharedSettingsOf(protocol, { ...stated, ...spreading });
+  const spread = ({ protocol, stated }: Contender): Contender => ({
+    protocol,
+    stated: { ...stated, ...spreading },
+  });
+  if (Object.keys(spreading).length === 0) return commonLoad(rivals);
+  const { clients, keys } = sharedSettingsOf(own.protocol, spread(own).stated);
   return {
     ...(clients !== undefined && { clients: String(clients) }),
     ...(keys !== undefined && { keys: String(keys) }),
+    ...commonLoad(rivals.map(spread)),
   };
 }

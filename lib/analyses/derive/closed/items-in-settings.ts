@@ -38,7 +38,9 @@ export function itemsInSettings(
   const inSettings = (name: string) => {
     if (isFree(name)) return number(BANDWIDTHS.includes(name) ? Number.POSITIVE_INFINITY : 0);
     if (counts.all.has(name)) tex[name] = forms.symbols[name].tex;
-    const binding: Binding | undefined = counts.all.has(name) ? { term: symbol(name) } : bindingOf(name, forms, cases);
+    const binding: Binding | undefined = counts.all.has(name)
+      ? { term: symbol(name) }
+      : bindingOf(name, forms, cases);
     const { term = symbol(name), setting, constant } = binding ?? {};
     const { meaning } = forms.symbols[name];
     if (term.kind === "symbol") tex[term.name] ??= forms.symbols[name].tex;
