@@ -13,6 +13,8 @@ import { SharedArray } from "./shared-array.ts";
 /** A transaction step. `["r", 3]` reads key 3, and `["w", 3, 17]` reads it and then writes 17. */
 export type Step = readonly [kind: "r", key: number] | readonly [kind: "w", key: number, value: number];
 
+export const readsOf = (steps: readonly Step[]): number => steps.filter(([kind]) => kind === "r").length;
+
 /** The result of a committed transaction. */
 export interface TransactionAnswer {
   /** The value that each step read, or -1 for a key that was never written. */

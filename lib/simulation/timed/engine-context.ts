@@ -10,6 +10,7 @@ import type { Distribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/spec/system.ts";
 import type { Plain } from "../../semantics/semantics.ts";
+import { readsOf, type Step, transaction } from "../../semantics/transaction.ts";
 import { createOracle, type NodeStatus } from "../oracle.ts";
 import type { Context, MessageShape, Operation } from "../protocol.ts";
 import { tagIndex } from "../request-groups.ts";
@@ -323,10 +324,7 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
       return;
     }
     if (!clients.isOpen(operation)) return;
-    const bytes =
-      this.sized === true
-        ? this.headerBytes + (operation.kind === "read" ? this.readBytes(operation) : 0)
-        : 0;
+    const bytes = this.sized === true ? this.headerBytes + this.valuesRead(operation) * operation.bytes : 0;
     this.chargeReply(bytes);
     const commit = this.clock - clients.reachedBy(operation, this.clock);
     const place = clients.placeOf(operation);
@@ -342,12 +340,19 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
   }
 
   /** Whether the reply to an operation uses the node's link even if the client is at that node. */
-  private isValueOnLink({ kind }: Operation): boolean {
-    return kind === "read" && (this.clients as Clients).readsCrossLink && this.network.hasLimit(this.self);
+  private isValueOnLink(operation: Operation): boolean {
+    return (
+      (this.clients as Clients).readsCrossLink &&
+      this.valuesRead(operation) > 0 &&
+      this.network.hasLimit(this.self)
+    );
   }
 
-  private readBytes({ bytes, span }: Operation): number {
-    return span !== undefined && this.protocol.repliesWithRange === true ? bytes * span : bytes;
+  /** Returns the number of values in the reply to an operation. */
+  private valuesRead({ kind, span, call }: Operation): number {
+    if (call?.semantics.name === transaction.name) return readsOf(call.given as readonly Step[]);
+    if (kind !== "read") return 0;
+    return span !== undefined && this.protocol.repliesWithRange === true ? span : 1;
   }
 
   refuse(operation: Operation, leader: NodeId | null): void {

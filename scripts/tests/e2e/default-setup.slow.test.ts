@@ -61,13 +61,19 @@ slow("stale reads, counters, and locks keep their single key", () => {
 });
 
 slow("a value that a default client reads crosses the node's link, but not the network", async () => {
-  const reads = { readShare: 1, payload: "100 kB" };
+  const reads = { readShare: 1, payload: "100 kB", clients: "near leader" };
   const onLink = (8 * 100e3 * (1538 / 1448)) / 1e9;
   assertNear(await estimate("throughput", "zab", { ...reads, users: 32 }), 1 / onLink, 0.01);
   assertNear(await estimate("clientLatency", "zab", { ...reads, users: 1 }), onLink + 10e-6, 0.01);
   assertNear(await estimate("clientLatency", "zab", { ...reads, users: 1, clients: "leader" }), 10e-6, 0.01);
   const { mainMeasure } = await study(scenario("zab", { ...reads, rate: 100 })).run(SHORT);
   assert.equal(mainMeasure.measure, "clientLatency");
+});
+
+slow("every value that a transaction reads crosses the link to its client", async () => {
+  const reads = { nodes: 1, readShare: 1, transactionSize: 4, payload: "100 kB", users: 32 };
+  const onLink = (4 * 8 * 100e3 * (1538 / 1448)) / 1e9;
+  assertNear(await estimate("throughput", "transaction-store", reads), 1 / onLink, 0.01);
 });
 
 slow("the systems of one sweep get one rate, one kind of request, and one number of keys", () => {
@@ -80,9 +86,9 @@ slow("the systems of one sweep get one rate, one kind of request, and one number
     assert.deepEqual(all[1], all[0], String(systems));
     return all[0];
   };
-  assert.deepEqual(loads(["two-phase-commit", "spanner"]), [100, undefined, 0, 1000]);
-  assert.deepEqual(loads(["transaction-store", "spanner"]), [100, 4, 0.5, 1000]);
-  assert.deepEqual(loads(["raft", "calvin"]), [1000, 4, 0.5, 1000]);
+  assert.deepEqual(loads(["two-phase-commit", "spanner"]), [100, undefined, 0, 1e6]);
+  assert.deepEqual(loads(["transaction-store", "spanner"]), [100, 4, 0.5, 1e6]);
+  assert.deepEqual(loads(["raft", "calvin"]), [1000, 4, 0.5, 1e6]);
   assert.deepEqual(loads(["raft", "lock-service"]), [50, undefined, 0, 1]);
   assert.deepEqual(loads(["etcd", "epaxos"]), [1000, undefined, 0, 1e6]);
   assert.deepEqual(loads(["epaxos", "spanner"], { rate: 7, keys: 50, readShare: 0.1 }), [7, 4, 0.1, 50]);
