@@ -348,7 +348,7 @@ export const log: Handlers = {
     ...producerDemand(settings, load, system),
   ],
   outage: consumerOutage,
-  resources: producerSlots,
+  resources: (node) => [producerSlots(node), { name: "worker", waiting: 0 }],
   durable: {
     empty: () => new Map(),
     store: (disk, record) => store(disk, record as LogRecord),

@@ -116,9 +116,9 @@ function fillOf({ slots }: LogNode, batches: readonly PartitionBatch[], { settin
 }
 
 /** Describes the slots to the broker that has used them most. */
-export function producerSlots({ slots: { label, busy }, outboxes }: LogNode): ResourceState[] {
+export function producerSlots({ slots: { label, busy }, outboxes }: LogNode): ResourceState {
   const waiting = outboxes.reduce((sum, { operations }) => sum + operations.length, 0);
-  return [{ name: "limit of requests in flight", label, waiting, busy: Math.max(0, ...busy.values()) }];
+  return { name: "limit of requests in flight", label, waiting, busy: Math.max(0, ...busy.values()) };
 }
 
 function awaitReplies(node: LogNode, batches: readonly PartitionBatch[], to: NodeId, ctx: Ctx): void {
