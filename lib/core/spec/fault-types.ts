@@ -19,8 +19,11 @@ export interface ScheduledTimes {
   readonly lasts: number | null;
   readonly every: number | null;
   readonly until: number | null;
-  /** Present if the fault comes just after every periodic timer has fired. Otherwise, each run draws their phases. */
-  readonly phase?: "worst";
+  /**
+   * With `"worst"`, the fault comes just after every periodic timer has fired. With `"start"`, the timers run as they
+   * would without the fault. Otherwise, each run draws their phases.
+   */
+  readonly phase?: "worst" | "start";
 }
 
 /**

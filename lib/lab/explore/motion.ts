@@ -1,5 +1,5 @@
 /** Records the short run that the message animation plays, including the faults that the user injects. */
-import type { FaultSpec } from "../../core/spec/fault-types.ts";
+import type { FaultSpec, ScheduledTimes } from "../../core/spec/fault-types.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
@@ -44,6 +44,12 @@ function faultOf({ what, at, until }: AnimationFault): FaultSpec {
   return fault.cut({ links: [what, [b, a]], ...when });
 }
 
+/** Drawing the timers' phases for a fault would change the part of the run that the user has already seen. */
+const injected = (spec: FaultSpec): FaultSpec => ({
+  ...spec,
+  when: { ...(spec.when as ScheduledTimes), phase: "start" },
+});
+
 interface Recording {
   readonly system: SystemSpec;
   readonly load: WorkloadSpec | null;
@@ -51,6 +57,8 @@ interface Recording {
   readonly from: number;
   readonly to: number;
   readonly latency: number;
+  /** Present for the timeline's run, whose timers have the phases that were drawn for its crash. */
+  readonly isTimeline?: true;
 }
 
 function record(seed: number, faults: readonly AnimationFault[], recording: Recording): Motion {
@@ -59,7 +67,8 @@ function record(seed: number, faults: readonly AnimationFault[], recording: Reco
   const isSmall = system.network.placement.length <= MAX_DETAILED_NODES;
   const { protocol, nodes } = isSmall ? withSnapshots(plain, from) : { protocol: plain, nodes: [] };
   const options = { seed, operations, maxSeconds: to, record: { from, to } };
-  const { trace } = simulateRun(protocol, { ...system, faults: faults.map(faultOf) }, load, options);
+  const specs = faults.map(faultOf).map((spec) => (recording.isTimeline ? spec : injected(spec)));
+  const { trace } = simulateRun(protocol, { ...system, faults: specs }, load, options);
   if (trace === null) throw new Error("explore: the recorded run returned no trace");
   return { trace, nodes, faults, latency };
 }
@@ -74,7 +83,7 @@ function aroundCrash(state: ExploreState, given: readonly AnimationFault[] | nul
   const from = Math.max(0, at - LEAD_LATENCIES * latency);
   const to = Math.max(at, lastChange(faults)) + run.lasts;
   const all = Math.max(operations, Math.ceil(run.rate * to));
-  return record(state.seed, faults, { system, load, operations: all, from, to, latency });
+  return record(state.seed, faults, { system, load, operations: all, from, to, latency, isTimeline: true });
 }
 
 /** Records a system that has no clients, or whose clients wait for each reply. */

@@ -34,7 +34,9 @@ export class TimerPhases {
 
   constructor({ faults = [], network }: SystemSpec, streams: RandomStreams) {
     const times = faults.flatMap(({ fault, when }) =>
-      DETECTED.includes(fault) && when.times === "scheduled" && when.at > 0 ? [when] : [],
+      DETECTED.includes(fault) && when.times === "scheduled" && when.at > 0 && when.phase !== "start"
+        ? [when]
+        : [],
     );
     const [first] = times.sort((a, b) => a.at - b.at);
     const worst = times.find(({ phase }) => phase === "worst");
