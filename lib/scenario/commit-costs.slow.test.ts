@@ -72,7 +72,9 @@ test("the models of relays, chains, backups, and fast rounds count these costs t
   assert.equal(micros("pig-paxos nodes=5 commitMessages=separate") - micros("pig-paxos nodes=5"), 4 * 5);
   const { diskUtilisation } = predicted("pig-paxos fsync=1ms groupCommit=false syncCommit=true rate=200/s");
   assert.ok(Math.abs(diskUtilisation - 0.4) < 1e-9);
-  const result = await study(scenario(names, { cpuExecute: "200 us", rate: 500 })).run(RUN);
+  const result = await study(
+    scenario(names, { cpuExecute: "200 us", rate: 500, clients: "near leader" }),
+  ).run(RUN);
   assert.ok(result.agrees(), String(result.table()));
 });
 

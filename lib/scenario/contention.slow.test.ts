@@ -35,7 +35,7 @@ test("forks among the honest miners make a double spend likelier", async () => {
   const attack = { attack: "double-spend", attackerShare: 0.3, confirmations: 4, interval: "4 s" };
   const result = await study(scenario("proof-of-work", { ...miners, ...attack }))
     .sweep({ rtt: ["2 ms", "2 s"] })
-    .run({ ...RUN, horizon: sized("6 h", "1 d"), precision: sized(0.15, 0.08), measure: "doubleSpendShare" });
+    .run({ ...RUN, horizon: "1 d", precision: 0.08, measure: "doubleSpendShare" });
   const [withoutForks, withForks] = result.records();
   assert.ok(withForks.isAbove(withoutForks), `${withForks} with forks, ${withoutForks} without`);
 });

@@ -58,7 +58,8 @@ test("a value that a default client reads takes the node's link, unless the clie
     );
     assertNear(near - on, 0.8e-3, 0.01);
   }
-  for (const name of ["raft", "zab"]) assertNear(predicted(name, reads, "capacity"), 1250, 0.01);
+  assertNear(predicted("raft", reads, "capacity"), 1250, 0.01);
+  assertNear(predicted("zab", reads, "capacity"), 3 * 1250, 0.01);
   // At half of the link's capacity, an M/D/1 queue adds half a transmission.
   const [idle, busy] = [1, 625].map((rate) => Number(predicted("raft", { ...reads, rate }, "clientLatency")));
   assertNear(busy - idle, 0.4e-3, 0.02);

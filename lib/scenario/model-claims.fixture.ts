@@ -105,6 +105,8 @@ export const pointsFor = (t: number): Partial<Record<Feature, Settings>> => ({
 /** The points of systems that reject the common point of a feature, or whose models do not apply there. */
 const OWN_POINTS: Readonly<Record<string, Partial<Record<Feature, string>>>> = {
   naturalBatchLatency: { batching: "cpuSend=100us rate=5000" },
+  balancedLatency: { reads: "readShare=0.5 bandwidth=10Mbit/s clients=leader" },
+  shardedLatency: { reads: "readShare=0.5 bandwidth=10Mbit/s clients=leader" },
   crdtLatency: { "uneven keys": "keys=20 zipfExponent=0.99" },
   lockLatency: { "in-order links": "cpuDelay=lognormal(mean=5ms,scv=0.04)" },
 };

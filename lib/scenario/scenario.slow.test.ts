@@ -20,7 +20,8 @@ test("scenario builds the same system as the command line for every protocol and
 });
 
 test("each system is compared with its own model, and with no other", async () => {
-  const result = await study(scenario(["raft", "zab", "etcd", "saga"], { rate: 200, warmUp: 50 })).run(QUICK);
+  const settings = { rate: 200, warmUp: 50, clients: "near leader" };
+  const result = await study(scenario(["raft", "zab", "etcd", "saga"], settings)).run(QUICK);
   assert.deepEqual(
     result.rows.map(({ comparisons }) =>
       comparisons

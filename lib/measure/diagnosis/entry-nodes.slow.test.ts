@@ -29,8 +29,12 @@ test("a short run tells whether clients at every node would spread the load", ()
     return wouldSpreadLoad({ system: described.system(), workload: described.workload() });
   };
   const leaderless = ["epaxos", "mencius", "multi-raft", "dynamo-store", "quorum-store", "abd", "crdt"];
-  for (const name of [...leaderless, "craq"]) assert.ok(!spreads([name, 1]), `${name} has them by default`);
-  assert.deepEqual([spreads(["zab", 0]), spreads(["zab", 1])], [false, true]);
+  for (const name of [...leaderless, "craq", "zab"])
+    assert.ok(!spreads([name, 1]), `${name} has them by default`);
+  const zab = scenario("zab");
+  const spreadsWith = (reads: number): boolean =>
+    wouldSpreadLoad({ system: zab.system(), workload: { ...zab.workload(), reads } });
+  assert.deepEqual([spreadsWith(0), spreadsWith(1)], [false, true]);
   for (const name of ["raft", "multi-paxos", "chain"]) assert.ok(!spreads([name, 0]), name);
 });
 

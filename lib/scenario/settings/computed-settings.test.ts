@@ -96,23 +96,6 @@ slow("a difference in guarantees that is intended is no warning", async () => {
   assert.match(JSON.stringify(result.plot({ unequal: true })), /The systems differ in tolerated faults/);
 });
 
-slow("Kafka warns of the heartbeats' phase only if a pause can be detected", async () => {
-  for (const [fault, warns] of [
-    ["node=4 lasts=1s", false],
-    ["node=4 lasts=50s", true],
-    ["node=0 lasts=8s", true],
-  ] as const) {
-    const { warnings } = await study(
-      scenario("kafka", { rate: 50, timeout: 5, warmUp: 0 }, [`pause at=1s ${fault}`]),
-    ).run(short);
-    assert.equal(
-      warnings.some(({ message }) => message.includes("random phase")),
-      warns,
-      fault,
-    );
-  }
-});
-
 test("the time to a failure may be a distribution", () => {
   const { faults } = scenario("raft", {}, ["crash node=1 mttf=uniform(min=3s,max=4s) mttr=1s"]).system();
   assert.match(JSON.stringify(faults), /"mttf":{"distribution":"uniform","min":3,"max":4}/);

@@ -56,7 +56,7 @@ test("a service-time distribution excludes serviceScv and must have a finite mea
 
 slow("health checks detect a crashed server after 5 to 6 intervals, and its requests fail until then", () => {
   const load = workload.deterministic(100, { timeout: 3 });
-  const failedAfter = (at: number): { readonly failed: number; readonly left: number } => {
+  const failedAfter = (at: number): number[] => {
     const system = balancer({
       network: network.lan({ nodes: 9, rtt: 0 }),
       policy: "round-robin",
@@ -64,14 +64,13 @@ slow("health checks detect a crashed server after 5 to 6 intervals, and its requ
       checkInterval: 1,
       faults: [fault.crash({ node: 8, at })],
     });
-    const { runs } = measure(system, 0, { operations: 2400, replications: 2, load });
-    const failed = runs.reduce((sum, { operations }) => sum + operations.unknown, 0) / runs.length;
-    return { failed, left: (8 * failed) / 100 };
+    const { runs } = measure(system, 0, { operations: 2400, replications: 12, load });
+    return runs.map(({ operations }) => (8 * operations.unknown) / 100);
   };
-  for (const phase of [0.1, 0.5, 0.9]) {
-    const { left } = failedAfter(5 + phase);
-    // HAProxy took 5.0 to 5.8 s with 1 s checks: the rest of the current interval plus five full ones.
-    assert.ok(Math.abs(left - (6 - phase)) < 0.25, `${phase}: ${left} s`);
-  }
-  assert.ok(failedAfter(0).left < 1.2, "a server that fails its first check is removed at once");
+  // HAProxy took 5.0 to 5.8 s with 1 s checks: the rest of the current interval plus five full ones.
+  // The server gets a request every 0.08 s, which is the resolution of these times.
+  const times = failedAfter(5.1);
+  for (const left of times) assert.ok(left >= 4.92 && left <= 6.08, `${left} s`);
+  assert.ok(Math.max(...times) - Math.min(...times) > 0.4, `each run draws the checks' phase: ${times}`);
+  assert.ok(Math.max(...failedAfter(0)) < 1.2, "a server that fails its first check is removed at once");
 });
