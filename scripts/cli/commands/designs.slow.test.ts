@@ -51,6 +51,7 @@ test("crossover compares designs, and searches the simulation if one has no mode
     "Slow: zab batchMax=2 requestDelay=10ms",
     "--over",
     "rtt=2ms:40ms",
+    "clients=near leader",
     "warmUp=5",
     "--json",
   );

@@ -66,7 +66,7 @@ test("fit prints the documented JSON and recovers the parameters that generated 
   writeFileSync(one, "latency average = 0.900 ms\ntps = 1111.111 (without initial connection time)\n");
   writeFileSync(many, "latency average = 0.800 ms\ntps = 20000 (without initial connection time)\n");
   const { settings } = (await held("fit", ["postgres", one, many], 2)) as { settings: object };
-  assert.deepEqual(settings, { cpuRequest: "50 us", cpuReply: "0 s", requestDelay: "850 us" });
+  assert.deepEqual(settings, { cpuRequest: "50 us", cpuReply: "0 s", requestDelay: "850 us", fsync: "none" });
 });
 
 test("day prints JSON and text, and rejects invalid settings", async () => {

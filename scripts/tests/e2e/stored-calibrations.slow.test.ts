@@ -28,6 +28,7 @@ const RESTORED: readonly (readonly [systems: string, settings: object])[] = [
   ["fast-paxos hotstuff tendermint narwhal mysticeti quorum-store crdt abd", { clients: "leader" }],
   ["atomic-commit saga redlock two-phase-commit spanner", { clients: "leader" }],
   ["transaction-store percolator calvin", { clients: "every node" }],
+  ["transaction-store percolator calvin spanner", { keys: 1000 }],
   ["sharded-store", { keys: 8 }],
   ["chain craq commit-wait two-phase-commit spanner", { nodes: 2 }],
   ["etcd postgres rabbitmq zookeeper", { fsync: "none" }],
