@@ -123,6 +123,9 @@ function settingsAt(cells: Cells): ScenarioSettings {
   return {
     ...(testbed === PRINTED ? printedAt(cells)?.settings : testbed !== "none" && { testbed }),
     ...(system === "station" && { serviceTime: "1 ms" }),
+    // The model of Fast Paxos is for a single proposer.
+    ...(system === "fast-paxos" && testbed === "none" && { clients: "near leader" }),
+    ...(["transaction-store", "percolator", "calvin", "spanner"].includes(system) && { keys: 1000 }),
     ...(["commit-wait", "spanner"].includes(system) && SHORT_CYCLE),
     ...Object.fromEntries([size.split("=")]),
     ...(bandwidth && { bandwidth }),
