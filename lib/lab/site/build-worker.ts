@@ -51,6 +51,15 @@ const UNUSED = [
   "analyses/where-it-holds/holds",
 ];
 
+/** The modules that `page-views.ts` replaces. */
+const UNSHOWN = [
+  "upgrade/calibration-settings",
+  "views/closed-forms",
+  "views/plots/sweep-plot",
+  "views/tables/detail-tables",
+  "views/tables/latex-layout",
+];
+
 /** The modules that Explore's page and worker replace. */
 export const REPLACED: Readonly<Record<string, string>> = {
   "lab/explore/catalog": "lab/explore/page-catalog",
@@ -59,6 +68,7 @@ export const REPLACED: Readonly<Record<string, string>> = {
   "products/config/configuration": "lab/explore/page-readers",
   "core/json-lines": "lab/explore/page-readers",
   ...Object.fromEntries(UNUSED.map((name) => [name, "lab/explore/page-analyses"])),
+  ...Object.fromEntries(UNSHOWN.map((name) => [name, "lab/explore/page-views"])),
 };
 
 const PREPARED = "formula/prepared-formulas";

@@ -38,9 +38,15 @@ const LOADED = [
   "lib/lab/app/cell-runtime.ts",
   "lib/lab/app/node-in-page.ts",
   "lib/lab/app/page-lezer.ts",
-  ...["worker", "page-analyses", "page-catalog", "page-files", "page-mathjs", "page-readers"].map(
-    (name) => `lib/lab/explore/${name}.ts`,
-  ),
+  ...[
+    "worker",
+    "page-analyses",
+    "page-catalog",
+    "page-files",
+    "page-mathjs",
+    "page-readers",
+    "page-views",
+  ].map((name) => `lib/lab/explore/${name}.ts`),
 ];
 /** The compiler's entry points. */
 const ENTRIES = ["lib/index.ts", "scripts/cli/cli.ts", ...BUNDLED, ...LOADED];
