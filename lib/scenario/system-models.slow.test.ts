@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { modelNamed } from "../models/index.ts";
 import { study } from "../study/study.ts";
-import { scenario } from "./scenario.ts";
+import { defaultModels } from "./default-models.ts";
+import { type ScenarioSettings, scenario } from "./scenario.ts";
 import { readSystem } from "./systems.ts";
 
 const CRASH = "crash node=1 at=5s";
@@ -65,6 +66,19 @@ for (const [system, model, text, fault] of CASES)
     assert.notEqual(own.length, 0);
     for (const one of own) assert.ok(Math.abs(one.error ?? 1) < 0.1, JSON.stringify(one));
   });
+
+test("transactionLatency is no default where large values or Calvin's bursts keep a link busy", () => {
+  const modelsOf = (system: string, settings: ScenarioSettings): string[] => {
+    const described = study(scenario(system, settings));
+    const at = { point: {}, system: described.systemAt({}), workload: described.workloadAt({}) };
+    return defaultModels([at], ["commitLatency"]).map(({ model }) => model.id);
+  };
+  const large = { payload: "8 kB", bandwidth: "16 Mbit/s" };
+  assert.deepEqual(modelsOf("transaction-store", { ...large, rate: 15 }), ["transactionLatency"]);
+  assert.deepEqual(modelsOf("transaction-store", { ...large, rate: 16 }), []);
+  assert.deepEqual(modelsOf("calvin", { bandwidth: "100 Mbit/s", rate: 750 }), ["transactionLatency"]);
+  assert.deepEqual(modelsOf("calvin", { bandwidth: "100 Mbit/s", rate: 780 }), []);
+});
 
 function predict(name: string, protocol: string, settings: string): Readonly<Record<string, number>> {
   const { system, workload } = readSystem("test", protocol, settings.split(" "));

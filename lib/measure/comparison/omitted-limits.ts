@@ -2,7 +2,7 @@
 import { meanOf } from "../../core/distributions.ts";
 import { mayFillWindow } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
-import { windowOf } from "../../core/spec/tcp.ts";
+import { unsplitBytes, windowOf } from "../../core/spec/tcp.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { unsampledDemands } from "../planning/offered-load.ts";
 import type { ComparableModel } from "./comparison.ts";
@@ -32,6 +32,21 @@ function readsFillLink(
   const { readsCrossLink, reads, payload, clients } = workload;
   const seconds = readsCrossLink && network.egress ? (8 * reads * meanOf(payload)) / network.egress : 0;
   return seconds > NOTABLE * latency || (seconds * rate) / clients.length > QUEUES_FORM;
+}
+
+/**
+ * Whether the values of transactions keep links busy on which they do not wait one by one. TCP interleaves large
+ * values with other messages, and Calvin sends those of an epoch in one burst.
+ */
+function transactionsCrowdLink(
+  { network, protocol, settings }: SystemSpec,
+  workload: WorkloadSpec,
+  rate: number,
+): boolean {
+  const bytes = meanOf(workload.payload);
+  if (network.egress === null || (protocol !== "calvin" && bytes <= unsplitBytes(network))) return false;
+  const seconds = (8 * Number(workload.transactionSize) * bytes) / network.egress;
+  return (seconds * rate) / Number(settings.servers) > QUEUES_FORM / 2;
 }
 
 /** Whether users return within the pause between blocks. Each then waits for a whole pause, not for half of one. */
@@ -64,6 +79,8 @@ export function omittedLimit(
     return "the cost of requests";
   if (!("valuesOnLink" in inputs) && readsFillLink(system, workload, rate, clientLatency || commitLatency))
     return "the time of read values on the link";
+  if ("writeShare" in inputs && "shards" in inputs && transactionsCrowdLink(system, workload, rate))
+    return "how the values of transactions share a busy link";
   if (
     omits("limited pipeline") &&
     unsampledDemands(system, workload).some(({ utilization }) => utilization * rate > QUEUES_FORM)

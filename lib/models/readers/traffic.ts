@@ -248,6 +248,30 @@ export class Traffic {
     }, 0);
   }
 
+  /**
+   * Adds values to the replies of `serve`, and returns their mean time on the link.
+   *
+   * @param keys the number of keys per request
+   * @param readShare the probability that the reply has a key's value
+   * @param isOnLink whether the values for a client at the node cross its link too
+   */
+  returnValues(keys: number, readShare: number, isOnLink: boolean): number {
+    const { clients, payload, headerBytes, egressPerByte, cpuPerByte } = this.cluster;
+    const values = keys * readShare;
+    const hasValues = 1 - (1 - readShare) ** keys;
+    let total = 0;
+    for (const { replica, share, roundTrip } of clients) {
+      const { cpu, egress } = this.nodes[replica];
+      cpu.time += share * values * payload * cpuPerByte;
+      if (values === 0 || (roundTrip === null && !isOnLink)) continue;
+      // `serve` has counted the header of a reply to a distant client.
+      const bytes = (roundTrip === null ? headerBytes : 0) + (values / hasValues) * payload;
+      total += share * hasValues * egress.use(share * hasValues, bytes * egressPerByte);
+      this.vary(replica, "egress", share * values * (1 - readShare + values - values / hasValues));
+    }
+    return total;
+  }
+
   /** The time per request at the busiest CPU or link. */
   get messageTime(): number {
     return this.nodes.reduce(

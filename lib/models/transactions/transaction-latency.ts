@@ -3,6 +3,7 @@
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { defineModel, type ModelFunction } from "../../formula/model.ts";
 import { leaderClock } from "../clocks/commit-wait.ts";
+import { FLOW_INPUTS } from "../flow/flow-inputs.ts";
 import { ARRIVAL_RATE } from "../queueing/queue-symbols.ts";
 import { TRAFFIC_FEATURES } from "../readers/coverage.ts";
 import { requireSystem, requireThat } from "../readers/settings.ts";
@@ -56,6 +57,7 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
     size: Number(workload.transactionSize),
     writeShare: 1 - workload.reads,
     keys: workload.keys,
+    valuesOnLink: workload.readsCrossLink ? 1 : 0,
     servers,
     shards: Number(settings.groups ?? servers),
     replicas: Number(settings.replicas ?? 1),
@@ -94,6 +96,7 @@ const INPUTS = {
   epoch: optional("e", "length of Calvin's epoch"),
   uncertainty: optional("\\bar\\varepsilon", "mean uncertainty of Spanner's clocks"),
   swing: optional("\\Delta", "growth of that uncertainty between two polls of the time server"),
+  valuesOnLink: FLOW_INPUTS.valuesOnLink,
   ...CLUSTER_INPUTS,
 } as const;
 
@@ -166,6 +169,7 @@ export const transactionLatency = defineModel({
       "rate of conflicting locks times E[H²]/2, where H is their hold time, summed over the keys",
     ),
     aborted: part("a", "one", "restarts", "aborted attempts per transaction"),
+    reply: part("t_r", "time", "reply", "time of the values that were read on the link to the client"),
     lost: part("t_a", "time", "lost", "duration of an aborted attempt"),
   },
   equations: [
@@ -175,7 +179,7 @@ export const transactionLatency = defineModel({
     "blockedTime = blocked(solution)",
     "restarts = aborted(solution)",
     "commitLatency = executionTime + blockedTime + restarts * (lost(solution) + restartDelay)",
-    "clientLatency = commitLatency + clientDelay",
+    "clientLatency = commitLatency + reply(solution) + clientDelay",
   ],
   requires: ["servers <= nodes(oneWay)", "replicas <= servers", "size <= keys"],
   stable: ["utilization < 1"],

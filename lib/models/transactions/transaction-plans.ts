@@ -24,7 +24,8 @@ export type Transactions = Cluster & { readonly protocol: (typeof TRANSACTION_PR
       | "restartDelay"
       | "epoch"
       | "uncertainty"
-      | "swing",
+      | "swing"
+      | "valuesOnLink",
       number
     >
   >;
@@ -39,7 +40,7 @@ interface Outcome {
 }
 
 /** The fixed point. The utilization is 1 or more if there is none. */
-export type Solution = Outcome & { readonly utilization: number };
+export type Solution = Outcome & { readonly utilization: number; readonly reply: number };
 
 /** The steps of the transactions that one node coordinates. Each method returns the step's mean time. */
 class Steps {
@@ -331,15 +332,16 @@ export function solveTransactions(given: Transactions): Solution {
       for (const part of ["lockWait", "restarts", "lost"] as const) next[part] += share * own[part];
       return own.execution;
     });
+    const reply = traffic.returnValues(given.size, 1 - given.writeShare, given.valuesOnLink === 1);
     const utilization = given.arrivalRate * traffic.messageTime;
     if (!(next.restarts < MAX_RESTARTS)) break;
     const change =
       Math.abs(next.execution - before.execution) +
       Math.abs(next.lockWait - before.lockWait) +
       Math.abs(next.restarts - before.restarts) * next.lost;
-    if (utilization >= 1 || change <= 1e-7 * next.execution) return { ...next, utilization };
+    if (utilization >= 1 || change <= 1e-7 * next.execution) return { ...next, utilization, reply };
     traffic.settle(given.arrivalRate);
     before = next;
   }
-  return { ...before, utilization: 1 };
+  return { ...before, utilization: 1, reply: 0 };
 }

@@ -119,10 +119,6 @@ const LAWS: Readonly<Record<string, Law>> = {
   "a bandwidth fault on every node equals a slower link": {
     sides: faultEquals("bandwidth", 0.5, linkTimes),
     carry: sameSettings,
-    except: {
-      tendermint: "latencies and messages are equal, but a link's utilization differs by 0.004%",
-      calvin: "latencies and messages are equal, but a link's utilization differs by 0.4%",
-    },
   },
   "the CPU of each machine equals that of all machines": { sides: eachEqualsAll(cpuTimes(3)) },
   "the cores of each machine equal those of all machines": { sides: eachEqualsAll({ cores: 2 }) },

@@ -372,7 +372,12 @@ export class Network {
   private leadOf(from: number, to: number, bytes: number, start: number, usual: number): number {
     if (to >= this.nodes) return 0;
     const receiving = this.wireBytes(bytes) * (this.perNode?.ingress[to] ?? this.ingressPerByte);
-    return this.changesOf(from).leadOf(start, usual, receiving / (this.changes?.[to]?.speedAt(start) ?? 1));
+    return this.changesOf(from).leadOf(start, usual, receiving / this.speedAt(to, start));
+  }
+
+  /** Returns the factor by which faults multiply a node's bandwidth at a time. */
+  private speedAt(node: number, time: number): number {
+    return this.changes?.[node]?.speedAt(time) ?? 1;
   }
 
   private orderOfSecond(): LinkOrder {
@@ -495,12 +500,13 @@ export class Network {
     const most = Math.max(saved, packets.add(to, key, bytes, lastBit));
     if (most > saved) {
       const unsent = (most - saved) * this.copies;
-      this.egressBusy[from] -= unsent * this.secondsPerByte(from);
+      this.egressBusy[from] -= (unsent * this.secondsPerByte(from)) / this.speedAt(from, firstBit);
       this.traffic?.takeBack(from, to, this.linkOf(from, to), unsent);
     }
     const done = this.receive(to, bytes, firstBit, lastBit, most);
     if (done <= lastBit) return done;
-    const start = done - (this.wireBytes(bytes) - most) * (this.perNode?.ingress[to] ?? this.ingressPerByte);
+    const usual = (this.wireBytes(bytes) - most) * (this.perNode?.ingress[to] ?? this.ingressPerByte);
+    const start = done - usual / this.speedAt(to, lastBit);
     if (start > lastBit + ROUNDING) packets.waitsUntil(to, key, start);
     return done;
   }
