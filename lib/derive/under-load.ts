@@ -5,7 +5,7 @@ import type { ArrivalSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { OK } from "../simulation/timed/history.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { DEFAULT_LEVEL, type Interval, studentInterval } from "../statistics/interval.ts";
-import { inTurns, probe } from "./probe.ts";
+import { inTurns, type Probed, type ProbePlan, probe } from "./probe.ts";
 import { ifAllowed, type Screened } from "./screening.ts";
 import type { Structure } from "./structure.ts";
 import { type Point, protocolAt, type Subject, systemAt, turnsAt, workloadAt } from "./subject.ts";
@@ -68,6 +68,23 @@ function skippedOnlyIdleTime(
   });
 }
 
+/** Sends requests at planned times, and skips the idle time where that changes nothing. Returns null if the run fails. */
+export function probeUnderLoad(
+  { subject, behavior, hasRareWork }: Screened,
+  point: Point,
+  expected: Expected,
+  { gaps, ...others }: Pick<ProbePlan, "run" | "places"> & { readonly gaps: readonly number[] },
+): Probed | null {
+  const plan = { ...others, latency: expected.idleLatency + 1 / expected.fullRate };
+  return ifAllowed(() => {
+    const shorter = behavior === "same" && !hasRareWork ? withoutIdleTime(gaps, expected) : gaps;
+    const quick = probe(subject, point, { ...plan, gaps: shorter });
+    return skippedOnlyIdleTime(gaps, shorter, quick.latencies)
+      ? quick
+      : probe(subject, point, { ...plan, gaps });
+  });
+}
+
 /**
  * Estimates the mean of `ys`, using `xs` as a control variate with mean `known`. The standard error includes the
  * uncertainty of the slope.
@@ -127,13 +144,14 @@ export function batchesOf(
  * @returns null if most requests failed or got no reply
  */
 export function meanLatency(
-  { subject, behavior, hasRareWork }: Screened,
+  screened: Screened,
   point: Point,
   rate: number,
   expected: Expected,
   run: number,
   { precision = PRECISION, isAtClient = false } = {},
 ): Interval | null {
+  const { subject, behavior } = screened;
   const isTimed = behavior === "timed";
   const service = 1 / expected.fullRate;
   const isEven = point.real?.workload.arrivals.process === "deterministic";
@@ -162,14 +180,7 @@ export function meanLatency(
         () => random.uniform(),
       ),
     ).flat();
-    const plan = { latency: expected.idleLatency + service, run: run * MAX_RUNS + again, places };
-    const probed = ifAllowed(() => {
-      const shorter = behavior === "same" && !hasRareWork ? withoutIdleTime(gaps, expected) : gaps;
-      const quick = probe(subject, point, { ...plan, gaps: shorter });
-      return skippedOnlyIdleTime(gaps, shorter, quick.latencies)
-        ? quick
-        : probe(subject, point, { ...plan, gaps });
-    });
+    const probed = probeUnderLoad(screened, point, expected, { gaps, places, run: run * MAX_RUNS + again });
     if (probed === null) return null;
     const waits = idealWaits(gaps, service);
     if (probed.latencies.filter(Number.isFinite).length < gaps.length / 2) return null;

@@ -45,6 +45,11 @@ export const FIELD = {
   cpuPerByte: [...sub("t", "byte"), "timePerByte", "CPU time per byte"],
   pathDelay: [...sub("R", "path"), "time", "network's delay on the critical path of an idle request"],
   clientDelay: [...sub("R", "client"), "time", "network's delay from a client to the servers and back"],
+  delaySpread: [
+    ...sub("R", "spread"),
+    "time",
+    "p99 of an idle request's delay in the network, less its mean",
+  ],
   windowDelay: [
     ...sub("R", "window"),
     "time",

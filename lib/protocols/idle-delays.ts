@@ -4,10 +4,11 @@
  * Requests run one at a time on machines and links that cost nothing. Their latency is then a sum of delays and of waits
  * for timers. The part that grows when all delays do is the network's.
  */
+import { weightedQuantile } from "simple-statistics";
 import { Memo } from "../core/collections/memo.ts";
 import { deterministic } from "../core/distributions.ts";
 import { DomainError, LimitError, orElse } from "../core/errors.ts";
-import { average, sum } from "../core/math/sum.ts";
+import { sum } from "../core/math/sum.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
 import { FREE_CPU } from "../core/spec/machines.ts";
 import { hasClients } from "../core/spec/no-clients.ts";
@@ -23,6 +24,15 @@ export interface IdleDelays {
   readonly path: number;
   /** Between the client and the servers, in both directions. */
   readonly client: number;
+  /** The p99 of their sum over all requests, less its mean. */
+  readonly spread: number;
+}
+
+/** The network's part of one request's latencies, and the fraction of all requests that this one stands for. */
+interface Sample {
+  readonly commit: number;
+  readonly client: number;
+  readonly weight: number;
 }
 
 /** The relative change of all delays whose effect is measured. */
@@ -86,10 +96,13 @@ function latenciesOf(
   return latencies;
 }
 
-function delaysOf(system: SystemSpec, workload: WorkloadSpec): IdleDelays {
+const meanIn = (samples: readonly Sample[], end: "commit" | "client"): number =>
+  sum(samples.map((one) => one.weight * one[end]));
+
+function samplesOf(system: SystemSpec, workload: WorkloadSpec): Sample[] {
   const { clients } = workload;
   const pause = longestRtt(system.network, "sites") || 1e-6;
-  const turnsOf = (turns: number): number[][] => {
+  const turnsOf = (turns: number): Sample[][] => {
     const count = (turns + 1) * clients.length;
     const plain = latenciesOf(system, workload, count, pause);
     // The delays of pairs of nodes cannot be scaled, so they count together with any timer.
@@ -102,19 +115,35 @@ function delaysOf(system: SystemSpec, workload: WorkloadSpec): IdleDelays {
       return longer ? Math.min(whole, Math.max(0, (longer[i][end] - whole) / STEP)) : whole;
     };
     return Array.from({ length: turns }, (_, turn) =>
-      [0, 1].map((end) =>
-        sum(clients.map(({ share }, at) => share * networkPart((turn + 1) * clients.length + at, end))),
-      ),
+      clients.map(({ share }, at) => {
+        const request = (turn + 1) * clients.length + at;
+        return { commit: networkPart(request, 0), client: networkPart(request, 1), weight: share };
+      }),
     );
   };
   const few = turnsOf(FEW_TURNS);
-  const isSame = few.every(([, client]) => Math.abs(client - few[0][1]) <= 1e-6 * client);
+  const means = few.map((turn) => meanIn(turn, "client"));
+  const isSame = means.every((client) => Math.abs(client - means[0]) <= 1e-6 * client);
   const all = (isSame ? few : turnsOf(Math.ceil(MANY_REQUESTS / clients.length))).filter(
-    ([commit]) => commit >= 0,
+    (turn) => meanIn(turn, "commit") >= 0,
   );
-  const path = average(all.map(([commit]) => commit));
-  const whole = average(all.map(([, client]) => client));
-  return { path, client: Math.max(0, whole - path) };
+  if (all.length === 0) throw new DomainError("every idle request failed");
+  return all.flat().map((one) => ({ ...one, weight: one.weight / all.length }));
+}
+
+function delaysIn(samples: readonly Sample[]): IdleDelays {
+  const path = meanIn(samples, "commit");
+  const whole = meanIn(samples, "client");
+  const slow = weightedQuantile(
+    samples.map(({ client }) => client),
+    samples.map(({ weight }) => weight),
+    0.99,
+  );
+  return {
+    path: rounded(path),
+    client: rounded(Math.max(0, whole - path)),
+    spread: rounded(Math.max(0, slow - whole)),
+  };
 }
 
 const known = new WeakMap<object, Memo<IdleDelays>>();
@@ -145,18 +174,14 @@ export function idleDelays(given: SystemSpec, load: WorkloadSpec): IdleDelays | 
   const protocol = protocolNamed(system.protocol);
   const memo = known.get(protocol) ?? new Memo(256);
   known.set(protocol, memo);
-  const found = memo.get(canonicalJson([system, workload]), () => {
-    const parts = kindsOf(workload).map(([reads, share]) => ({
-      share,
-      ...orElse([DomainError, LimitError], { path: Number.NaN, client: Number.NaN }, () =>
-        delaysOf(system, { ...workload, reads }),
-      ),
-    }));
-    return {
-      path: rounded(sum(parts.map(({ share, path }) => share * path))),
-      client: rounded(sum(parts.map(({ share, client }) => share * client))),
-    };
-  });
+  const samples = (): Sample[] =>
+    kindsOf(workload).flatMap(([reads, share]) =>
+      samplesOf(system, { ...workload, reads }).map((one) => ({ ...one, weight: share * one.weight })),
+    );
+  const unknown = { path: Number.NaN, client: Number.NaN, spread: Number.NaN };
+  const found = memo.get(canonicalJson([system, workload]), () =>
+    orElse([DomainError, LimitError], unknown, () => delaysIn(samples())),
+  );
   return Number.isNaN(found.path) ? undefined : found;
 }
 

@@ -40,6 +40,14 @@ test("the clients' delay is apart from it", () => {
   assert.equal(symbolAt("clientDelay", "raft", {}), 0);
 });
 
+test("the spread is the delay of the slowest requests beyond the mean", () => {
+  // Three quarters of the clients are 200 us from the leader, and the mean is 175 us.
+  assertNear(symbolAt("delaySpread", "raft", { testbed: "lan", nodes: 4 }), 25e-6);
+  // A quarter of the requests are writes, which take a round trip.
+  assertNear(symbolAt("delaySpread", "zab", { rtt: "4 ms", readShare: 0.75, clients: "leader" }), 0.003);
+  assert.equal(symbolAt("delaySpread", "raft", FAR), 0);
+});
+
 test("the packets' factor counts whole packets", () => {
   assert.equal(symbolAt("packetFactor", "raft", { transport: "ideal" }), 1);
   const framed = { framing: "100B/1000B", headerBytes: 0 };

@@ -69,6 +69,7 @@ function meanBatch(system: SystemSpec, workload: WorkloadSpec): number | undefin
 export const SETUP_SYMBOLS = {
   pathDelay: { dimension: "time", valueAt: (system, workload) => idleDelays(system, workload)?.path },
   clientDelay: { dimension: "time", valueAt: (system, workload) => idleDelays(system, workload)?.client },
+  delaySpread: { dimension: "time", valueAt: (system, workload) => idleDelays(system, workload)?.spread },
   windowDelay: { dimension: "time", valueAt: windowDelay },
   packetFactor: { dimension: "one", valueAt: packetFactor },
   meanBatch: { dimension: "one", valueAt: meanBatch },

@@ -4,11 +4,12 @@ import { closedForms, type Group } from "../analyses/derive/closed/closed-forms.
 import { defaultMetricsWithWorkload, withClientLatencies } from "../analyses/sweep/default-metrics.ts";
 import { keysIn } from "../core/collections/records.ts";
 import { LATENCIES } from "../derive/closed/short-forms.ts";
+import type { Tail } from "../derive/closed/tails.ts";
 import type { Case } from "../measure/comparison/bound-inputs.ts";
 import type { CompareOptions, CompareSpec } from "../measure/comparison/comparison.ts";
 import { readCompare } from "../measure/comparison/read-compare.ts";
 import { UTILIZATION } from "../measure/metrics/load-metrics.ts";
-import { referenceText } from "../measure/metrics/metrics.ts";
+import { metricIn, quantileOfLabel, referenceText } from "../measure/metrics/metrics.ts";
 import { type RunOptions, readRunOptions } from "../measure/planning/options.ts";
 import { readSelector } from "../measure/planning/point-selector.ts";
 import { type PointShape, pointKey } from "../measure/planning/points.ts";
@@ -43,6 +44,15 @@ function sharedBy(own: readonly Case[], all: readonly Case[]): PointShape {
   );
 }
 
+/** Returns the percentile of a latency that a metric is, if any. */
+function tailNamed(name: string): Tail[] {
+  const latency = metricIn(name);
+  const p = quantileOfLabel(name.slice(latency.length + 1));
+  return LATENCIES.includes(latency) && p !== undefined
+    ? [{ name, p, isAtClient: latency === "clientLatency" }]
+    : [];
+}
+
 /** Returns the study with its closed forms, and the options with the metrics on which they are judged. */
 export async function withClosedForms<P extends PointShape>(
   { study, definition, parts, copy }: OpenStudy<P>,
@@ -59,7 +69,8 @@ export async function withClosedForms<P extends PointShape>(
   const asked = readRunOptions(options).measures?.map(referenceText);
   const hasUsers = all.some(({ workload }) => workload.arrivals.process === "closed");
   const measures = asked ?? [referenceText(latency), ...(hasUsers ? ["throughput"] : []), UTILIZATION];
-  const named = LATENCIES.filter((name) => measures.includes(name));
+  const named = LATENCIES.filter((name) => measures.some((one) => metricIn(one) === name));
+  const tails = measures.flatMap(tailNamed);
   const notice = noticesBeforeRuns(all.length, options);
   const signal = stopSignal(options.signal);
   let steps = 0;
@@ -74,6 +85,7 @@ export async function withClosedForms<P extends PointShape>(
       all.filter(({ point }) => isWanted(point)),
       {
         latencies: named.length > 0 ? named : [referenceText(latency)],
+        tails,
         taken: parts.compared.map(({ model }) => model.id),
         pause,
         labelOf: (point, axes) => pointLabel(study, point, axes),
@@ -90,7 +102,10 @@ export async function withClosedForms<P extends PointShape>(
       const name = `${stated.name ?? model.title}${groups.length > 1 && own ? ` (${own})` : ""}`;
       const judged = form.metrics.filter((metric) => measures.includes(metric) || LATENCIES.includes(metric));
       const map = Object.fromEntries(
-        (judged.length > 0 ? judged : [UTILIZATION]).map((metric) => [metric, metric]),
+        (judged.length > 0 ? judged : [UTILIZATION]).map((metric) => [
+          metric,
+          model.predicts?.[metric] ?? metric,
+        ]),
       );
       specs.push(
         readCompare(Object.assign(model, { title: name, label: name }), {
@@ -103,12 +118,12 @@ export async function withClosedForms<P extends PointShape>(
     return { title: own || study.title, model: model?.id ?? null, ...form };
   });
   // The default models stay if some latency, or a percentile of it, would have no model without them.
-  const covered = groups.filter(({ metrics }) => metrics.some((name) => LATENCIES.includes(name)));
-  const isOfMeans = measures.every((one) => !LATENCIES.some((name) => one.startsWith(`${name}.`)));
+  const covered = groups.filter(
+    ({ metrics }) =>
+      metrics.some((name) => LATENCIES.includes(name)) && tails.every(({ name }) => metrics.includes(name)),
+  );
   const replaces =
-    parts.hasDefaultModels === true &&
-    isOfMeans &&
-    covered.flatMap(({ cases }) => cases).length === all.length;
+    parts.hasDefaultModels === true && covered.flatMap(({ cases }) => cases).length === all.length;
   const defaults = () =>
     definition.presets && atOnce(definition.presets.at(study.points(), options.seed, measures).models());
   const others = replaces ? [] : ((parts.hasDefaultModels ? defaults() : undefined) ?? parts.compared);

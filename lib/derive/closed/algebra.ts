@@ -1,6 +1,8 @@
 /** Expressions in a normal form, in which like terms are collected and common factors cancel. */
 
+import { Memo } from "../../core/collections/memo.ts";
 import { gather } from "../../core/math/gathering.ts";
+import { md1WaitQuantile } from "../../core/math/md1-wait.ts";
 import { readEquation } from "../../formula/equation.ts";
 import type { Expression } from "../../formula/expression.ts";
 import type { Values } from "../inputs.ts";
@@ -23,10 +25,15 @@ export type Term =
 /** The function that marks a count without an exact form. No count is negative, so it changes no value. */
 export const APPROXIMATE = "abs";
 
+/** Shortening the equations evaluates them many times at the same loads. */
+const quantiles = new Memo<number>(4096);
+
 /** The functions of `formula` that `Math` lacks. */
 const FUNCTIONS: Readonly<Record<string, (...values: number[]) => number>> = {
   gathered: (rate, delay, limit) => gather(rate, delay, limit).batch,
   waited: (rate, delay, limit) => gather(rate, delay, limit).wait,
+  waitInServices: (load, p) =>
+    load >= 0 && load < 1 ? quantiles.get(`${load} ${p}`, () => md1WaitQuantile(load, p)) : Number.NaN,
 };
 
 export const number = (factor: number): Product => ({ kind: "product", factor, over: [], under: [] });

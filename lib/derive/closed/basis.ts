@@ -211,16 +211,23 @@ export async function basisOf(
   };
 }
 
-/** Multiplies some terms by their factors, and gives each fitted factor a name. */
-export function weighted(terms: readonly (readonly [Term, number])[]): {
+/**
+ * Multiplies some terms by their factors, and gives each fitted factor a name.
+ *
+ * @param first the position of the first free name
+ */
+export function weighted(
+  terms: readonly (readonly [Term, number])[],
+  first = 0,
+): {
   readonly factors: System;
   readonly terms: readonly Term[];
 } {
   const fitted = terms.filter(([, factor]) => factor !== 1 && factor !== 0);
   const factorOf = (one: (typeof terms)[number]): Term =>
-    fitted.includes(one) ? symbol(FACTORS[fitted.indexOf(one)]) : number(one[1]);
+    fitted.includes(one) ? symbol(FACTORS[first + fitted.indexOf(one)]) : number(one[1]);
   return {
-    factors: Object.fromEntries(fitted.map(([, factor], i) => [FACTORS[i], number(factor)])),
+    factors: Object.fromEntries(fitted.map(([, factor], i) => [FACTORS[first + i], number(factor)])),
     terms: terms.map((one) => product([factorOf(one), one[0]])),
   };
 }

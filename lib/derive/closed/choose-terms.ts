@@ -36,11 +36,15 @@ const KEPT = 12;
 
 type Scored = Choice & { readonly score: number };
 
-/** @param most the most terms to choose */
+/**
+ * @param most the most terms to choose
+ * @param plainError the error up to which plain terms need no fit
+ */
 export function chooseTerms(
   candidates: readonly Candidate[],
   samples: readonly Sample[],
   most: number,
+  plainError = PLAIN_ERROR,
 ): Choice {
   const fits = new SubsetFits(
     candidates.map(({ values }) => values),
@@ -93,5 +97,5 @@ export function chooseTerms(
     return best;
   };
   const plain = search(false);
-  return plain.error <= PLAIN_ERROR ? plain : search(true);
+  return plain.error <= plainError ? plain : search(true);
 }

@@ -80,21 +80,29 @@ export async function batchFormOf(basis: Basis): Promise<BatchForm | undefined> 
   return forms[errors.findIndex((error) => error <= Math.max(CLOSE_LOAD, 1.2 * least))] ?? forms[0];
 }
 
+/** Returns the values of the equations that determine how long to probe a situation. */
+export function expectedIn(
+  { structure: { finder, write } }: Basis,
+  system: System,
+  near: Situation,
+): Expected {
+  const { capacity, idleLatency, clientTrip, batchRequests = 1 } = solved(system, near.inputs);
+  return {
+    idleLatency: idleLatency + clientTrip,
+    capacity,
+    fullRate: Math.min(capacity, 1e12),
+    messages: finder.at((write.alone ?? write.saturated).messages, near.point.shape) / batchRequests,
+  };
+}
+
 async function samplesOf(basis: Basis, system: System): Promise<(Sample & { readonly values: Values })[]> {
-  const { screened, finder, write } = basis.structure;
+  const { screened } = basis.structure;
   const { subject } = screened;
   const lastEvent = subject.spent.events + EVENT_BUDGET;
   const samples: (Sample & { readonly values: Values })[] = [];
   for (const [run, { swept, near }] of loadedNearby(basis, system, PROBES).entries()) {
     if (subject.spent.events > lastEvent && samples.length >= PROBES / 2) break;
-    const { capacity, idleLatency, clientTrip, batchRequests = 1 } = solved(system, near.inputs);
-    const messages = finder.at((write.alone ?? write.saturated).messages, near.point.shape) / batchRequests;
-    const expected: Expected = {
-      idleLatency: idleLatency + clientTrip,
-      capacity,
-      fullRate: Math.min(capacity, 1e12),
-      messages,
-    };
+    const expected = expectedIn(basis, system, near);
     const rate = affordableRate(expected, near.inputs["rate"] / expected.fullRate);
     const found = meanLatency(screened, near.point, rate, expected, run, {
       precision: PRECISION,

@@ -14,7 +14,8 @@ import { mayNeedDelays } from "./idle.ts";
 import { openLoopOf } from "./open-loop.ts";
 import { NEGLIGIBLE, pruned, type System, solved, type Target } from "./shorten.ts";
 import { type Covered, isClosed, situationOf } from "./situation.ts";
-import { CLOSED_SYMBOLS, FACTORS } from "./symbols.ts";
+import { CLOSED_SYMBOLS, FACTORS, TAIL_WAITS } from "./symbols.ts";
+import { type Tail, type Tails, tailsOf } from "./tails.ts";
 
 export interface ShortForms {
   /** The equations, in which sizes and bandwidths have the same unit. */
@@ -30,6 +31,8 @@ export interface ShortForms {
   readonly idleRatio: number;
   /** The parts of the setup that have no term. */
   readonly leftOut: readonly string[];
+  /** For each percentile without a formula, the reason. */
+  readonly refused: Tails["refused"];
 }
 
 export const LATENCIES = ["commitLatency", "clientLatency"];
@@ -74,6 +77,7 @@ export async function shortForms(
   batching: Batching | null,
   covered: readonly Covered[],
   latencies: readonly string[],
+  tails: readonly Tail[] = [],
 ): Promise<ShortForms> {
   // The equations have terms for reads only if their operating point has reads.
   const { subject: own, point: at } = covered.find(({ point }) => point.reads > 0) ?? covered[0];
@@ -85,12 +89,14 @@ export async function shortForms(
     situationOf({ ...one, subject: { ...one.subject, counts, header } }, needsDelays),
   );
   const basis = await basisOf(structure, batching, situations, latencies);
-  const { system: whole, symbols: ofWaits } = await (isClosed(covered[0])
-    ? closedLoopOf(basis)
-    : openLoopOf(basis));
-  const symbols = { ...symbolsFor(subject), ...CLOSED_SYMBOLS, ...ofWaits };
+  const means = await (isClosed(covered[0]) ? closedLoopOf(basis) : openLoopOf(basis));
+  const ofTails = await tailsOf(basis, means.system, tails);
+  const whole = { ...means.system, ...ofTails.system };
+  const symbols = { ...symbolsFor(subject), ...CLOSED_SYMBOLS, ...means.symbols, ...ofTails.symbols };
   const hasClientPath = structure.write.toClient !== null;
-  const results = RESULT_NAMES.filter((name) => name in whole && (hasClientPath || name !== "clientLatency"));
+  const results = [...RESULT_NAMES, ...tails.map(({ name }) => name)].filter(
+    (name) => name in whole && (hasClientPath || name !== "clientLatency"),
+  );
   const largest = Math.max(...covered.map(({ point }) => point.shape.nodes));
   const shapes = given.beyond
     .filter((shape) => !given.others?.includes(shape))
@@ -117,6 +123,7 @@ export async function shortForms(
     "batchRequests",
     "slots",
     ...FACTORS,
+    ...TAIL_WAITS,
     ...(isClosed(covered[0]) ? ["clientLatency", "throughput"] : []),
   ];
   const laws = [...counts.all.values()].flatMap(({ name, definition }) =>
@@ -137,5 +144,6 @@ export async function shortForms(
     capacityRatio: basis.capacityRatio,
     idleRatio: basis.idleGaps.worstRatio(),
     leftOut: [...new Set(covered.flatMap((one) => leftOutOf(one.subject)))],
+    refused: ofTails.refused,
   };
 }

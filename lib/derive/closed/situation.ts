@@ -82,7 +82,7 @@ export function situationOf({ subject, point }: Covered, needsDelays: boolean): 
     ...(framing &&
       meanOf(workload.payload) + subject.header <= framing.payload && { packetHeader: framing.overhead }),
     ...(window !== undefined && { setupWindow: window, tcpWindow: windowOf(system.network) }),
-    ...(delays && { setupPath: delays.path, setupClient: delays.client }),
+    ...(delays && { setupPath: delays.path, setupClient: delays.client, setupSpread: delays.spread }),
     ...(arrivals.process === "closed" && { userCount: arrivals.clients, thinkTime: meanOf(arrivals.think) }),
   };
   return { subject, point: { ...point, real: { system, workload } }, inputs };
@@ -92,7 +92,7 @@ export function situationOf({ subject, point }: Covered, needsDelays: boolean): 
 export function withCosts({ subject, point, inputs }: Situation, factors: Values): Situation {
   const costs = mapValues(point.costs, (value, name) => value * (factors[name] ?? 1));
   const moved = { ...point, costs };
-  const delays = ["setupPath", "setupClient", "setupWindow"].map((name) => [
+  const delays = ["setupPath", "setupClient", "setupSpread", "setupWindow"].map((name) => [
     name,
     inputs[name] * (factors["delay"] ?? 1),
   ]);

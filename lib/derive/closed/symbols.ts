@@ -5,15 +5,24 @@ import { FIELD, type SymbolCells, type Symbols, sub, symbolsFrom } from "../../f
 export const SETUP_INPUTS = {
   setupPath: "pathDelay",
   setupClient: "clientDelay",
+  setupSpread: "delaySpread",
   setupPackets: "packetFactor",
   setupWindow: "windowDelay",
 } as const;
 
-/** The names of the fitted factors, in the order of their use. */
-export const FACTORS = ["fitted1", "fitted2", "fitted3"];
-
 /** The names of the parts of the wait. Their symbols and meanings depend on which terms were chosen. */
 export const WAITS = ["wait1", "wait2", "wait3"];
+
+/** The names of the waits of the percentiles. */
+export const TAIL_WAITS = ["tailWait1", "tailWait2", "tailWait3"];
+
+/** The letters of the fitted factors: those of the mean, and those of each percentile. */
+const FACTOR_LETTERS = ["a", "u", "v", "z"];
+
+/** The names of the fitted factors. Each wait has one for each of its parts. */
+export const FACTORS = FACTOR_LETTERS.flatMap((_, i) =>
+  WAITS.map((__, j) => `fitted${i * WAITS.length + j + 1}`),
+);
 
 /** The kinds of queues, by the prefix of their symbols. */
 export const QUEUE_TITLES: Readonly<Record<string, string>> = {
@@ -48,6 +57,7 @@ const ofQueue = ([queue, title]: readonly [string, string]): Record<string, Symb
 export const CLOSED_SYMBOLS: Symbols = symbolsFrom({
   setupPath: renamed("R_path", FIELD.pathDelay),
   setupClient: renamed("R_client", FIELD.clientDelay),
+  setupSpread: renamed("R_spread", FIELD.delaySpread),
   setupPackets: FIELD.packetFactor,
   setupWindow: renamed("R_window", FIELD.windowDelay),
   fieldSize: [
@@ -89,9 +99,11 @@ export const CLOSED_SYMBOLS: Symbols = symbolsFrom({
     "time by which one request of every user at the bottleneck outlasts a user's idle cycle",
   ],
   ...Object.fromEntries(
-    FACTORS.map((name, i) => [
-      name,
-      [`a_${i + 1}`, `a_{${i + 1}}`, "one", "factor by which a wait differs from its simple form"] as const,
-    ]),
+    FACTORS.map((name, i) => {
+      const letter = FACTOR_LETTERS[Math.floor(i / WAITS.length)];
+      const index = (i % WAITS.length) + 1;
+      const meaning = "factor by which a wait differs from its simple form";
+      return [name, [`${letter}_${index}`, `${letter}_{${index}}`, "one", meaning] as const];
+    }),
   ),
 });

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
+import { md1WaitQuantile } from "../../core/math/md1-wait.ts";
 import { RandomStream } from "../../core/random/random.ts";
 import { clusterWaits, mixedClusterWaits, residualFraction } from "./cluster-wait.ts";
 import { gammaQuantile, waitQuantile } from "./gamma-wait.ts";
-import { md1WaitQuantile } from "./md1-wait.ts";
 import { stationWait, WAITING } from "./station-wait.ts";
 
 const near = (actual: number, expected: number, relative = 1e-9): void =>

@@ -3,12 +3,12 @@
  * M/M/1. Ailijiang, Charapko, and Demirbas (SIGMOD 2019, §3.3) use it to model a consensus leader.
  *
  * Source: Erlang (1909); Kleinrock, Queueing Systems I (1975), §5.6. The waiting-time distribution follows
- * Franx (2001); see `md1-wait.ts`.
+ * Franx (2001); see `core/math/md1-wait.ts`.
  */
 
+import { md1WaitQuantile } from "../../core/math/md1-wait.ts";
 import { defineModel } from "../../formula/model.ts";
 import { SERVICE_COSTS } from "../readers/coverage.ts";
-import { md1WaitQuantile } from "./md1-wait.ts";
 import { ARRIVAL_RATE, PROBABILITY, QUANTILE_OUTPUTS, QUEUE_OUTPUTS } from "./queue-symbols.ts";
 
 /**

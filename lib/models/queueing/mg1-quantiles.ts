@@ -9,10 +9,10 @@
 
 import { type Distribution, type DistributionInput, toDistribution } from "../../core/distributions.ts";
 import { DomainError } from "../../core/errors.ts";
+import { md1WaitQuantile } from "../../core/math/md1-wait.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
 import { SERVICE_COSTS } from "../readers/coverage.ts";
 import { waitQuantile } from "./gamma-wait.ts";
-import { md1WaitQuantile } from "./md1-wait.ts";
 import { erlangMixture, mg1WaitDistribution, survivalQuantile } from "./mg1-wait.ts";
 import { ARRIVAL_RATE, PROBABILITY, QUANTILE_OUTPUTS } from "./queue-symbols.ts";
 

@@ -12,6 +12,7 @@ import {
 import type { ShortForms } from "../../../derive/closed/short-forms.ts";
 import { LATENCIES, shortForms } from "../../../derive/closed/short-forms.ts";
 import type { Covered } from "../../../derive/closed/situation.ts";
+import type { Tail } from "../../../derive/closed/tails.ts";
 import { type Screened, screen } from "../../../derive/screening.ts";
 import { structureOf } from "../../../derive/structure.ts";
 import { type Point, type Subject, subjectOf } from "../../../derive/subject.ts";
@@ -67,6 +68,8 @@ function subjectAt({ system, workload }: Case, pause: Subject["pause"]): Subject
 export interface Request extends Pick<Naming, "labelOf"> {
   /** The latencies to write formulas for. */
   readonly latencies: readonly string[];
+  /** The percentiles to write formulas for. */
+  readonly tails?: readonly Tail[];
   /** The IDs of the study's other models. */
   readonly taken: readonly string[];
   readonly pause: Subject["pause"];
@@ -76,7 +79,7 @@ export interface Request extends Pick<Naming, "labelOf"> {
 async function formsAt(
   chosen: Subject,
   alike: readonly Subject[],
-  latencies: readonly string[],
+  { latencies, tails }: Pick<Request, "latencies" | "tails">,
   caseOf: (subject: Subject) => Case,
 ): Promise<{
   readonly forms: ShortForms;
@@ -99,7 +102,7 @@ async function formsAt(
     point && (alike[i] === chosen || describes(structure, point)) ? point : null,
   );
   const covered = points.flatMap((point, i): Covered[] => (point ? [{ subject: alike[i], point }] : []));
-  const forms = await shortForms(structure, batching, covered, latencies);
+  const forms = await shortForms(structure, batching, covered, latencies, tails);
   const cases = covered.map((one) => caseOf(one.subject));
   const withReads = covered.find(({ point }) => point.reads > 0)?.point ?? structure.screened.subject.at;
   const listed = {
@@ -116,7 +119,7 @@ async function formsAt(
 /** Derives at one of the open points, and returns the group of those that the result covers. */
 async function nextGroup(
   open: ReadonlyMap<Subject, Case>,
-  { latencies, taken, labelOf }: Request,
+  { latencies, tails = [], taken, labelOf }: Request,
 ): Promise<Group> {
   const [first] = open.keys();
   const alike = [...open.keys()].filter(({ protocol }) => protocol === first.protocol);
@@ -131,8 +134,8 @@ async function nextGroup(
       sendsWhole,
     ]);
     const code = ownProtocol(protocol) === undefined ? "" : currentCode(protocol);
-    const { forms, covered, items } = await reused([inputs, latencies], code, () =>
-      formsAt(chosen, alike, latencies, caseOf),
+    const { forms, covered, items } = await reused([inputs, latencies, tails], code, () =>
+      formsAt(chosen, alike, { latencies, tails }, caseOf),
     );
     const cases = covered.map((index) => caseOf(alike[index]));
     const known = latencies.filter((name) => name in forms.system);
@@ -140,6 +143,7 @@ async function nextGroup(
       UTILIZATION,
       ...(forms.capacityRatio === 1 ? ["capacity"] : []),
       ...(known.length > 0 ? known : LATENCIES.slice(0, 1)),
+      ...tails.flatMap(({ name }) => (name in forms.system ? name : [])),
       ...("throughput" in forms.system ? ["throughput"] : []),
     ];
     const written = writtenForm(forms, cases, wanted, { name: "Derived formula", taken, labelOf });

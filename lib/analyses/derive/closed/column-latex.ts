@@ -21,6 +21,9 @@ const COLUMN = 19.5;
 /** Typical widths in ems. */
 const EMS = { letter: 0.62, index: 0.38, operator: 1.25, brackets: 1.1, gap: 0.2 };
 
+/** Returns the name under which a function is typeset. */
+const printedName = (name: string): string => (name === "waitInServices" ? "wait" : name);
+
 const total = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0);
 
 /** Estimates the printed width of a term, in ems. */
@@ -60,7 +63,7 @@ export function widthOf(term: Term, notation: Notation): number {
       return (
         total(term.args.map((arg) => of(arg) + 0.5)) +
         EMS.brackets +
-        (["floor", "ceil"].includes(term.name) ? 0 : Math.max(2, 0.5 * term.name.length))
+        (["floor", "ceil"].includes(term.name) ? 0 : Math.max(2, 0.5 * printedName(term.name).length))
       );
   }
 }
@@ -83,7 +86,7 @@ export function linesOf(system: System, notation: Notation): Record<string, stri
   const latex = (terms: readonly Term[]): string =>
     paperLatex(textOf(sum(terms)), {
       symbol: (name) => notation[name],
-      call: (name) => (Object.hasOwn(BUILT_IN, name) ? "" : `\\operatorname{${name}}`),
+      call: (name) => (Object.hasOwn(BUILT_IN, name) ? "" : `\\operatorname{${printedName(name)}}`),
     });
   const entries = Object.entries(system).map(([name, term]) => {
     const lines: Term[][] = [[]];

@@ -14,12 +14,18 @@ function capacityGap(ratio: number): string {
 
 /** @param metrics those that the formulas define */
 export function gapsOf(
-  { capacityRatio, idleRatio, leftOut }: Pick<ShortForms, "capacityRatio" | "idleRatio" | "leftOut">,
+  {
+    capacityRatio,
+    idleRatio,
+    leftOut,
+    refused,
+  }: Pick<ShortForms, "capacityRatio" | "idleRatio" | "leftOut" | "refused">,
   metrics: readonly string[],
 ): string[] {
   const missesIdle = Math.abs(idleRatio - 1) > NOTABLE && metrics.some((name) => LATENCIES.includes(name));
   return [
     ...(capacityRatio === 1 ? [] : [capacityGap(capacityRatio)]),
+    ...Object.entries(refused).map(([name, reason]) => `No short formula gives ${name}: ${reason}.`),
     ...(missesIdle
       ? [
           `In probes, an idle request takes up to ${percent(Number(Math.abs(idleRatio - 1).toPrecision(2)))} ${idleRatio > 1 ? "more" : "less"} time than the formula says.`,

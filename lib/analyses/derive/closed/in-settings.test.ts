@@ -26,6 +26,7 @@ function rewritten(texts: Record<string, string>, ...inputs: Values[]): InSettin
     capacityRatio: 1,
     idleRatio: 1,
     leftOut: [],
+    refused: {},
     inputs: inputs.map((one) => ({ rate: 100, bandwidth: 1e6, ...one })),
   };
   const cases = subjects.map(({ system, workload }) => ({ system, workload, point: {} }));

@@ -17,7 +17,7 @@ import {
 } from "../../../derive/closed/algebra.ts";
 import { LATENCIES, type ShortForms } from "../../../derive/closed/short-forms.ts";
 import { collected, inlined, neededFor, type System } from "../../../derive/closed/shorten.ts";
-import { FACTORS, SETUP_INPUTS, WAITS } from "../../../derive/closed/symbols.ts";
+import { FACTORS, SETUP_INPUTS, TAIL_WAITS, WAITS } from "../../../derive/closed/symbols.ts";
 import { listedText } from "../../../derive/items/named-counts.ts";
 import { inputName } from "../../../derive/symbols.ts";
 import { type Case, inputAt, settingAt } from "../../../measure/comparison/bound-inputs.ts";
@@ -184,6 +184,7 @@ export function inSettings(
     const size = namesIn(term).length;
     if ([...results, ...FACTORS, ...forms.counts, "batchRequests", "slots"].includes(name)) return true;
     if (waits.includes(name)) return !hasOneWait;
+    if (TAIL_WAITS.includes(name)) return size > 0;
     if (NAMED.includes(name)) return size > (name === "wait" ? 0 : TRIVIAL);
     const isLong = term.kind === "sum" ? !isSummand && size > LONG_IN_PARENTHESES : size > LONG;
     return size > TRIVIAL && (count > 1 || isLong || (name.endsWith("Demand") && !isCompact));

@@ -32,6 +32,7 @@ function written(texts: Record<string, string>): WrittenForm {
     capacityRatio: 1,
     idleRatio: 1,
     leftOut: [],
+    refused: {},
   };
   return writtenForm(
     forms,

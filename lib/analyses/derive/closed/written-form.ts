@@ -18,6 +18,7 @@ import type { EquationModel } from "../../../formula/short-equations.ts";
 import { type Case, inputAt } from "../../../measure/comparison/bound-inputs.ts";
 import { judgedLoad, namedEquations, vocabularyWith } from "../../../measure/comparison/stated-model.ts";
 import { UTILIZATION } from "../../../measure/metrics/load-metrics.ts";
+import { metricIn } from "../../../measure/metrics/metrics.ts";
 import { findProtocol } from "../../../protocols/index.ts";
 import { isSetupSymbol } from "../../../protocols/setup-symbols.ts";
 import type { ClosedForm } from "../../../results/closed-forms.ts";
@@ -86,8 +87,11 @@ function modelOf(written: InSettings, { name, taken }: Naming, protocol: string)
   );
 }
 
-const notationOf = (model: EquationModel): Record<string, string> =>
-  Object.fromEntries(model.symbols().map(({ name, tex }) => [name, tex]));
+/** Returns the LaTeX of each name. A percentile has it under the name of its metric too. */
+function notationOf(model: EquationModel): Record<string, string> {
+  const own = Object.fromEntries(model.symbols().map(({ name, tex }) => [name, tex]));
+  return { ...own, ...mapValues(model.predicts ?? {}, (output) => own[output]) };
+}
 
 /** Gives names to the parts of each equation that is too wide for a column. */
 function narrowed(written: InSettings, known: Readonly<Record<string, string>>): InSettings {
@@ -181,16 +185,19 @@ export function writtenForm(
   const compact =
     statementsOf(roomy).length > ROOMY_STATEMENTS ? inColumn(inSettings(forms, cases, wanted, true)) : roomy;
   const written = statementsOf(compact).length < statementsOf(roomy).length ? compact : roomy;
-  const latencies = metrics.filter((name) => LATENCIES.includes(name));
-  const size = Object.keys({ ...written.constants, ...neededFor(written.system, latencies) }).length;
-  if (size > MAX_EQUATIONS && latencies.length > 0) {
+  const sizeOf = (names: readonly string[]): number =>
+    names.length && Object.keys({ ...written.constants, ...neededFor(written.system, names) }).length;
+  const means = metrics.filter((name) => LATENCIES.includes(name));
+  const tails = metrics.filter((name) => !means.includes(name) && LATENCIES.includes(metricIn(name)));
+  const latencies = [means, ...tails.map((name) => [name])].find((names) => sizeOf(names) > MAX_EQUATIONS);
+  if (latencies !== undefined) {
     const others = writtenForm(
       forms,
       cases,
       wanted.filter((name) => !latencies.includes(name)),
       naming,
     );
-    const reason = `No short formula gives ${listed(latencies)}, which would need ${size} equations. The command derive prints them.`;
+    const reason = `No short formula gives ${listed(latencies)}, which would need ${sizeOf(latencies)} equations.${latencies === means ? " The command derive prints them." : ""}`;
     return { ...others, missing: [...others.missing, reason] };
   }
   const model = modelOf(written, naming, protocol);

@@ -14,7 +14,7 @@
  * (2001).
  */
 
-import { bisect } from "../../core/math/bisect.ts";
+import { bisect } from "./bisect.ts";
 
 /** Wait, in service times, beyond which only the leading exponential term is used. */
 const TAIL_START = 20;
