@@ -28,12 +28,16 @@ test("reads and writes count by their fractions, and so do the locations of clie
     { at: "leader", share: 0.75 },
     { at: "lan", share: 0.25 },
   ];
-  assert.deepEqual(idleDelays(system, { ...WORKLOAD, clients }), { path: 0.002, client: 0.0005 });
+  assert.deepEqual(idleDelays(system, { ...WORKLOAD, clients }), {
+    path: 0.002,
+    client: 0.0005,
+    spread: 0.0015,
+  });
 });
 
 test("a path that varies is averaged over 1,000 requests", () => {
   const system = scripted((position) => ({ trips: position === 3 ? 10 : 0 }));
-  assert.deepEqual(idleDelays(system, WORKLOAD), { path: 0.02 / 1000, client: 0 });
+  assert.deepEqual(idleDelays(system, WORKLOAD), { path: 0.02 / 1000, client: 0, spread: 0 });
 });
 
 test("a system that never replies has no delays", () => {
