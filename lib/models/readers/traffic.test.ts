@@ -51,3 +51,23 @@ test("the copies of a log entry leave in one burst", () => {
   const traffic = settled(0.25, (one) => one.replicate([0, 1, 2], 1, 1));
   near(traffic.send(0, 1, 0), 1);
 });
+
+test("the values that a transaction has read cross its node's link, with the headers of their packets", () => {
+  const replying = (own: Partial<Cluster>, roundTrip: number | null, isOnLink: boolean): number[] => {
+    const clients = [{ replica: 1, share: 1, roundTrip }];
+    const traffic = new Traffic({ ...CLUSTER, packetBytes: 0, packetHeader: 0, clients, ...own });
+    const time = traffic.returnValues(2, 0.5, isOnLink);
+    const busy = traffic.messageTime;
+    traffic.settle(0.5);
+    return [time, busy, traffic.send(1, 0, 0)];
+  };
+  // A reply has 0, 1, 1, or 2 values. Their second moment is 1.5, so the wait is 0.5 × 1.5 / (2 × 0.5).
+  for (const found of [replying({}, null, true), replying({}, 0.1, false)])
+    for (const [i, wanted] of [1, 1, 0.75].entries()) near(found[i], wanted);
+  assert.deepEqual(replying({}, null, false), [0, 0, 0]);
+  // Three quarters of the replies have a header of their own. One quarter has a second value, which fills half a packet.
+  near(
+    replying({ headerBytes: 1, packetBytes: 4, packetHeader: 0.5 }, null, true)[1],
+    1 + 0.75 + 0.25 * 0.25,
+  );
+});

@@ -256,16 +256,20 @@ export class Traffic {
    * @param isOnLink whether the values for a client at the node cross its link too
    */
   returnValues(keys: number, readShare: number, isOnLink: boolean): number {
-    const { clients, payload, headerBytes, egressPerByte, cpuPerByte } = this.cluster;
+    const { clients, payload, headerBytes, egressPerByte, cpuPerByte, packetBytes, packetHeader } =
+      this.cluster;
     const values = keys * readShare;
     const hasValues = 1 - (1 - readShare) ** keys;
+    // The payload includes the headers of one value's full packets. Each further value also fills a part of one.
+    const partial = packetBytes > 0 ? packetHeader * (((headerBytes + payload) / packetBytes) % 1) : 0;
+    const valueBytes = (values / hasValues) * (payload + partial) - partial;
     let total = 0;
     for (const { replica, share, roundTrip } of clients) {
       const { cpu, egress } = this.nodes[replica];
       cpu.time += share * values * payload * cpuPerByte;
       if (values === 0 || (roundTrip === null && !isOnLink)) continue;
       // `serve` has counted the header of a reply to a distant client.
-      const bytes = (roundTrip === null ? headerBytes : 0) + (values / hasValues) * payload;
+      const bytes = (roundTrip === null ? headerBytes : 0) + valueBytes;
       total += share * hasValues * egress.use(share * hasValues, bytes * egressPerByte);
       this.vary(replica, "egress", share * values * (1 - readShare + values - values / hasValues));
     }
