@@ -36,6 +36,8 @@ interface Backlog {
 
 /** Even an empty message takes this many seconds, so that a connection's messages finish in strict order. */
 const SHORTEST = 1e-9;
+/** Any other message takes at least this fraction of the clock, which rounding cannot lose. */
+const RESOLUTION = 2 ** -48;
 
 export class SharedLink {
   /** Undefined unless a fault changes the bandwidth. */
@@ -50,7 +52,7 @@ export class SharedLink {
   start(connection: number, seconds: number, time: number): Transmission {
     this.advance(time);
     const backlog = this.backlogs.find((one) => one.connection === connection);
-    const tag = (backlog?.last.tag ?? this.virtualTime) + Math.max(SHORTEST, seconds);
+    const tag = (backlog?.last.tag ?? this.virtualTime) + Math.max(seconds || SHORTEST, time * RESOLUTION);
     const added: Transmission = { tag, finishedAt: Number.NaN, next: null, listeners: null };
     if (backlog === undefined) this.backlogs.push({ connection, first: added, last: added });
     else {
