@@ -65,7 +65,7 @@ test("a formula has disk costs only if the protocol persists, and uncommon costs
 test("a cost per byte applies to the payload and the header separately", () => {
   const atoms = [true, false].flatMap((perByte) => atomsOf({ name: "cost", perByte }));
   assert.deepEqual(
-    [...atoms, "other"].map((atom) => atomValue(atom, { cost: 2 }, 100, 7)),
+    [...atoms, "other"].map((atom) => atomValue(atom, { cost: 2 }, 100, { header: 7, field: 4 })),
     [200, 14, 2, 0],
   );
 });

@@ -73,16 +73,24 @@ export function machineCostsOf(system: SystemSpec, persists: boolean): Cost[] {
 }
 
 /**
- * One time that a formula counts: a cost in seconds, or a cost per byte applied to a payload or a header, as
- * in `bandwidth:payload`.
+ * One time that a formula counts: a cost in seconds, or a cost per byte applied to a payload, a header, or a
+ * field, as in `bandwidth:payload`.
  */
 export type Atom = string;
 
 export const atomsOf = ({ name, perByte }: Cost): Atom[] =>
   perByte ? [`${name}:payload`, `${name}:header`] : [name];
 
+/** The units of the fixed sizes of messages and records, in bytes. */
+export interface FixedSizes {
+  /** The part that every message has. */
+  readonly header: number;
+  /** The largest size that divides what some messages carry besides, such as a digest or one dependency per node. */
+  readonly field: number;
+}
+
 /** Returns an atom's value in seconds. */
-export function atomValue(atom: Atom, costs: CostValues, payload: number, header: number): number {
-  const [name, bytes] = atom.split(":");
-  return (costs[name] ?? 0) * (bytes === undefined ? 1 : bytes === "payload" ? payload : header);
+export function atomValue(atom: Atom, costs: CostValues, payload: number, sizes: FixedSizes): number {
+  const [name, part] = atom.split(":") as [string, ("payload" | keyof FixedSizes)?];
+  return (costs[name] ?? 0) * (part === undefined ? 1 : part === "payload" ? payload : sizes[part]);
 }

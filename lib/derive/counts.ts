@@ -31,6 +31,12 @@ export interface Measured {
   readonly error: number;
 }
 
+/** Returns the mean of some values, with its standard error if they differ by chance. */
+export const meanOf = (values: readonly number[], varies: boolean): Measured => ({
+  value: mean([...values]),
+  error: varies && values.length > 1 ? sampleStandardDeviation([...values]) / Math.sqrt(values.length) : 0,
+});
+
 export const ZERO: Count = { parts: [], isExact: true };
 
 /** Returns the count with a known expression. It is exact unless it has a name with listed values. */
@@ -41,7 +47,7 @@ export function countFrom(term: Expression, names?: NamedCounts): Count {
   return Math.abs(factor) < 1e-9 ? ZERO : { parts: [{ factor, term: "1" }], isExact };
 }
 
-const expressionOf = ({ parts }: Count): Expression[] =>
+export const expressionOf = ({ parts }: Count): Expression[] =>
   parts.map(({ factor, term }) => product([number(factor), termOf(term)]));
 
 /** Tolerance for rounding errors in a count. */

@@ -151,10 +151,11 @@ export function definitionOf(
   );
   const defaults: Readonly<Record<string, number>> = {
     header: subject.header,
+    fieldSize: subject.field,
     ...Object.fromEntries(MEASURED.map((name) => [name, Number(subject.at.costs[name]?.toPrecision(4))])),
   };
   const isRead = (name: string): boolean =>
-    name === "header" ? system.settings["headerBytes"] === subject.header : !MEASURED.includes(name);
+    name === "header" ? system.settings["headerBytes"] === subject.header : !(name in defaults);
   const words = protocol.name
     .split(/[^A-Za-z0-9]+/)
     .map((word) => word.charAt(0).toUpperCase() + word.slice(1));

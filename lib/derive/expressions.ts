@@ -65,6 +65,16 @@ export class FormWriter {
 
   /** Writes the number of bytes to which a cost per byte applies, as a count and a size. */
   private size(form: Form, cost: string): Product {
+    const [count, size] = this.sizeWithoutFields(form, cost);
+    const fields = countText(form[`${cost}:field`] ?? ZERO);
+    if (fields === "0") return [count, size];
+    if (count === "0") return [fields, "fieldSize"];
+    return fields === count
+      ? [count, sum([size, "fieldSize"])]
+      : ["1", sum([product(count, size), product(fields, "fieldSize")])];
+  }
+
+  private sizeWithoutFields(form: Form, cost: string): Product {
     const payloads = form[`${cost}:payload`] ?? ZERO;
     const headers = form[`${cost}:header`] ?? ZERO;
     if (headers.parts.length === 0) return [countText(payloads), "payload"];

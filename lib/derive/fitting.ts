@@ -42,18 +42,24 @@ function rounded({ subject, typical, latency, spacing, behavior }: Screened, lim
 export async function inFlightLimit(structure: Structure): Promise<number | null> {
   const { subject, typical, behavior } = structure.screened;
   const equations = exactEquations(structure, null);
-  const slower = (factor: number): Point => ({
-    ...typical,
-    costs: { ...typical.costs, delay: typical.costs["delay"] * factor },
-  });
-  const limits: number[] = [];
-  for (const point of behavior === "timed" ? [typical] : [typical, slower(4), slower(12), slower(36)]) {
+  const known = new Map<number, number | null>();
+  /** Returns the requests in flight at a multiple of the delay: infinite without a shortfall, and null if not measured. */
+  const measure = (factor: number): number | null => {
+    const point = { ...typical, costs: { ...typical.costs, delay: typical.costs["delay"] * factor } };
     const expected = expectedAt(structure, equations, point);
     // A limit shows with far fewer users than the resources could serve.
     const capped = { ...expected, capacity: Math.min(expected.capacity, 8000 / expected.idleLatency) };
     const measured = capacityOf(structure, point, capped, behavior === "timed" ? 3e6 : 3e5);
-    if (measured !== null && measured < SHORTFALL * capped.capacity)
-      limits.push(measured * expected.idleLatency);
+    return measured && (measured < SHORTFALL * capped.capacity ? measured * expected.idleLatency : Infinity);
+  };
+  const limitAt = (factor: number): number | null =>
+    known.get(factor) ?? (known.set(factor, measure(factor)).get(factor) as number | null);
+  // A limit must show at two delays, and shows best at long ones. So the second longest that can be measured decides.
+  if (behavior !== "timed" && !Number.isFinite(limitAt(12) ?? limitAt(1))) return null;
+  const limits: number[] = [];
+  for (const factor of behavior === "timed" ? [1] : [1, 4, 12, 36]) {
+    const limit = limitAt(factor);
+    if (limit !== null && Number.isFinite(limit)) limits.push(limit);
     await subject.pause();
   }
   // Such a limit is the same at every delay. Any other shortfall is not explained, and the validation reports it.

@@ -13,10 +13,10 @@ const identify = (at: (nodes: number) => Record<string, number>) =>
     FINDER.shapes.map(({ nodes }) => mapValues(at(nodes), (value) => ({ value, error: 0 }))),
   );
 
-test("a form omits zero counts, allows fractions of a header, and distrusts negative counts", () => {
+test("a form omits zero counts, writes a fraction of a header as fields, and distrusts negative counts", () => {
   assert.deepEqual(
-    identify((n) => ({ delay: n, fsync: 0, "b:payload": 2, "b:header": 1.25 })),
-    form({ delay: "nodes", "b:payload": 2, "b:header": 1.25 }),
+    identify((n) => ({ delay: n, fsync: 0, "b:payload": 2, "b:header": 1.4 })),
+    form({ delay: "nodes", "b:payload": 2, "b:header": 1, "b:field": 2 }),
   );
   assert.deepEqual(
     identify((n) => ({ "b:payload": 5, "b:header": n })),

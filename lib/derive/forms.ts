@@ -1,7 +1,10 @@
 /** Times that are sums of costs, each multiplied by a count. */
 import { mean, median, sampleStandardDeviation } from "simple-statistics";
+import { number, product } from "./closed/algebra.ts";
 import { type Atom, atomValue } from "./costs.ts";
-import { type Count, type CountFinder, type Measured, ZERO } from "./counts.ts";
+import { type Count, type CountFinder, countFrom, expressionOf, type Measured, ZERO } from "./counts.ts";
+import { sumOfCounts } from "./items/count-sums.ts";
+import { headersAndFields } from "./items/fixed-bytes.ts";
 import type { Point, Subject } from "./subject.ts";
 
 /** The count of each atom. Atoms that do not occur are absent. */
@@ -13,6 +16,18 @@ export type MeasuredForm = Readonly<Record<Atom, Measured>>;
 /** Fixed sizes are whole bytes, so counts of headers are multiples of this unit. */
 export const unitOf = ({ header }: Subject, atom: Atom): number =>
   atom.endsWith(":header") ? 1 / header : 1;
+
+/** Writes an exact count of headers that has odd fractions as whole headers and fields. */
+function withFields(subject: Subject, atom: Atom, count: Count): [Atom, Count][] {
+  const [cost, part] = atom.split(":");
+  const isOdd = count.parts.some(({ factor }) => !Number.isInteger(2 * factor));
+  if (part !== "header" || !count.isExact || !isOdd) return [[atom, count]];
+  const bytes = product([number(subject.header), sumOfCounts(expressionOf(count))]);
+  return Object.entries(headersAndFields(bytes, subject)).map(([unit, term]) => [
+    `${cost}:${unit}`,
+    countFrom(term),
+  ]);
+}
 
 /** Identifies a form from its counts at each of the finder's shapes. */
 export function formOf(subject: Subject, finder: CountFinder, measured: readonly MeasuredForm[]): Form {
@@ -32,14 +47,18 @@ export function formOf(subject: Subject, finder: CountFinder, measured: readonly
   const checked = counts.map(
     ([atom, count]) => [atom, { ...count, isExact: count.isExact && finder.isAtMost(ZERO, count) }] as const,
   );
-  return Object.fromEntries(checked.filter(([, { parts }]) => parts.length > 0));
+  return Object.fromEntries(
+    checked
+      .flatMap(([atom, count]) => withFields(subject, atom, count))
+      .filter(([, { parts }]) => parts.length > 0),
+  );
 }
 
 /** Evaluates a form, in seconds. */
-export const formAt = ({ header }: Subject, finder: CountFinder, form: Form, point: Point): number =>
+export const formAt = (subject: Subject, finder: CountFinder, form: Form, point: Point): number =>
   Object.entries(form).reduce(
     (sum, [atom, count]) =>
-      sum + finder.at(count, point.shape) * atomValue(atom, point.costs, point.payload, header),
+      sum + finder.at(count, point.shape) * atomValue(atom, point.costs, point.payload, subject),
     0,
   );
 

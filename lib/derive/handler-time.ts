@@ -3,6 +3,7 @@
  * counted like any other cost.
  */
 import type { AnyProtocol } from "../simulation/protocol.ts";
+import type { Point, Subject } from "./subject.ts";
 
 export const HANDLER_TIME = "handlerTime";
 /** The same for time that is proportional to the payload. */
@@ -13,8 +14,8 @@ export interface HandlerCost {
   readonly name: string;
   /** The cost's value in the unchanged protocol. */
   readonly value: number;
-  /** The durations to scale, if others come from settings. Null to scale every duration. */
-  readonly only: ReadonlySet<number> | null;
+  /** Returns the durations to scale at a point, if others come from settings. Null to scale every duration. */
+  readonly only: ((subject: Subject, point: Point) => ReadonlySet<number>) | null;
 }
 
 /** Returns a copy of a protocol in which every duration of `compute` and `work` passes through `change`. */

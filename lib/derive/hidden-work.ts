@@ -1,5 +1,6 @@
 /** Looks for work that no setting declares, or that only some requests cause. */
 import { mean, median } from "simple-statistics";
+import { Memo } from "../core/collections/memo.ts";
 import { mapValues } from "../core/collections/records.ts";
 import { HANDLER_PER_BYTE, HANDLER_TIME, type HandlerCost, withHandlerTimes } from "./handler-time.ts";
 import { evenGaps, probe, succeeded } from "./probe.ts";
@@ -48,7 +49,19 @@ export function handlerCostOf(subject: Subject, point: Point, latency: number): 
   };
   const [value, durations] = unitAt(point.payload);
   if (value === 0) return null;
-  if (hasSettings) return { name: HANDLER_TIME, value, only: durations };
+  // The code may compute its durations from the cluster size, a count, or the payload.
+  const known = new Memo<Set<number>>(256);
+  const only: HandlerCost["only"] = (own, { shape, payload }) =>
+    known.get(JSON.stringify([shape, payload]), () => {
+      const there = fixedDurations(
+        { ...own, handler: null },
+        { ...point, shape, payload },
+        latency / 4,
+        requests,
+      );
+      return new Set([...durations, ...there.flat()]);
+    });
+  if (hasSettings) return { name: HANDLER_TIME, value, only };
   const isPerByte = point.payload > 0 && Math.abs(unitAt(2 * point.payload)[0] / value - 2) < 0.01;
   return isPerByte
     ? { name: HANDLER_PER_BYTE, value: value / point.payload, only: null }

@@ -9,7 +9,7 @@ export type Values = Readonly<Record<string, number>>;
 
 /** Returns the model inputs at a point. */
 export const inputsAt = (
-  { header, counts }: Subject,
+  { header, field, counts }: Subject,
   { shape, costs, payload, reads }: Point,
   rate: number,
 ): Values => ({
@@ -19,6 +19,7 @@ export const inputsAt = (
   ...counts.at(shape),
   payload,
   header,
+  fieldSize: field,
   readShare: reads,
   rate,
 });

@@ -60,8 +60,8 @@ slow(
   async () => {
     const { roles } = await aloneLoad(screenedFor(subjectFor(tree(MACHINES))));
     assert.deepEqual(roles.map(({ role: name, isUniform, busy }) => [name, isUniform, busy.cpu]).slice(1), [
-      ["follower that sends down and up", false, form({ cpuSend: "k_down + 1", cpuReceive: "k_down + 1" })],
-      ["follower that sends up", true, form({ cpuSend: 1, cpuReceive: 1 })],
+      ["follower that sends down", false, form({ cpuSend: "k_down + 1", cpuReceive: "k_down + 1" })],
+      ["follower that sends only up", true, form({ cpuSend: 1, cpuReceive: 1 })],
     ]);
   },
 );

@@ -1,6 +1,7 @@
 /** The work that one request causes at each kind of node, and its measurement in bursts, where requests share work. */
 import { mean } from "simple-statistics";
 import { mapValues } from "../core/collections/records.ts";
+import { sum } from "../core/math/sum.ts";
 import type { NodeUsage } from "../simulation/timed/stepped-run.ts";
 import { atomValue, type Cost } from "./costs.ts";
 import { type Count, CountFinder, type Measured } from "./counts.ts";
@@ -39,6 +40,8 @@ export interface Load {
 const FIELDS: readonly (keyof NodeUsage)[] = [...RESOURCES, "syncs"];
 const BATCHES = 8;
 const WARM_UP = 4;
+/** Enough requests to show whether they differ. */
+const FEW_REQUESTS = 24;
 
 /** Returns the work between two readings per request, as one flat list that ends with the messages. */
 const perRequest = (from: Reading, to: Reading, requests: number): number[] => [
@@ -94,12 +97,18 @@ function inBursts(screened: Screened, given: Point, run: number): Meter {
   const point = fastMachines(screened, given);
   const gap =
     behavior === "timed" ? Math.min(4, screened.spacing) * screened.latency : quietGap(subject, point);
-  const isSpread =
-    workloadAt(subject, point).clients.length > 1 || (screened.dependsOnKeys && subject.workload.keys > 1);
-  const size = inTurns(isSpread ? 480 : 160, turnsAt(subject, point));
   const burst = (count: number): number[] => [...evenGaps(WARM_UP + 1, gap), ...evenGaps(count - 1, 0)];
-  const pilot = probe(subject, point, { gaps: burst(2 * size), latency: gap, run });
-  const end = (WARM_UP + 2) * gap + 2 * Math.max(...succeeded(subject, pilot.latencies));
+  const pilotOf = (count: number, seed: number): number[] =>
+    probe(subject, point, { gaps: burst(inTurns(count, turnsAt(subject, point))), latency: gap, run: seed })
+      .latencies;
+  // Locations that take turns leave nothing to chance, unless the protocol does.
+  const isSpread =
+    (screened.dependsOnKeys && subject.workload.keys > 1) ||
+    (workloadAt(subject, point).clients.length > 1 &&
+      String(pilotOf(FEW_REQUESTS, run)) !== String(pilotOf(FEW_REQUESTS, run + 100)));
+  const size = inTurns(isSpread ? 480 : 160, turnsAt(subject, point));
+  const pilot = pilotOf(2 * size, run);
+  const end = (WARM_UP + 2) * gap + 2 * Math.max(...succeeded(subject, pilot));
   const repeats = isSpread ? [run, run + 100, run + 200] : [run];
   return [
     point,
@@ -174,7 +183,7 @@ function measure(
     FIELDS[(i % width) % FIELDS.length] === "syncs"
       ? value
       : Object.entries(slopes).reduce(
-          (sum, [atom, list]) => sum + list[i] * atomValue(atom, given.costs, given.payload, subject.header),
+          (all, [atom, list]) => all + list[i] * atomValue(atom, given.costs, given.payload, subject),
           0,
         ),
   );
@@ -218,33 +227,70 @@ function lessSavings(whole: MeasuredLoad, single: MeasuredLoad, batched: Measure
   };
 }
 
+/** Moves the clients to the servers that would batch. It returns its argument if they are there already. */
+function withClientsAtServers(screened: Screened): Screened {
+  const { subject } = screened;
+  const clients = isLed(subject) ? [{ at: "leader", share: 1 }] : clientsAtEntries(subject);
+  return subject.workload.clients.every(({ at }, i) => at === clients[i]?.at)
+    ? screened
+    : { ...screened, subject: { ...subject, workload: { ...subject.workload, clients } } };
+}
+
 /**
  * Measures the work per request at saturation. A burst from elsewhere reaches a server as a trickle, whose
  * batches change with every cost. What batches save is therefore measured with clients at the servers that batch.
  */
 function saturated(screened: Screened, point: Point, run: number, grouping?: RoleNodes): MeasuredLoad {
-  const { subject } = screened;
   const by = (meter: typeof inBursts, one: Screened): MeasuredLoad =>
     measure(one, point, meter(one, point, run), grouping);
-  const { clients } = subject.workload;
-  const local = isLed(subject) ? [{ at: "leader", share: 1 }] : clientsAtEntries(subject);
-  if (screened.behavior === "timed" || clients.every(({ at }, i) => at === local[i]?.at))
-    return by(inBursts, screened);
-  const direct = { ...screened, subject: { ...subject, workload: { ...subject.workload, clients: local } } };
+  const direct = withClientsAtServers(screened);
+  if (screened.behavior === "timed" || direct === screened) return by(inBursts, screened);
   return lessSavings(by(oneAtATime, screened), by(oneAtATime, direct), by(inBursts, direct));
 }
 
 /** A protocol batches if a burst needs less than this fraction of the work per request. */
 const BATCHING_GAIN = 0.9;
 
+/** If a burst needs this fraction of the whole cluster's work or more, it spares no node enough to count. */
+const SAME_WORK = 0.98;
+const BURST_REQUESTS = 320;
+
+/** Whether a burst spares the cluster any work. Two short probes tell, whereas the busiest node's saving takes dozens. */
+function sparesWork(screened: Screened, given: Point): boolean {
+  const { subject, behavior } = screened;
+  const point = fastMachines(screened, given);
+  const gap = quietGap(subject, point);
+  const totalsOf = (requests: number, between: number, wait: number): number[] => {
+    const count = inTurns(requests, turnsAt(subject, point));
+    const start = (WARM_UP + 1) * gap;
+    const gaps = [...evenGaps(WARM_UP + 1, gap), ...evenGaps(count - 1, between)];
+    const readAt = [start - gap / 64, start + (count - 1) * between + wait];
+    const { readings, latencies } = probe(subject, point, { gaps, readAt, latency: gap });
+    const [before, after] = readings.map(({ nodes, messages }) => [
+      ...RESOURCES.map((resource) => sum(nodes.map((node) => node[resource]))),
+      messages,
+    ]);
+    // A burst that is still being served has not shown its work.
+    return after.map((total, i) => (latencies.every((one) => one < wait) ? (total - before[i]) / count : 0));
+  };
+  const alone = totalsOf(behavior === "same" ? 2 : FEW_REQUESTS, gap, gap - gap / 64);
+  const together = totalsOf(BURST_REQUESTS, 0, gap);
+  return together.every((total) => total === 0) || together.some((total, i) => total < SAME_WORK * alone[i]);
+}
+
 /** Returns whether requests that arrive together need less work each. */
 export function batches(screened: Screened, reads: number): boolean {
   const point = { ...screened.typical, reads };
+  if (!sparesWork(withClientsAtServers(screened), point)) return false;
   const alone = measure(screened, point, oneAtATime(screened, point, 1));
   const together = saturated(screened, point, 1);
   const savesMessages = together.messages.value < BATCHING_GAIN * alone.messages.value;
   return together.demand < BATCHING_GAIN * alone.demand || (screened.hasBatchTimer === true && savesMessages);
 }
+
+/** After this many events, that many shapes are enough. */
+const BURST_BUDGET = 3e6;
+const LEAST_SHAPES = 6;
 
 /** Measures the load of reads (`reads` = 1) or writes (0) in large bursts, and fits it in the cluster size. */
 export async function saturatedLoad(
@@ -254,7 +300,10 @@ export async function saturatedLoad(
 ): Promise<Load> {
   const { subject, typical } = screened;
   const measured = new Map<Shape, MeasuredLoad>();
+  const lastEvent = subject.spent.events + BURST_BUDGET;
   for (const [run, shape] of near.entries()) {
+    if (measured.size >= LEAST_SHAPES && subject.spent.events > lastEvent && screened.behavior !== "timed")
+      break;
     measured.set(shape, saturated(screened, { ...typical, shape, reads }, run, grouping));
     await subject.pause();
   }
@@ -262,7 +311,7 @@ export async function saturatedLoad(
     new CountFinder(shapes, subject.variables, all.swept);
   const loads = [...measured.values()];
   return {
-    messages: finderOf(near).find(loads.map(({ messages }) => messages)),
+    messages: finderOf([...measured.keys()]).find(loads.map(({ messages }) => messages)),
     roles: [...new Set(loads.flatMap(({ roles }) => [...roles.keys()]))].map((role) => {
       const finder = finderOf(near.filter((shape) => measured.get(shape)?.roles.has(role)));
       const own = loads.flatMap(({ roles }) => roles.get(role) ?? []);

@@ -3,11 +3,11 @@ import { mapValues } from "../core/collections/records.ts";
 import { sum } from "../core/math/sum.ts";
 import { randomStreams } from "../core/random/random.ts";
 import type { Cost } from "./costs.ts";
-import type { Measured } from "./counts.ts";
+import { type Measured, meanOf } from "./counts.ts";
 import { type Form, formAt, isExact } from "./forms.ts";
 import type { CountLaws } from "./items/count-laws.ts";
+import { withStaggeredCopies } from "./items/head-start.ts";
 import { stepsOf } from "./items/hops.ts";
-import { meanOf } from "./items/items.ts";
 import { type ItemPath, itemPath } from "./items/path-items.ts";
 import { Splitter, secondsIn } from "./items/pieces.ts";
 import type { Traces } from "./items/traces.ts";
@@ -113,15 +113,20 @@ function regimesFor(traces: Traces, { point, small }: Target): Point[] {
   const booked = traces.at(small);
   const splitter = new Splitter(subject, small);
   splitter.learn(booked, small, (other) => traces.at(other));
-  const pieces = booked
-    .flatMap((one) => stepsOf(one, []).steps)
-    .flatMap(({ uses }) => uses.flatMap((use) => splitter.piecesOf(use, small)));
+  const steps = booked.flatMap((one) => stepsOf(one, []).steps);
+  const pieces = steps.flatMap(({ uses }) => uses.flatMap((use) => splitter.piecesOf(use, small)));
   const seconds = mapValues(small.costs, (_, name) =>
     sum(pieces.map((piece) => (piece.cost === name ? secondsIn(piece, small) : 0))),
   );
   const order = byWeight(subject, point);
   const byShare = [...order].sort((a, b) => seconds[b.name] - seconds[a.name]);
-  return [separated(subject, point, order), separated(subject, point, byShare), small];
+  const staggered = withStaggeredCopies(point, steps);
+  return [
+    separated(subject, point, order),
+    ...(staggered ? [shrunk(subject, staggered)] : []),
+    separated(subject, point, byShare),
+    small,
+  ];
 }
 
 interface Candidate {

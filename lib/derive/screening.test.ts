@@ -104,20 +104,21 @@ test("fixed handler time is kept apart from the time of a setting", () => {
   const { subject, behavior } = screened((i, _, { effort }) => ({ compute: i % 3 === 0 ? 3e-4 : effort }), {
     effort: 1e-4,
   });
+  const { name, value, only } = subject.handler ?? {};
   assert.deepEqual(
-    [subject.handler, behavior],
-    [{ name: "handlerTime", value: 3e-4, only: new Set([3e-4]) }, "mixed"],
+    [name, value, only?.(subject, subject.at), behavior],
+    ["handlerTime", 3e-4, new Set([3e-4]), "mixed"],
   );
 });
 
-slow("an integer from 2 to 64 becomes a variable if it changes the latency or the messages", () => {
+slow("an integer of any size becomes a variable if it changes the latency or the messages", () => {
   const variables = (stated: number, field: string) =>
     screened((_i, _operation, { width }) => ({ trips: 1, [field]: width < stated ? 0 : 1 }), {
       width: stated,
     }).variables.length;
   assert.deepEqual(
     [1, 2, 64, 65].map((width) => variables(width, "notices")),
-    [0, 1, 1, 0],
+    [0, 1, 1, 1],
   );
   assert.deepEqual([variables(3, "trips"), variables(3, "nothing")], [1, 0]);
 });

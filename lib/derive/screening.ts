@@ -2,6 +2,7 @@
 import { mean, median } from "simple-statistics";
 import { mapValues } from "../core/collections/records.ts";
 import { DomainError, LimitError } from "../core/errors.ts";
+import { greatestDivisor } from "../core/math/divisor.ts";
 import type { NumberParameter } from "../core/settings/parameters.ts";
 import { occupiedSites } from "../core/spec/real-sites.ts";
 import { canonicalJson } from "../core/spec/system.ts";
@@ -41,7 +42,7 @@ export interface Screened {
   readonly hasBatchTimer?: boolean;
   /** Messages per request at the operating point. */
   readonly messages: number;
-  /** Integer settings that change the latency or the load. */
+  /** Settings without a unit that change the latency or the load. */
   readonly variables: readonly string[];
 }
 
@@ -50,7 +51,7 @@ const BEHAVIORS: readonly Behavior[] = ["timed", "mixed", "same"];
 const LARGER_CLUSTER = 8;
 const REQUESTS = 24;
 export const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
-/** Integer settings above this value are limits, such as batch sizes, rather than numbers of nodes. */
+/** In a shipped protocol, integer settings above this value are limits, such as batch sizes, rather than numbers of nodes. */
 const MAX_VARIABLE = 64;
 
 function typicalPoint({ at, header }: Subject): Point {
@@ -164,11 +165,41 @@ export function headerOf(subject: Subject, point: Point): number {
   return smallest < payload && Number.isInteger(smallest) ? smallest : subject.header;
 }
 
+/** Returns the largest size that divides what a request's messages have besides payloads and headers, at two sizes. */
+function fieldOf(subject: Subject, point: Point, latency: number): number {
+  const payload = 2 ** 14;
+  const plan = { gaps: [latency], latency, book: { longestTimer: latency } };
+  const rests = [point.shape.nodes, point.shape.nodes + 1]
+    .flatMap(
+      (nodes) => ifAllowed(() => probe(subject, { ...point, shape: { nodes }, payload }, plan).booked) ?? [],
+    )
+    .flatMap(({ uses }) => uses.flatMap(({ activity, bytes }) => (activity === "out" ? bytes % payload : [])))
+    // A larger rest is a fragment of the payload.
+    .filter((bytes) => Number.isInteger(bytes) && bytes > subject.header && bytes < payload / 16)
+    .map((bytes) => bytes % subject.header);
+  return rests.reduce((a, b) => greatestDivisor(a, b), 0) || subject.field;
+}
+
 /** In the settings of shipped protocols, which variants inherit, 1 turns a feature such as batching off. */
 const leastVariable = ({ protocol }: Subject, setting: string): number =>
   [...protocolIndex.values()].some(({ parameters }) => parameters[setting] === protocol.parameters[setting])
     ? 2
     : Number(!protocol.isUserDefined);
+
+/** Whether a setting without a unit takes values between the whole numbers, as a fraction of the nodes does. */
+export const isFractional = (value: number, { integer, max = Infinity }: NumberParameter): boolean =>
+  !integer && (!Number.isInteger(value) || max <= 1);
+
+/** Lists the values that show whether a setting changes a count. It is empty if the setting cannot be a symbol. */
+function otherValues(subject: Subject, name: string, value: number, parameter: NumberParameter): number[] {
+  if (parameter.dimension !== "one" || subject.given[name] !== value) return [];
+  const least = leastVariable(subject, name);
+  const neighbors = value > 1 ? [value + 1, value - 1] : [value + 1];
+  if (least > 0) return parameter.integer && value >= least && value <= MAX_VARIABLE ? neighbors : [];
+  if (isFractional(value, parameter)) return value > 0 ? [value / 4, 1.25 * value, 2 * value] : [];
+  // A limit, a period, or a percentage may show only at a distant value.
+  return value > 1 ? [...new Set([...neighbors, 2, Math.round(1.25 * value)])] : neighbors;
+}
 
 /** Lists the protocol's time settings that change the requests at a point. */
 function timesAt(machines: Subject, start: Point, sample: Sampler, base: Sample): string[] {
@@ -226,18 +257,15 @@ export function screen(stated: Subject): Screened {
   };
   const times = [...new Set(kinds.flatMap((kind) => timesAt(machines, ...kind)))].map(costOf);
   const latency = mean(succeeded(given, base.latencies));
-  const [subject, typical] = withHandlerCost(...withCosts(machines, start, times), latency);
-  const variables = numberSettings(given).flatMap(([name, value, { integer, dimension }]) => {
-    const isStated = given.given[name] === value && value >= leastVariable(given, name);
-    if (!integer || dimension !== "one" || !isStated || value > MAX_VARIABLE) return [];
-    // A limit or a period may show only at a much smaller value.
-    const steps = value > 1 ? [1, -1, ...(given.protocol.isUserDefined ? [2 - value] : [])] : [1];
-    const changed = steps
-      .map((step) =>
+  const sized = { ...machines, field: fieldOf(machines, start, latency) };
+  const [subject, typical] = withHandlerCost(...withCosts(sized, start, times), latency);
+  const variables = numberSettings(given).flatMap(([name, value, parameter]) => {
+    const changed = otherValues(given, name, value, parameter)
+      .map((other) =>
         ifAllowed(() =>
           sample(
             { ...subject, variables: [name] },
-            { ...typical, shape: { ...typical.shape, [inputName(name)]: value + step } },
+            { ...typical, shape: { ...typical.shape, [inputName(name)]: other } },
           ),
         ),
       )

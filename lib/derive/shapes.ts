@@ -1,5 +1,5 @@
 /**
- * Chooses the cluster sizes, and the values of integer settings, at which to probe and to validate.
+ * Chooses the cluster sizes, and the values of settings, at which to probe and to validate.
  *
  * A law that was found at a few sizes can match by accident. So the probes meet every remainder of 2, 3, and 4, vary every
  * setting that matters, include equal groups, and reach several times the user's size.
@@ -13,7 +13,7 @@ import { byCodePoint } from "./items/ledger.ts";
 import { NamedCounts } from "./items/named-counts.ts";
 import { kindsOf, Traces } from "./items/traces.ts";
 import { probe } from "./probe.ts";
-import { ifAllowed, numberSettings, type Screened } from "./screening.ts";
+import { ifAllowed, isFractional, numberSettings, type Screened } from "./screening.ts";
 import { type Shape, type Subject, systemAt, turnsAt } from "./subject.ts";
 import { inputName } from "./symbols.ts";
 
@@ -53,6 +53,14 @@ const UNSEEN_SIZES = [14, 15, 19, 21, 23, 25, 27, 31];
 const ATTEMPTS = 24;
 /** A cluster of this size leaves room for other values of a setting. */
 const KNOB_SIZE = 13;
+/** A setting above this value may be a percentage or a limit. It varies by up to that factor, as a fraction does. */
+const LARGE_VALUE = 16;
+const SPREAD = 2.5;
+
+const hasFractions = (subject: Subject, setting: string): boolean =>
+  numberSettings(subject).some(
+    ([name, value, parameter]) => name === setting && isFractional(value, parameter),
+  );
 
 const shapeWith = (settings: Subject["given"], names: readonly string[], nodes: number): Shape => ({
   ...Object.fromEntries(names.map((name) => [inputName(name), Number(settings[name])])),
@@ -100,16 +108,24 @@ class ShapeMaker {
     return settings && this.with(nodes, settings);
   }
 
+  /** Draws a value of a variable. Most are numbers of nodes, but a fraction or a large value may be anything. */
+  private drawnValue(name: string, nodes: number, isWide: boolean): number {
+    const { system, protocol } = this.subject;
+    const own = Number(system.settings[name]);
+    const around = (): number => Number((own * SPREAD ** (2 * this.random.uniform() - 1)).toPrecision(2));
+    if (hasFractions(this.subject, name)) return around();
+    if (protocol.isUserDefined && own > LARGE_VALUE && this.random.uniform() < 0.5)
+      return Math.round(around());
+    const highest = Math.max(3, isWide ? nodes : Math.min(nodes - 1, 2 * own + 4));
+    return 2 + this.random.integer(highest - 1);
+  }
+
   /** Returns a shape with random values of the variables, other than the `fixed` ones, that passes a test. */
   drawn(nodes: number, passes: (shape: Shape) => boolean, fixed: Subject["given"] = {}): Shape | null {
-    const { system, variables } = this.subject;
+    const { variables } = this.subject;
     const attempts = variables.every((name) => name in fixed) ? 1 : ATTEMPTS;
     for (let attempt = 0; attempt < attempts; attempt++) {
-      const drawn = variables.map((name) => {
-        const own = Number(system.settings[name]);
-        const highest = Math.max(3, attempt < ATTEMPTS / 2 ? Math.min(nodes - 1, 2 * own + 4) : nodes);
-        return [name, 2 + this.random.integer(highest - 1)];
-      });
+      const drawn = variables.map((name) => [name, this.drawnValue(name, nodes, attempt >= ATTEMPTS / 2)]);
       const shape = this.with(nodes, { ...Object.fromEntries(drawn), ...fixed });
       if (shape !== null && passes(shape)) return shape;
     }
@@ -296,11 +312,15 @@ class Probed {
 }
 
 /** Returns the shapes that differ from a swept one in one setting. */
-function otherValues(maker: ShapeMaker, { variables }: Subject, own: Shape): Shape[] {
+function otherValues(maker: ShapeMaker, subject: Subject, own: Shape): Shape[] {
+  const { variables } = subject;
   const values = Object.fromEntries(variables.map((name) => [name, own[inputName(name)]]));
   return variables.flatMap((name) => {
     const value = values[name];
-    const others = [Math.max(2, Math.floor(value / 2)), value + 1, 2 * value].filter((one) => one !== value);
+    const nearer = hasFractions(subject, name)
+      ? [value / 2]
+      : [Math.max(2, Math.floor(value / 2)), value + 1];
+    const others = [...nearer, 2 * value].filter((one) => one !== value);
     return others.flatMap((other) => maker.with(own.nodes, { ...values, [name]: other }) ?? []);
   });
 }
@@ -324,7 +344,7 @@ export function shapesFor(given: Screened, reads: number, sweep?: SweptSettings)
   }
   const stated = thinned((sweep ?? []).flatMap(({ nodes, settings }) => maker.with(nodes, settings) ?? []));
   const swept = [...new Set([seed, ...kept(stated)])];
-  for (const name of subject.variables)
+  for (const name of subject.variables.filter((one) => !hasFractions(subject, one)))
     for (const [value, size] of EQUAL_GROUPS)
       for (const spared of [0, 1]) maker.drawn(value * size + spared, probed.adds, { [name]: value });
   const largest = swept.reduce((a, b) => (b.nodes > a.nodes ? b : a));

@@ -3,12 +3,14 @@
 import { mapValues } from "../core/collections/records.ts";
 import { product, termOf } from "./closed/algebra.ts";
 import { FIXED_DELAY } from "./costs.ts";
-import { countFrom } from "./counts.ts";
+import { type Count, countFrom } from "./counts.ts";
 import { countText } from "./expressions.ts";
 import type { Form } from "./forms.ts";
+import { fromItems } from "./items/batch-items.ts";
 import { CountLaws } from "./items/count-laws.ts";
+import { type EntryLoad, entryLoad } from "./items/entry-load.ts";
 import type { ItemPath } from "./items/path-items.ts";
-import { itemLoad, Parts, type RoleItems } from "./items/role-items.ts";
+import { itemLoad, Parts, type RoleItems, resourceOf } from "./items/role-items.ts";
 import { Traces } from "./items/traces.ts";
 import { batches, byResource, type Load, type RoleNodes, saturatedLoad } from "./load.ts";
 import { slowPath, timedClientPath } from "./measured-paths.ts";
@@ -38,6 +40,8 @@ export interface RequestKind {
   readonly saturated: Load;
   /** Absent if the protocol works in timed rounds. */
   readonly items?: KindItems;
+  /** Present for closed-loop users whose requests enter at every node. A few users load the nodes unevenly. */
+  readonly byEntry?: EntryLoad | undefined;
 }
 
 export interface Structure extends TimedShapes {
@@ -72,17 +76,24 @@ interface Deriving {
 
 /** Gives each role the load that it has at saturation, where the role exists. */
 function inBatches({ shapes }: Deriving, alone: Load, roles: readonly RoleItems[], full: Load): Load {
-  const { counts } = shapes.screened.subject;
+  const { subject } = shapes.screened;
   const own = alone.roles.map((usual, i) => {
     const measured = full.roles.find(({ role }) => role === usual.role);
-    const { gate } = roles[i];
-    if (measured === undefined || gate.kind !== "symbol") return measured ?? usual;
-    const gated = (form: Form): Form =>
-      mapValues(form, (count) => ({
-        ...countFrom(product([gate, termOf(countText(count))]), counts),
-        isExact: count.isExact,
-      }));
-    return { ...measured, busy: byResource((name) => gated(measured.busy[name])) };
+    if (measured === undefined) return usual;
+    const { gate, items } = roles[i];
+    const gated = (count: Count): Count => ({
+      ...countFrom(product([gate, termOf(countText(count))]), subject.counts),
+      isExact: count.isExact,
+    });
+    const busy = byResource((name) => {
+      const form = fromItems(
+        shapes,
+        measured.busy[name],
+        items.filter((item) => resourceOf(subject, item) === name),
+      );
+      return gate.kind === "symbol" ? mapValues(form, gated) : form;
+    });
+    return { ...measured, busy };
   });
   return { ...full, roles: own };
 }
@@ -110,8 +121,11 @@ async function kindOf(
   const { paths, others } = found;
   const { roles, ...loads } = await loadsOf(deriving, traces, isUsed);
   const toClient = isUsed ? paths[0].toClient : null;
+  const { shapes, laws, parts } = deriving;
+  const hasUsers = isUsed && shapes.screened.subject.workload.arrivals.process === "closed";
+  const byEntry = (hasUsers && entryLoad(shapes, traces, laws, parts)) || undefined;
   return {
-    kind: { paths: paths.map(({ form }) => form), toClient, ...loads, items: { paths, roles } },
+    kind: { paths: paths.map(({ form }) => form), toClient, ...loads, items: { paths, roles }, byEntry },
     others,
   };
 }

@@ -17,13 +17,13 @@ import { protocolNamed } from "../protocols/index.ts";
 import { type AnyProtocol, requireHandlers } from "../simulation/protocol.ts";
 import { factsOf } from "../simulation/timed/layout-facts.ts";
 import type { RunResult } from "../simulation/timed/run.ts";
-import { type Cost, type CostValues, machineCosts, machineCostsOf } from "./costs.ts";
+import { type Cost, type CostValues, type FixedSizes, machineCosts, machineCostsOf } from "./costs.ts";
 import { type HandlerCost, withHandlerTimes } from "./handler-time.ts";
 import { NamedCounts } from "./items/named-counts.ts";
 import { clientsAt, sitesAt } from "./layout.ts";
 import { inputName } from "./symbols.ts";
 
-/** The cluster size, as `nodes`, and the integer settings that a formula may contain, by their input names. */
+/** The cluster size, as `nodes`, and the settings without a unit that a formula may contain, by their input names. */
 export type Shape = Readonly<Record<string, number>> & { readonly nodes: number };
 
 /** Everything that a formula depends on, except the request rate. */
@@ -40,7 +40,7 @@ export interface Point {
   readonly real?: Pick<Subject, "system" | "workload">;
 }
 
-export interface Subject {
+export interface Subject extends FixedSizes {
   readonly protocol: AnyProtocol;
   /** The protocol's title without its description, such as "Raft". */
   readonly title: string;
@@ -59,8 +59,6 @@ export interface Subject {
   readonly sendsWhole: boolean;
   /** The user's operating point. */
   readonly at: Point;
-  /** Fixed size of a message, in bytes. Other fixed sizes are expressed as multiples of it. */
-  readonly header: number;
   readonly seed: number;
   /** The counts that have been given a name. */
   readonly counts: NamedCounts;
@@ -73,6 +71,8 @@ export interface Subject {
 }
 
 const DEFAULT_HEADER = 64;
+/** The size of an identifier or a counter. */
+const DEFAULT_FIELD = 8;
 
 /**
  * Describes a system for derivation.
@@ -120,6 +120,7 @@ export function subjectOf(
       reads: workload.reads,
     },
     header: Number(system.settings["headerBytes"] ?? 0) || DEFAULT_HEADER,
+    field: DEFAULT_FIELD,
     seed,
     counts: new NamedCounts(),
     spent: { events: 0 },
@@ -142,7 +143,8 @@ function checkedSettings(
   try {
     for (const [name, value] of Object.entries(stated)) {
       const parameter = protocol.parameters[name];
-      if (Number.isInteger(value) && parameter && "integer" in parameter && value !== parameter.default)
+      const isCount = parameter && "dimension" in parameter && parameter.dimension === "one";
+      if (isCount && typeof value === "number" && value !== parameter.default)
         readParameters("derive", { [name]: parameter }, { [name]: value });
     }
     const filled = protocol.derive?.(stated, facts) ?? stated;
@@ -286,12 +288,12 @@ export function systemAt(subject: Subject, point: Point): SystemSpec {
 }
 
 /** Returns the protocol with the time that its handlers spend scaled to the point's cost. */
-export function protocolAt({ protocol, handler }: Subject, { costs }: Point): AnyProtocol {
+export function protocolAt(subject: Subject, point: Point): AnyProtocol {
+  const { protocol, handler } = subject;
   if (handler === null) return protocol;
-  const factor = costs[handler.name] / handler.value;
-  return withHandlerTimes(protocol, (seconds) =>
-    handler.only?.has(seconds) === false ? seconds : seconds * factor,
-  );
+  const factor = point.costs[handler.name] / handler.value;
+  const only = handler.only?.(subject, point);
+  return withHandlerTimes(protocol, (seconds) => (only?.has(seconds) === false ? seconds : seconds * factor));
 }
 
 /** Builds the workload at a point. Its clients wait forever, and the caller supplies the arrivals. */

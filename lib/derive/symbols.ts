@@ -24,6 +24,11 @@ export const INPUTS: Symbols = symbolsFrom({
   readShare: FIELD.readShare,
   payload: FIELD.payload,
   header: FIELD.headerBytes,
+  fieldSize: [
+    ...sub("s", "id"),
+    "size",
+    "size of a field that some messages carry besides the header, such as a digest or a dependency",
+  ],
   delay: ["δ", "\\delta", "time", "one-way delay between nodes, which is half of rtt plus any cpuDelay"],
   bandwidth: FIELD.bandwidth,
   fsync: FIELD.fsync,

@@ -63,7 +63,7 @@ function measureTimed(screened: Screened, point: Point): MeasuredForm {
     for (const atom of atomsOf(cost)) counts[atom] = { value: value / bytes, error: error / bytes };
   }
   const explained = Object.entries(counts).reduce(
-    (sum, [atom, { value }]) => sum + value * atomValue(atom, point.costs, point.payload, subject.header),
+    (sum, [atom, { value }]) => sum + value * atomValue(atom, point.costs, point.payload, subject),
     0,
   );
   return { ...counts, [FIXED_DELAY]: { value: latency - explained, error: latency * 0.03 } };

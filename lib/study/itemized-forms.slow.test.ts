@@ -130,5 +130,10 @@ test("the header has the size of the protocol's own messages, and the list defin
   const { closedForms } = await study(scenario("pbft", { rate: 50 }))
     .compareWith("derived")
     .run(RUN);
-  assert.ok(closedForms[0].items?.counts.some(({ text }) => text === "h = 100 B"));
+  const [form] = closedForms;
+  const constants = form.items?.counts.map(({ text }) => text).filter((text) => text.endsWith(" B"));
+  assert.deepEqual([constants, form.approximate], [["h = 100 B", "s_id = 32 B"], []]);
+  assert.ok(
+    rowsOf(form, /^Work of the entry node /).includes("sends prePrepare: (nodes - 1) × (payload + h + s_id)"),
+  );
 });

@@ -28,8 +28,10 @@ export const APPROXIMATE = "abs";
 /** Shortening the equations evaluates them many times at the same loads. */
 const quantiles = new Memo<number>(4096);
 
-/** The functions of `formula` that `Math` lacks. */
+/** The functions of `formula` that `Math` lacks. Rounding allows for the error of a factor such as 1/100. */
 const FUNCTIONS: Readonly<Record<string, (...values: number[]) => number>> = {
+  floor: (value) => Math.floor(value + 1e-9),
+  ceil: (value) => Math.ceil(value - 1e-9) || 0,
   gathered: (rate, delay, limit) => gather(rate, delay, limit).batch,
   waited: (rate, delay, limit) => gather(rate, delay, limit).wait,
   waitInServices: (load, p) =>
@@ -173,11 +175,13 @@ export function valueAt(term: Term, values: Values): number {
 const DIVISORS = [1, 2, 3, 4];
 /** It shows these only in place of more than two digits, as for 1/16. */
 const RARE_DIVISORS = [6, 7, 8, 9, 12, 16, 32, 64];
+const PERCENT = 100;
 
 function productText({ factor, over, under }: Product): string {
   const isWhole = (value: number): boolean => Math.abs(value - Math.round(value)) < 1e-9;
   const isShort = Number(factor.toPrecision(2)) === factor;
-  const divisor = [...DIVISORS, ...(isShort ? [] : RARE_DIVISORS)].find((one) => isWhole(factor * one)) ?? 1;
+  const rare = factor === 1 / PERCENT ? [PERCENT] : isShort ? [] : RARE_DIVISORS;
+  const divisor = [...DIVISORS, ...rare].find((one) => isWhole(factor * one)) ?? 1;
   const [top, bottom] = [over, under].map((parts, i) => {
     const size = i === 0 ? Number(Math.abs(factor * divisor).toPrecision(6)) : divisor;
     const texts = parts.map((part) => (part.kind === "sum" ? `(${textOf(part)})` : textOf(part)));

@@ -28,7 +28,7 @@ import { type Idle, idleOf } from "./idle.ts";
 import { IdleGaps } from "./idle-gaps.ts";
 import { withPackets } from "./packets.ts";
 import { type System, solved } from "./shorten.ts";
-import { type Situation, withFields } from "./situation.ts";
+import type { Situation } from "./situation.ts";
 import { FACTORS } from "./symbols.ts";
 
 export interface Basis {
@@ -49,7 +49,7 @@ export interface Basis {
   readonly idleGaps: IdleGaps;
   /** Whether the wait is that of the client's latency, which includes the queue in front of the server. */
   readonly isAtClient: boolean;
-  /** Adds the packets' headers to the times on links, and tells a message's fields from its header. */
+  /** Adds the packets' headers to the times on links. */
   onWire(term: Term): Term;
 }
 
@@ -74,13 +74,14 @@ function withMarks(structure: Structure): Structure {
     ...load,
     roles: load.roles.map((role) => ({ ...role, busy: byResource((name) => marked(role.busy[name])) })),
   });
-  const ofKind = ({ paths, toClient, alone, saturated }: RequestKind): RequestKind => {
+  const ofKind = ({ paths, toClient, alone, saturated, byEntry }: RequestKind): RequestKind => {
     const full = ofLoad(saturated);
     return {
       paths: paths.map(marked),
       toClient: toClient && marked(toClient),
       alone: alone === saturated ? full : alone && ofLoad(alone),
       saturated: full,
+      byEntry,
     };
   };
   const { write, read, slow } = structure;
@@ -159,11 +160,10 @@ export async function basisOf(
     demandsOf(structure, batching, situations[batching ? situations.length - 1 : 0].inputs),
     situations.map(({ inputs }) => inputs),
   );
-  const ofPackets = withPackets(
+  const onWire = withPackets(
     situations.map(({ inputs }) => inputs),
     counted.fixed["linkOfWrite"] ?? counted.fixed["linkDemand"],
   );
-  const onWire = (term: Term): Term => ofPackets(withFields(term, given.screened.subject.header));
   const demands = { ...counted, fixed: mapValues(counted.fixed, onWire) };
   const plain = idleOf(structure, batching, situations);
   const idle = { ...plain, system: mapValues(plain.system, onWire) };

@@ -28,7 +28,7 @@ test("without a timer, a batch holds the requests of one round, up to its limit,
 
 test("a timer gathers 1 + λT requests, of which the first waits T and the others T/2", () => {
   const { sizes, waits } = formsAt({ timer: "linger" }, { keepUp: 6 });
-  assert.deepEqual(sizes, [5, 6, 8]);
+  assert.deepEqual(sizes, [5, 6, 8, Math.sqrt(5 ** 2 + 6 ** 2)]);
   near(waits[0], (0.004 + 4 * 0.002) / 5);
 });
 

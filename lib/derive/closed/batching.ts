@@ -23,8 +23,12 @@ const BURST = 32;
 const MORE_MESSAGES = 1.2;
 
 /** Returns a subject whose probes have another value of a setting. */
-export const withSetting = (subject: Subject, name: string | undefined, value: number): Subject =>
-  name === undefined ? subject : { ...subject, given: { ...subject.given, [name]: value } };
+export function withSetting(subject: Subject, name: string | undefined, value: number): Subject {
+  if (name === undefined) return subject;
+  const { given, system } = subject;
+  const settings = { ...system.settings, [name]: value };
+  return { ...subject, given: { ...given, [name]: value }, system: { ...system, settings } };
+}
 
 /** Returns a subject whose batches are as large as a burst, so that a burst shows the work for each request alone. */
 export function withoutLimit(subject: Subject, { limit }: Pick<Batching, "limit">): Subject {
@@ -107,5 +111,7 @@ export function batchForms({ limit, timer }: Batching, rate: string, rounds: rea
   ];
   const busy = rounds.map((time) => ({ size: limited(termOf(`1 + ${rate} * (${timer} + ${time})`)), wait }));
   const growing = { size: limited(call("max", [gathered, termOf("keepUp")])), wait };
-  return [...plain, growing, ...busy];
+  // Near saturation, the timer waits for the CPU too. The root is a smooth maximum of the two sizes.
+  const smooth = { size: limited(termOf(`sqrt((1 + ${rate} * ${timer}) ^ 2 + keepUp ^ 2)`)), wait };
+  return [...plain, growing, ...busy, smooth];
 }

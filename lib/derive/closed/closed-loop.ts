@@ -8,6 +8,7 @@ import type { Completed } from "./basis.ts";
 import { type Basis, weighted } from "./basis.ts";
 import { FACTOR_PRICE, PLAIN_ERROR } from "./choose-terms.ts";
 import { keepUpSizes } from "./demands.ts";
+import { withFewUsers } from "./few-users.ts";
 import { nearby } from "./real-probes.ts";
 import { type System, solved } from "./shorten.ts";
 import { withInputs } from "./situation.ts";
@@ -176,5 +177,8 @@ export async function closedLoopOf(basis: Basis): Promise<Completed> {
   };
   const plain = best([1]);
   const chosen = plain.error <= PLAIN_ERROR ? plain : best([1, ...FACTORS]);
-  return { system: systemOf(basis, chosen), symbols: namedWaits(chosen.wait ? [chosen.wait] : []).symbols };
+  return {
+    system: withFewUsers(basis, systemOf(basis, chosen)),
+    symbols: namedWaits(chosen.wait ? [chosen.wait] : []).symbols,
+  };
 }

@@ -1,3 +1,4 @@
+import { median } from "simple-statistics";
 import { affordableRate, HIGHEST_UTILIZATION } from "../fitting.ts";
 import type { Values } from "../inputs.ts";
 import { type Expected, meanLatency, utilizationAt } from "../under-load.ts";
@@ -19,10 +20,15 @@ const LOAD_PROBES = 8;
 /** After this many events, half of the probes are enough. */
 const EVENT_BUDGET = 6e6;
 const PRECISION = 0.03;
+/** Samples whose relative half-width exceeds this are trusted less. One with that multiple of the usual is an outlier. */
+const TRUSTED_NOISE = 0.04;
+const OUTLIER = 3;
 /** The reductions of the relative error that justify a term of the wait, and each degree of its rarity. */
 const PRICES = { term: 0.004, rarity: 0.002 };
 /** A size of a batch that gives the utilization within this fraction is taken, however much better a longer one is. */
 const CLOSE_LOAD = 0.05;
+/** A system that serves less of its capacity than this collapses under saturation, which says little about lower loads. */
+const LEAST_SERVED = 0.75;
 
 function withBatches(
   { demands, idle, capacity, utilization, situations }: Basis,
@@ -40,9 +46,14 @@ function withBatches(
   return { ...demands.fixed, ...ofBatches, ...idle.system, capacity, utilization };
 }
 
+/** Returns the fraction of the equations' capacity that the system reaches, if queues in series keep it a little lower. */
+const servedBy = ({ capacityRatio, batching }: Basis): number =>
+  batching === null && capacityRatio > LEAST_SERVED && capacityRatio < 1 ? capacityRatio : 1;
+
 /** Returns some situations near the swept ones, at rates that the equations can serve. */
-export function loadedNearby({ structure, situations }: Basis, system: System, count: number) {
-  const fullRate = ({ inputs }: Situation): number => solved(system, inputs)["capacity"];
+export function loadedNearby(basis: Basis, system: System, count: number) {
+  const { structure, situations } = basis;
+  const fullRate = ({ inputs }: Situation): number => servedBy(basis) * solved(system, inputs)["capacity"];
   return nearby(structure.screened.subject, situations, count).flatMap(({ swept, near, factor }) => {
     const load = Math.min((factor * swept.inputs["rate"]) / fullRate(swept), HIGHEST_UTILIZATION);
     const rate = Number.isFinite(fullRate(near)) ? load * fullRate(near) : factor * swept.inputs["rate"];
@@ -81,16 +92,13 @@ export async function batchFormOf(basis: Basis): Promise<BatchForm | undefined> 
 }
 
 /** Returns the values of the equations that determine how long to probe a situation. */
-export function expectedIn(
-  { structure: { finder, write } }: Basis,
-  system: System,
-  near: Situation,
-): Expected {
+export function expectedIn(basis: Basis, system: System, near: Situation): Expected {
+  const { finder, write } = basis.structure;
   const { capacity, idleLatency, clientTrip, batchRequests = 1 } = solved(system, near.inputs);
   return {
     idleLatency: idleLatency + clientTrip,
     capacity,
-    fullRate: Math.min(capacity, 1e12),
+    fullRate: Math.min(servedBy(basis) * capacity, 1e12),
     messages: finder.at((write.alone ?? write.saturated).messages, near.point.shape) / batchRequests,
   };
 }
@@ -99,7 +107,7 @@ async function samplesOf(basis: Basis, system: System): Promise<(Sample & { read
   const { screened } = basis.structure;
   const { subject } = screened;
   const lastEvent = subject.spent.events + EVENT_BUDGET;
-  const samples: (Sample & { readonly values: Values })[] = [];
+  const samples: (Omit<Sample, "weight"> & { values: Values; swept: Situation; noise: number })[] = [];
   for (const [run, { swept, near }] of loadedNearby(basis, system, PROBES).entries()) {
     if (subject.spent.events > lastEvent && samples.length >= PROBES / 2) break;
     const expected = expectedIn(basis, system, near);
@@ -112,16 +120,20 @@ async function samplesOf(basis: Basis, system: System): Promise<(Sample & { read
     if (found === null || !(found.mean > 0)) continue;
     const values = solved(system, { ...near.inputs, rate });
     const base = values["idleLatency"] + (basis.isAtClient ? values["clientTrip"] : 0);
-    // Trust noisy samples less, and keep one that collapsed under contention from deciding the fit.
-    const weight = 1 / Math.hypot(1, found.halfWidth / found.mean / 0.04);
     samples.push({
       values,
       latency: found.mean,
       wait: found.mean - base - basis.idleGaps.at(swept, near),
-      weight,
+      swept,
+      noise: found.halfWidth / found.mean,
     });
   }
-  return samples;
+  // A run that met a long queue is both higher and noisier, so trusting each by its own noise would lower the wait.
+  // Only one that collapsed under contention is trusted less than the others near its point.
+  return samples.map(({ swept, noise, ...sample }) => {
+    const usual = median(samples.flatMap((one) => (one.swept === swept ? one.noise : [])));
+    return { ...sample, weight: 1 / Math.hypot(1, Math.max(usual, noise / OUTLIER) / TRUSTED_NOISE) };
+  });
 }
 
 export async function openLoopOf(basis: Basis): Promise<Completed> {

@@ -83,10 +83,10 @@ export async function shortForms(
   const { subject: own, point: at } = covered.find(({ point }) => point.reads > 0) ?? covered[0];
   const subject = { ...given.screened.subject, at, workload: own.workload };
   const structure = { ...given, screened: { ...given.screened, subject } };
-  const { counts, header } = subject;
+  const { counts, header, field } = subject;
   const needsDelays = covered.some(mayNeedDelays);
   const situations = covered.map((one) =>
-    situationOf({ ...one, subject: { ...one.subject, counts, header } }, needsDelays),
+    situationOf({ ...one, subject: { ...one.subject, counts, header, field } }, needsDelays),
   );
   const basis = await basisOf(structure, batching, situations, latencies);
   const means = await (isClosed(covered[0]) ? closedLoopOf(basis) : openLoopOf(basis));

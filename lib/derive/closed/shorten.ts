@@ -44,7 +44,7 @@ export function solved(system: System, inputs: Values): Values {
  * Lists the terms that lack one summand, one argument of a maximum or minimum, the digits of one fitted factor, or
  * the growth of one approximate count.
  *
- * @param isWhole whether a sum must keep its terms
+ * @param isWhole whether a sum, a minimum, or a maximum must keep its terms
  * @param typical the inputs at which a count that no longer grows takes its value
  * @param isFitted whether the term is a part of an approximate count. Any other factor is exact.
  */
@@ -54,7 +54,7 @@ function shorter(term: Term, isWhole: (sum: Term) => boolean, typical: Values, i
   const own =
     term.kind === "sum" && !isWhole(term)
       ? others.map(sum)
-      : term.kind === "call" && ["min", "max"].includes(term.name) && parts.length > 1
+      : term.kind === "call" && ["min", "max"].includes(term.name) && parts.length > 1 && !isWhole(term)
         ? others.map((args) => call(term.name, args))
         : term.kind === "product" && isFitted
           ? [Math.round(2 * term.factor) / 2, Number(term.factor.toPrecision(2))].flatMap((factor) =>
@@ -90,7 +90,8 @@ export interface Target {
 /**
  * Drops terms, the least important first, while every result stays within the tolerance of its target.
  *
- * @param isCount whether a symbol has no unit. Sums of such symbols and sums with a number, such as n − 1 and 1 − ρ, stay whole.
+ * @param isCount whether a symbol has no unit. Expressions in such symbols, as min(k, n − 1) is, stay whole.
+ *   So do sums with a number, such as 1 − ρ.
  * @param kept the equations that stay as they are
  */
 export function pruned(
@@ -100,7 +101,8 @@ export function pruned(
   isCount: (name: string) => boolean,
   kept: readonly string[] = [],
 ): System {
-  const isWhole = (term: Term): boolean => partsOf(term).some(isNumber) || namesIn(term).every(isCount);
+  const isWhole = (term: Term): boolean =>
+    (term.kind === "sum" && term.terms.some(isNumber)) || namesIn(term).every(isCount);
   const errorOf = (system: System, limit: number): number => {
     let worst = 0;
     for (const { inputs, results: wanted, tolerance } of targets) {

@@ -9,19 +9,7 @@ import { inputsAt, type Values } from "../inputs.ts";
 import { numberSettings } from "../screening.ts";
 import type { Point, Subject } from "../subject.ts";
 import { inputName } from "../symbols.ts";
-import {
-  namesIn,
-  number,
-  product,
-  replaced,
-  substituted,
-  sum,
-  symbol,
-  type Term,
-  termOf,
-  termsIn,
-  textOf,
-} from "./algebra.ts";
+import { number, substituted, type Term, termOf } from "./algebra.ts";
 
 /** A point of the sweep, and the inputs of the derivation there. */
 export interface Covered {
@@ -38,25 +26,6 @@ const meanOrZero = (spec: DistributionSpec | undefined): number => (spec === und
 
 /** Reads an expression of a derivation. Sizes and bandwidths then have the same unit. */
 export const inBytes = (text: string): Term => substituted(termOf(text), { bitsPerByte: number(1) });
-
-/** The size of an identifier or a counter in a message, in bytes. */
-const FIELD_SIZE = 8;
-
-/** Writes the fixed sizes that are no whole headers as fields. They were counted in headers, but do not grow with them. */
-export function withFields(term: Term, header: number): Term {
-  const inFields = (count: Term): Term => {
-    const factor = count.kind === "product" ? count.factor : 1;
-    const isField = !Number.isInteger(2 * factor) && Number.isInteger((2 * factor * header) / FIELD_SIZE);
-    return product(
-      isField ? [count, number(header / FIELD_SIZE), symbol("fieldSize")] : [count, symbol("header")],
-    );
-  };
-  return replaced(term, (part) => {
-    if (part.kind !== "product" || !part.over.some((one) => textOf(one) === "header")) return undefined;
-    const written = sum(termsIn(product([part], [symbol("header")])).map(inFields));
-    return namesIn(written).includes("fieldSize") ? written : part;
-  });
-}
 
 /** Returns the inputs that follow from a point's shape and costs. */
 export const costInputs = (subject: Subject, point: Point, rate: number): Values =>
@@ -75,7 +44,6 @@ export function situationOf({ subject, point }: Covered, needsDelays: boolean): 
   const inputs = {
     ...Object.fromEntries(numberSettings(subject).map(([name, value]) => [inputName(name), value])),
     ...costInputs(subject, point, "rate" in arrivals ? arrivals.rate : 0),
-    fieldSize: FIELD_SIZE,
     requestDelay: meanOrZero(requestDelay),
     readDelay: meanOrZero(readDelay),
     setupPackets: SETUP_SYMBOLS.packetFactor.valueAt(system, workload),

@@ -54,17 +54,34 @@ const ofQueue = ([queue, title]: readonly [string, string]): Record<string, Symb
   ],
 });
 
+/** The index and the title of each resource of a node. */
+const RESOURCE_TITLES = {
+  cpu: ["cpu", "CPU"],
+  worker: ["worker", "worker"],
+  egress: ["out", "outgoing link"],
+  ingress: ["in", "incoming link"],
+  disk: ["disk", "disk"],
+};
+
+const byEntry = ([resource, [index, title]]: readonly [string, string[]]): Record<string, SymbolCells> => ({
+  [`${resource}EntryDemand`]: [
+    ...sub("D", `${index}Entry`),
+    "time",
+    `time of a request on the ${title} of the node where it enters`,
+  ],
+  [`${resource}OtherDemand`]: [
+    ...sub("D", `${index}Other`),
+    "time",
+    `time of a request on the ${title} of each other node`,
+  ],
+});
+
 export const CLOSED_SYMBOLS: Symbols = symbolsFrom({
   setupPath: renamed("R_path", FIELD.pathDelay),
   setupClient: renamed("R_client", FIELD.clientDelay),
   setupSpread: renamed("R_spread", FIELD.delaySpread),
   setupPackets: FIELD.packetFactor,
   setupWindow: renamed("R_window", FIELD.windowDelay),
-  fieldSize: [
-    ...sub("s", "id"),
-    "size",
-    "size of an identifier or a counter in a message, such as a dependency",
-  ],
   packetHeader: [...sub("h", "packet"), "size", "headers of a packet"],
   tcpWindow: FIELD.tcpWindow,
   windowDemand: [...sub("D", "window"), "time", "time for which a request occupies the busiest TCP window"],
@@ -72,7 +89,12 @@ export const CLOSED_SYMBOLS: Symbols = symbolsFrom({
   userCount: FIELD.users,
   thinkTime: FIELD.think,
   throughput: FIELD.throughput,
-  ...Object.assign({}, ...Object.entries(QUEUE_TITLES).map(ofQueue)),
+  ...Object.assign(
+    {},
+    ...Object.entries(QUEUE_TITLES).map(ofQueue),
+    ...Object.entries(RESOURCE_TITLES).map(byEntry),
+  ),
+  userShare: [...sub("f", "users"), "one", "fraction of the users at the node that has the most"],
   slots: ["m", "m", "one", "most requests that the system serves at a time"],
   keepUp: [
     "K",

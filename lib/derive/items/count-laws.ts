@@ -1,4 +1,5 @@
 /** Turns the values of a count at the probed shapes into an expression: its law, or a name with listed values. */
+import { greatestDivisor } from "../../core/math/divisor.ts";
 import { namesIn, number, product, sum, symbol, type Term, termOf } from "../closed/algebra.ts";
 import type { Shapes } from "../shapes.ts";
 import type { Shape } from "../subject.ts";
@@ -24,6 +25,8 @@ const SHAPES_FOR_TWO = 10;
 const PLAIN_RANK = 2.5;
 /** A third or a quarter beside another term would match by accident. */
 const SUM_RANK = 1.8;
+/** A remainder below this fraction of the longest duration is a rounding error. */
+const FINEST_UNIT = 1e-4;
 
 export class CountLaws {
   private readonly shapes: Shapes;
@@ -127,6 +130,21 @@ export class CountLaws {
     if (ofGroups !== null) return { term: this.written(ofGroups, wish), equalGroups: ofGroups.equalGroups };
     const ofTwo = inShares((...given) => this.asTwoTerms(...given));
     return ofTwo && { term: ofTwo };
+  }
+
+  /** Returns the law of a duration that the code computes. Its unit need not be the cost in which it is counted. */
+  inAnyUnit(samples: readonly Sample[], wish: Wish): Found | null {
+    const values = samples.map(({ value }) => value);
+    const largest = Math.max(...values);
+    const rough = values.reduce((a, b) => greatestDivisor(a, b, largest * FINEST_UNIT), 0);
+    const unit = largest / Math.round(largest / rough);
+    const inUnits = samples.map(({ shape, value, error }) => ({
+      shape,
+      value: value / unit,
+      error: error / unit,
+    }));
+    const found = samples.every(({ error }) => error <= ROUNDING) ? this.find(inUnits, wish) : null;
+    return found && { ...found, term: product([number(unit), found.term]) };
   }
 
   /** Returns a name for the values of a count at the user's own settings. */

@@ -1,8 +1,8 @@
 /** Adds counts exactly, and writes the sum the way that a paper would. */
-import { number, product, sum, type Term, termsIn, textOf } from "../closed/algebra.ts";
+import { isNumber, number, product, sum, type Term, termsIn, textOf } from "../closed/algebra.ts";
 
 /** Multiplies out a number times a sum. */
-function summandsOf(term: Term): Term[] {
+export function summandsOf(term: Term): Term[] {
   return termsIn(term).flatMap((one) =>
     one.kind === "product" && one.under.length === 0 && one.over.length === 1 && one.over[0].kind === "sum"
       ? one.over[0].terms.flatMap((inner) => summandsOf(product([number(one.factor), inner])))
@@ -10,22 +10,20 @@ function summandsOf(term: Term): Term[] {
   );
 }
 
-const factorOf = (term: Term): number => (term.kind === "product" ? term.factor : 1);
-const isConstant = (term: Term): boolean =>
-  term.kind === "product" && term.over.length + term.under.length === 0;
+export const factorOf = (term: Term): number => (term.kind === "product" ? term.factor : 1);
 
 /** Collects like terms, with the constant last. A common factor goes in front if it leaves a subtraction, as in 2 (n − 1). */
 function collectedSum(terms: readonly Term[]): Term {
-  const rankOf = (one: Term): number => (isConstant(one) ? 2 : Number(factorOf(one) < 0));
+  const rankOf = (one: Term): number => (isNumber(one) ? 2 : Number(factorOf(one) < 0));
   const parts = termsIn(sum(terms.flatMap(summandsOf)))
     .filter((one) => Math.abs(factorOf(one)) > 1e-9)
     .sort((a, b) => rankOf(a) - rankOf(b));
-  if (parts.length === 2 && isConstant(parts[1]) && factorOf(parts[0]) < 0) parts.reverse();
+  if (parts.length === 2 && isNumber(parts[1]) && factorOf(parts[0]) < 0) parts.reverse();
   const common = parts.length === 0 ? 1 : factorOf(parts[0]);
   const hasFactor =
     parts.length > 1 &&
     common > 0 &&
-    !isConstant(parts[0]) &&
+    !isNumber(parts[0]) &&
     parts.slice(1).every((one) => factorOf(one) < 0 && Number.isInteger(factorOf(one) / common));
   return hasFactor
     ? product([number(common), sum(parts.map((one) => product([one], [number(common)])))])

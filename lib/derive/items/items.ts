@@ -1,23 +1,26 @@
 /** An item is a number of like uses, such as the copies of one message on a link. Items add up to forms. */
-import { mean, median, sampleStandardDeviation } from "simple-statistics";
+import { median } from "simple-statistics";
 import { groupBy, mapValues } from "../../core/collections/records.ts";
 import { number, product, type Term, textOf } from "../closed/algebra.ts";
 import type { Atom } from "../costs.ts";
-import { type Count, countFrom, type Measured } from "../counts.ts";
+import { type Count, countFrom, type Measured, meanOf } from "../counts.ts";
 import type { Form } from "../forms.ts";
 import type { Point, Shape, Subject } from "../subject.ts";
 import type { CountLaws, Found } from "./count-laws.ts";
 import { sumOfCounts } from "./count-sums.ts";
+import { headersAndFields } from "./fixed-bytes.ts";
 import type { Sample } from "./laws.ts";
 import type { Activity } from "./ledger.ts";
 import type { Wish } from "./named-counts.ts";
-import { keyOf, type Label, type Piece } from "./pieces.ts";
+import { keyOf, type Label, OWN_TIME, type Piece } from "./pieces.ts";
 
 export interface Item extends Label, Pick<Found, "equalGroups"> {
   readonly count: Term;
   /** For a cost per byte, the payloads and the other bytes of each use. */
   readonly payloads: Term;
   readonly bytes: Term;
+  /** True for the sends that an early copy on a shared link saves. Their count is negative. */
+  readonly isHeadStart?: boolean;
 }
 
 /** An item at one shape. */
@@ -28,12 +31,6 @@ export interface Tallied extends Label {
 }
 
 export type Tally = ReadonlyMap<string, Tallied>;
-
-/** Returns the mean of some values, with its standard error if they differ by chance. */
-export const meanOf = (values: readonly number[], varies: boolean): Measured => ({
-  value: mean([...values]),
-  error: varies && values.length > 1 ? sampleStandardDeviation([...values]) / Math.sqrt(values.length) : 0,
-});
 
 /**
  * Counts the pieces of each item.
@@ -113,7 +110,9 @@ export function itemsOf(subject: Subject, laws: CountLaws, series: Series): Item
       perUnit: (shape: Shape) => number,
       shared?: readonly number[],
     ): Found => {
-      const found = laws.find(samples, own, shared);
+      const found =
+        laws.find(samples, own, shared) ??
+        (OWN_TIME.includes(activity) ? laws.inAnyUnit(samples, own) : null);
       if (found !== null) return found;
       const plain = Math.round(median(samples.map(({ value }) => value)));
       const isMinor = samples.every(
@@ -141,17 +140,11 @@ export function itemsOf(subject: Subject, laws: CountLaws, series: Series): Item
 
 /** Lists how often each atom occurs in some items. */
 export function atomsIn(subject: Subject, items: readonly Item[]): Record<Atom, Term> {
-  const parts = items.flatMap(({ count, payloads, bytes, ...label }): [Atom, Term][] =>
-    isPerByte(subject, label)
-      ? [
-          [`${label.cost}:payload`, product([count, payloads])],
-          [
-            `${label.cost}:header`,
-            product([count, sumOfCounts([product([bytes], [number(subject.header)])])]),
-          ],
-        ]
-      : [[label.cost, count]],
-  );
+  const parts = items.flatMap(({ count, payloads, bytes, ...label }): [Atom, Term][] => {
+    if (!isPerByte(subject, label)) return [[label.cost, count]];
+    const sizes = Object.entries({ payload: payloads, ...headersAndFields(bytes, subject) });
+    return sizes.map(([part, each]) => [`${label.cost}:${part}`, product([count, each])]);
+  });
   const order = subject.costs.map(({ name }) => name);
   const rankOf = ([atom]: readonly [Atom, unknown]): number => order.indexOf(atom.split(":")[0]);
   const byAtom = [...groupBy(parts, ([atom]) => atom)].sort((a, b) => rankOf(a) - rankOf(b));

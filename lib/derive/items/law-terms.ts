@@ -1,4 +1,4 @@
-/** Generates the expressions in the cluster size and in integer settings of which a count can be a multiple. */
+/** Generates the expressions in the cluster size and in settings of which a count can be a multiple. */
 import type { Shape } from "../subject.ts";
 
 export interface LawTerm {
@@ -70,7 +70,7 @@ function levelsOf(base: Part): Part[] {
   return [call("floor", logOf(plus(NODES, half))), call("ceil", logOf(minus(NODES, half))), ...ofTree];
 }
 
-/** Lists the terms in `nodes` and in some integer settings, the plainest first. */
+/** Lists the terms in `nodes` and in some settings, the plainest first. */
 export function lawTerms(settings: readonly string[]): LawTerm[] {
   const knobs = settings.map(named);
   const all = [NODES, ...knobs];
@@ -97,6 +97,15 @@ export function lawTerms(settings: readonly string[]): LawTerm[] {
     [2.5, knobs.flatMap((knob) => [times(knob, lessOne(knob)), least(knob, others), least(knob, majority)])],
     [2.5, knobs.flatMap((knob) => [plus(majority, knob), minus(majority, knob)])],
     [3, [...groups, ...quorums()]],
+    // A setting may be a fraction or a percentage of the nodes.
+    [
+      3.5,
+      knobs
+        .flatMap((knob) => [times(knob, others), times(knob, NODES)])
+        .flatMap((part) => [part, over(part, whole(100))])
+        .concat(knobs)
+        .flatMap(rounded),
+    ],
     // The groups that a majority needs, and the rounds in which it is reached.
     [
       4,

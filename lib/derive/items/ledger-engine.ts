@@ -77,7 +77,8 @@ const withBooks = (Base: Engine) =>
     }
 
     override send(to: NodeId, message: MessageShape): void {
-      this.sending = message.kind;
+      // A protocol may give its own messages the names of the clients'.
+      this.sending = [REQUEST, REPLY].includes(message.kind) ? `relayed ${message.kind}` : message.kind;
       super.send(to, message);
     }
 

@@ -2,7 +2,7 @@
 import { groupBy } from "../../core/collections/records.ts";
 import { listed } from "../../core/words.ts";
 import type { ItemList, ItemRow, ItemSection, Written } from "../../formula/item-list.ts";
-import { type Term, textOf } from "../closed/algebra.ts";
+import { namesIn, number, partsOf, product, type Term, textOf } from "../closed/algebra.ts";
 import { mixesReads } from "../equations.ts";
 import { FormWriter } from "../expressions.ts";
 import { RESOURCES, type Resource } from "../load.ts";
@@ -21,21 +21,30 @@ export type Printer = (expression: string) => Written | null;
 
 const MAJORITY = ["floor(nodes / 2)", "floor(nodes / 2) + 1"];
 
+/** Returns a count without its division by the nodes that share it. */
+const totalOf = (count: Term): Term =>
+  count.kind === "product" ? product([{ ...count, under: [] }]) : count;
+
+/** Whether a count has a fraction that no rounding removes. It is then a mean over requests. */
+const isMean = (count: Term): boolean =>
+  count.kind !== "call" &&
+  ((count.kind === "product" && (count.under.length > 0 || !Number.isInteger(count.factor))) ||
+    partsOf(count).some(isMean));
+
 /** Says which of several copies a step waits for. */
 function copyOf({ kind, from, items }: Step, roles: readonly RoleItems[]): string {
-  const countsIn = (all: readonly Item[]): string[] =>
-    all.flatMap((one) =>
-      one.kind === kind && ["send", "out"].includes(one.activity) ? textOf(one.count) : [],
-    );
-  const waited = countsIn(items).filter((count) => count !== "1");
+  const countsIn = (all: readonly Item[]): Term[] =>
+    all.flatMap((one) => (one.kind === kind && ["send", "out"].includes(one.activity) ? one.count : []));
+  const counts = countsIn(items);
+  const waited = counts.map(textOf).filter((count) => count !== "1");
   if (waited.length === 0) return "";
+  if (items.some(({ isHeadStart }) => isHeadStart)) return ", an early one of the copies that share the link";
   if (items.some(({ activity, count }) => activity === "delay" && textOf(count) !== "1"))
     return ", one after another";
   const sent = roles.filter(({ role }) => role.startsWith(from)).flatMap((role) => countsIn(role.items));
-  if (waited.some((count) => sent.includes(count))) return ", after all copies";
-  return waited.some((count) => MAJORITY.includes(count))
-    ? ", the copy that completes the majority"
-    : ", the copy that the reply needs";
+  if (sent.some((count) => waited.includes(textOf(totalOf(count))))) return ", after all copies";
+  if (waited.some((count) => MAJORITY.includes(count))) return ", the copy that completes the majority";
+  return `, the copy that the reply needs${counts.some(isMean) ? ", at its mean position in the broadcast" : ""}`;
 }
 
 /** Lists what a node does before the message of a step leaves. */
@@ -119,14 +128,15 @@ class Lister {
   ): ItemSection {
     const others = classes.filter((one) => one.steps !== steps);
     const own = kinds.filter((kind) => others.some((one) => !one.kinds.includes(kind)));
+    const absent = [...new Set(others.flatMap((one) => one.kinds))].filter((kind) => !kinds.includes(kind));
     const which = others.some((one) => one.entry === entry)
-      ? `causes ${listed(own) || "no further message"}`
+      ? `causes ${listed(own) || `no ${absent.join(" or ")}`}`
       : `enters at the ${entry}`;
     const isShown = (step: Step): boolean => !step.isOfClient || step.from !== step.to;
     return {
       title: others.length === 0 ? title : `${title} that ${which}`,
       rows: [
-        ...(others.length === 0 ? [] : this.row("share of all", textOf(share))),
+        ...(others.length === 0 ? [] : this.row("fraction of all", textOf(share))),
         ...steps.filter(isShown).flatMap((step) => {
           const items = step.items.filter((item) => this.print(this.time([item])) !== null);
           return this.row(stepLabel({ ...step, items }, roles), this.time(items));
@@ -147,7 +157,7 @@ class Lister {
     const count = this.written(textOf(sumOfCounts(counted.map((one) => one.count))));
     const { subject } = this.structure.screened;
     const each = (item: Item): string =>
-      this.writer.bytes(formOfItems(subject, [{ ...item, cost: "bandwidth", count: ONE }]));
+      this.writer.bytes(formOfItems(subject, [{ ...item, cost: "bandwidth", count: number(1) }]));
     const size = sized.length === 1 ? this.written(each(sized[0])) : null;
     if (count === null) return [];
     if (size === null) return [{ label, ...count }];
@@ -158,7 +168,7 @@ class Lister {
     return [{ label, text: factors("text").join(" × "), latex: factors("latex").join(" \\times ") }];
   }
 
-  work({ role, isUniform, items }: RoleItems, request: string): ItemSection {
+  work({ role, isUniform, isSingle, items }: RoleItems, request: string): ItemSection {
     const { subject } = this.structure.screened;
     const counted = items.filter(
       ({ activity, cost }) => activity in VERBS && /^(cpu(?!PerByte)|fsync)/.test(cost),
@@ -188,7 +198,7 @@ class Lister {
         this.time(items.filter((item) => resourceOf(subject, item) === resource)),
       ),
     );
-    const who = role === "leader" || role === "entry node" ? "the" : isUniform ? "each" : "the busiest";
+    const who = isSingle ? "the" : isUniform ? "each" : "the busiest";
     return {
       title: `Work of ${who} ${role} per ${request}`,
       rows: [...messages, ...times.flatMap(([label, own]) => this.row(label, this.time(own))), ...demands],
@@ -198,7 +208,10 @@ class Lister {
   /** Defines the names that have been printed. */
   counts(): ItemRow[] {
     const used = new Set(this.printed.flatMap((text) => text.match(/\w+/g) ?? []));
-    return [...this.structure.screened.subject.counts.all.values()].flatMap((count) => {
+    const all = [...this.structure.screened.subject.counts.all.values()];
+    for (const { name, definition } of [...all].reverse())
+      if (used.has(name) && "law" in definition) for (const other of namesIn(definition.law)) used.add(other);
+    return all.flatMap((count) => {
       const [name, definition] = [count.name, definitionText(count)].map(
         (text) => used.has(count.name) && this.print(text),
       );
@@ -211,8 +224,6 @@ class Lister {
     });
   }
 }
-
-const ONE: Term = { kind: "product", factor: 1, over: [], under: [] };
 
 const rangeOf = (shapes: readonly Shape[], name: string, less = 0): string =>
   [...new Set([Math.min, Math.max].map((end) => end(...shapes.map((shape) => shape[name] - less))))].join(

@@ -45,7 +45,8 @@ export class NamedCounts {
     const text = definitionText({ name: "", meaning, definition });
     const known = [...this.all.values()].find((one) => definitionText(one) === text);
     if (known !== undefined) return known.name;
-    const stem = `${letter}_${index.replace(/[^A-Za-z0-9]/g, "") || "work"}`;
+    const joined = index.replace(/ ./g, (start) => start.toUpperCase());
+    const stem = `${letter}_${joined.replace(/[^A-Za-z0-9]/g, "") || "work"}`;
     let name = stem;
     for (let i = 2; this.all.has(name); i++) name = `${stem}${i}`;
     this.all.set(name, { name, meaning, definition });

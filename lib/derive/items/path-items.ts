@@ -2,28 +2,28 @@
 
 import { mean } from "simple-statistics";
 import { groupBy, mapValues } from "../../core/collections/records.ts";
+import { sum } from "../../core/math/sum.ts";
 import { number, product, type Term, textOf } from "../closed/algebra.ts";
 import type { Atom } from "../costs.ts";
-import type { Measured } from "../counts.ts";
+import { type Measured, meanOf } from "../counts.ts";
 import type { Form } from "../forms.ts";
 import type { Shapes } from "../shapes.ts";
 import type { Point, Shape, Subject } from "../subject.ts";
 import type { CountLaws, Threshold } from "./count-laws.ts";
 import { negated, sumOfCounts } from "./count-sums.ts";
+import { headStartOf, positionIn } from "./head-start.ts";
 import { type Hop, hopKey, stepsOf, type TracedStep } from "./hops.ts";
 import {
   atomsIn,
   formFrom,
   type Item,
   itemsOf,
-  meanOf,
   scaledItems,
   secondsOf,
   type Tally,
   tallyOf,
 } from "./items.ts";
-import type { Booked } from "./ledger.ts";
-import { byCodePoint } from "./ledger.ts";
+import { type Booked, byCodePoint } from "./ledger.ts";
 import { Splitter } from "./pieces.ts";
 import { rolesAt } from "./roles.ts";
 import { kindsOf, type Traces } from "./traces.ts";
@@ -52,11 +52,20 @@ export interface ItemPath {
   readonly condition: Threshold | null;
 }
 
+interface TalliedStep {
+  readonly hop: Hop;
+  /** The fraction of the class's requests that take the step. */
+  readonly share: number;
+  readonly tally: Tally;
+  /** The position of the awaited copy on its link. */
+  readonly position: Measured;
+}
+
 interface TalliedClass {
   readonly entry: string;
   readonly kinds: readonly string[];
   readonly share: Measured;
-  readonly steps: ReadonlyMap<string, { readonly hop: Hop; readonly share: number; readonly tally: Tally }>;
+  readonly steps: ReadonlyMap<string, TalliedStep>;
 }
 
 type Classes = ReadonlyMap<string, TalliedClass>;
@@ -82,7 +91,14 @@ function classesAt(traces: Traces, splitter: Splitter, point: Point): Classes {
       );
       const share = mean(found.map(({ length }) => Math.min(1, length)));
       const { from } = (found.find(({ length }) => length > 0) as TracedStep[])[0].hop;
-      return [name, { hop: { ...hop, from }, share, tally: tallyOf(pieces, traces.varies) }] as const;
+      const position = meanOf(
+        found.map((all) => sum(all.map(positionIn))),
+        traces.varies,
+      );
+      return [
+        name,
+        { hop: { ...hop, from }, share, tally: tallyOf(pieces, traces.varies), position },
+      ] as const;
     });
     const share = meanOf(
       requests.map((one) => Number(own.includes(one))),
@@ -181,8 +197,17 @@ function classOf(search: Search, key: string, seed: TalliedClass): RequestClass 
   const steps = [...hops].map(([name, { hop }]) => {
     const tallies = new Map(having.map(([shape, own]) => [shape, own.steps.get(name)?.tally ?? new Map()]));
     const wholeAt = (shape: Shape): number => Number(wholes.get(shape));
-    const items = itemsOf(subject, laws, { tallies, wholeAt, point, where: "on the critical path" });
-    return { ...hop, items: scaledItems(items, gateOf(search, name, hop)) };
+    const series = { tallies, wholeAt, point, where: "on the critical path" };
+    const items = itemsOf(subject, laws, series);
+    const positions = having.map(([shape, own]) => ({
+      shape,
+      value: 0,
+      error: 0,
+      ...own.steps.get(name)?.position,
+    }));
+    const isRepeated = items.some(({ activity, count }) => activity === "delay" && textOf(count) !== "1");
+    const headStart = isRepeated ? [] : headStartOf(shapes, laws, series, { ...hop, items }, positions);
+    return { ...hop, items: scaledItems([...items, ...headStart], gateOf(search, name, hop)) };
   });
   return {
     entry: seed.entry,
@@ -206,7 +231,7 @@ function shareOf(
   }));
   const [other = "other"] = kinds.filter((kind) => !first.kinds.includes(kind));
   const [index, which] = entry === first.entry ? [other, `cause ${other}`] : [entry, `enter at a ${entry}`];
-  const wish = { letter: "f", index, meaning: `share of the requests that ${which}` };
+  const wish = { letter: "f", index, meaning: `fraction of the requests that ${which}` };
   return laws.named(laws.find(samples, wish)?.term ?? laws.listed(samples, wish), wish);
 }
 

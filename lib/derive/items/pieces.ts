@@ -32,7 +32,8 @@ const multiple = (whole: number, unit: number): number => Math.round((1000 * who
 const EXTRA_BYTES = 55_440;
 /** A cost grows by this fraction in a second trace. */
 const STEP = 2 ** -8;
-const OWN_TIME: readonly Activity[] = ["compute", "work", "timer"];
+/** The activities whose durations the protocol chooses. */
+export const OWN_TIME: readonly Activity[] = ["compute", "work", "timer"];
 
 /** Pairs each use with the same one in another trace of the same requests. */
 function paired(

@@ -1,4 +1,5 @@
-/** Small protocols with roles that only larger clusters have. */
+/** Small protocols whose counts are known on paper. */
+import type { NumberParameter } from "../../core/settings/parameters.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
 import type { Operation } from "../../simulation/protocol.ts";
 
@@ -79,3 +80,52 @@ export const withLearners = defineProtocol({
     },
   },
 });
+
+/** What a leader that collects acknowledgments does with a value of its one setting. */
+interface Collecting {
+  /** The followers that get a write. Defaults to all. */
+  readonly sent?: number;
+  readonly needed: number;
+  /** The fraction of the payload in each copy. Defaults to 1. */
+  readonly part?: number;
+  /** The seconds that each follower computes. */
+  readonly seconds?: number;
+}
+
+type Put = Store & { readonly size: number };
+
+/** Returns a protocol whose leader sends a write to its followers, and waits for some of them. */
+export const collecting = (
+  name: string,
+  knob: Omit<NumberParameter, "dimension" | "meaning"> & { readonly default: number },
+  plan: (knob: number, followers: number) => Collecting,
+) =>
+  defineProtocol({
+    name: `test-${name}`,
+    entry: "leader",
+    answers: "none",
+    parameters: {
+      knob: { ...knob, dimension: "one", meaning: name },
+      signTime: { dimension: "time", min: 0, default: 0, meaning: "time that the leader computes" },
+    },
+    boot: () => new Map<number, number>(),
+    bytes: ({ size }: Put) => 64 + size,
+    request(open, write, context) {
+      const { nodes, settings } = context;
+      const { sent = nodes - 1, needed, part = 1 } = plan(settings.knob, nodes - 1);
+      open.set(write.id, needed);
+      context.compute(settings.signTime);
+      for (let to = 1; to <= sent; to++) context.send(to, { kind: "store", write, size: part * write.bytes });
+    },
+    messages: {
+      store(_open, { write }, from, context) {
+        const { nodes, settings } = context;
+        context.compute(plan(settings.knob, nodes - 1).seconds ?? 0);
+        context.send(from, { kind: "stored", write, size: 0 });
+      },
+      stored(open, { write }, _from, context) {
+        open.set(write.id, Number(open.get(write.id)) - 1);
+        if (open.get(write.id) === 0) context.reply(write, write.id);
+      },
+    },
+  });

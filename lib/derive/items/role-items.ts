@@ -4,11 +4,12 @@ import { groupBy } from "../../core/collections/records.ts";
 import { sum } from "../../core/math/sum.ts";
 import { listed } from "../../core/words.ts";
 import { number, type Term } from "../closed/algebra.ts";
-import { countFrom } from "../counts.ts";
+import { countFrom, meanOf } from "../counts.ts";
 import {
   busiestAmong,
   byResource,
   type Load,
+  RESOURCES,
   type Resource,
   type RoleLoad,
   type RoleNodes,
@@ -17,16 +18,7 @@ import type { Shapes } from "../shapes.ts";
 import { type Shape, type Subject, turnsAt } from "../subject.ts";
 import type { CountLaws } from "./count-laws.ts";
 import { sumOfCounts } from "./count-sums.ts";
-import {
-  formOfItems,
-  type Item,
-  itemsOf,
-  meanOf,
-  scaledItems,
-  secondsOf,
-  type Tally,
-  tallyOf,
-} from "./items.ts";
+import { formOfItems, type Item, itemsOf, scaledItems, secondsOf, type Tally, tallyOf } from "./items.ts";
 import { type Booked, byCodePoint, ON_CPU } from "./ledger.ts";
 import { type Label, type Piece, Splitter, secondsIn } from "./pieces.ts";
 import { rolesAt } from "./roles.ts";
@@ -36,6 +28,8 @@ import { type Traces, turnsOf } from "./traces.ts";
 export interface RoleItems {
   readonly role: string;
   readonly isUniform: boolean;
+  /** Whether the role has one node at every probed shape. */
+  readonly isSingle: boolean;
   readonly items: readonly Item[];
   /** 1 where the role exists. It is a named count if a swept cluster lacks the role. */
   readonly gate: Term;
@@ -87,13 +81,21 @@ function partsIn(
 
 /** Names each part by its role and, if the role has several, by the messages that tell them apart. */
 function namesOf(parts: ReadonlyMap<string, Part>): Map<string, string> {
-  const all = [...parts.values()];
-  const entries = [...parts].map(([key, { role, sends, receives }]): [string, string] => {
-    const alike = all.filter((one) => one.role === role);
-    const list = (kinds: readonly string[]): string => listed(kinds) || "nothing";
-    const isTold = alike.filter((one) => String(one.sends) === String(sends)).length === 1;
-    const what = isTold ? `sends ${list(sends)}` : `receives ${list(receives)}, and sends ${list(sends)}`;
-    return [key, alike.length === 1 ? role : `${role} that ${what}`];
+  const busy = [...parts.values()].filter(({ sends, receives }) => sends.length + receives.length > 0);
+  const list = (kinds: readonly string[]): string => listed(kinds) || "nothing";
+  const entries = [...parts].map(([key, part]): [string, string] => {
+    const { role, sends, receives } = part;
+    const others = (busy.includes(part) ? busy : [...parts.values()]).filter(
+      (one) => one !== part && one.role === role,
+    );
+    if (others.length === 0) return [key, role];
+    if (others.some((one) => String(one.sends) === String(sends)))
+      return [key, `${role} that receives ${list(receives)}, and sends ${list(sends)}`];
+    const own = sends.filter((kind) => !others.some((one) => one.sends.includes(kind)));
+    return [
+      key,
+      `${role} that sends ${own.length > 0 || sends.length === 0 ? list(own) : `only ${list(sends)}`}`,
+    ];
   });
   return new Map(entries);
 }
@@ -176,7 +178,10 @@ function workAt(traces: Traces, splitter: Splitter, parts: Parts, shape: Shape):
   return { roles: new Map(roles), messages: tallyOf(between, traces.loadVaries, size) };
 }
 
-function loadOfRole(subject: Subject, { role, isUniform, items, gate }: RoleItems): RoleLoad {
+export function loadOfRole(
+  subject: Subject,
+  { role, isUniform, items, gate }: Omit<RoleItems, "isSingle" | "shapes">,
+): RoleLoad {
   const gated = scaledItems(items, gate);
   const syncs = gated.flatMap(({ cost, count }) => (cost === "fsync" ? count : []));
   return {
@@ -220,11 +225,7 @@ export async function itemLoad(
     });
     const tallies = new Map(own.map(({ shape, tally }) => [shape, tally]));
     const wholeAt = (shape: Shape): number =>
-      Math.max(
-        ...(["cpu", "worker", "egress", "ingress", "disk"] as const).map((one) =>
-          totalOf(tallies.get(shape), one),
-        ),
-      );
+      Math.max(...RESOURCES.map((one) => totalOf(tallies.get(shape), one)));
     const members = own.map((one) => one.members);
     const where = `per request by the busiest ${role}`;
     const lacking = finder.shapes.filter((shape) => !all.get(shape)?.roles.has(role));
@@ -236,6 +237,7 @@ export async function itemLoad(
     return {
       role,
       isUniform: own.every(({ isUniform }) => isUniform),
+      isSingle: own.every(({ isUniform, members }) => isUniform && members === 1),
       items: itemsOf(subject, laws, { tallies, wholeAt, point: typical, where, members }),
       gate: lacking.some((shape) => swept.includes(shape))
         ? laws.gate([...tallies.keys()], lacking, wish)

@@ -18,7 +18,9 @@
  * Unlike in Lifeguard, a relay sends its nack immediately instead of near the timeout. Either way, the nack
  * shows that the relay is reachable.
  */
+
 import { DomainError } from "../../core/errors.ts";
+import { greatestDivisor } from "../../core/math/divisor.ts";
 import { type Counts, partOf, tallied, total } from "../../simulation/custom-metrics.ts";
 import type { NodeId, Protocol } from "../../simulation/protocol.ts";
 import { messageRateMeasure, mistakeRateMeasure } from "../measure-shapes.ts";
@@ -58,13 +60,11 @@ function send(node: SwimNode, to: NodeId, message: SwimMessage, ctx: Ctx): void 
   ctx.send(to, message);
 }
 
-const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b));
-
 /** Starts a round-robin pass at a random member, with a stride that visits each member exactly once. */
 function beginPass(node: SwimNode, { nodes, random }: Ctx): void {
   node.next = random.integer(nodes);
   do node.stride = 1 + random.integer(Math.max(1, nodes - 1));
-  while (gcd(node.stride, nodes) !== 1);
+  while (greatestDivisor(node.stride, nodes) !== 1);
   node.left = nodes;
 }
 

@@ -208,6 +208,11 @@ export function inSettings(
           [labels["batchRequests"]]:
             `${forms.symbols["batchRequests"].meaning}: those that arrive during the previous one, or a single one if none does, whose chance is the exponential`,
         }),
+      ...("batchRequests" in needed &&
+        textOf(needed["batchRequests"]).includes("sqrt(") && {
+          [labels["batchRequests"]]:
+            `${forms.symbols["batchRequests"].meaning}: a smooth maximum of those that the timer gathers and those with which the bottleneck just keeps up`,
+        }),
       ...(hasOneWait && { [labels["wait"]]: waitMeaning(forms, needed["wait"]) }),
       ...Object.fromEntries(
         bound.flatMap(([name, { constant }]) =>

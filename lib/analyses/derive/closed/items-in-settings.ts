@@ -15,6 +15,7 @@ import { FIELD } from "../../../formula/field-symbols.ts";
 import type { ItemList } from "../../../formula/item-list.ts";
 import { type Case, inputAt } from "../../../measure/comparison/bound-inputs.ts";
 import { type Binding, bindingOf } from "./in-settings.ts";
+import { rangeText } from "./written-form.ts";
 
 /** @param hasClients whether to list the way between the client and the cluster */
 export function itemsInSettings(
@@ -47,7 +48,10 @@ export function itemsInSettings(
     if (setting !== undefined) meanings.set(setting, name === "delay" ? FIELD.rtt[3] : meaning);
     if (name === "bandwidth" && hasPackets) meanings.set("packetFactor", FIELD.packetFactor[3]);
     if (constant !== undefined) values.set(constant[0], [meaning, constant[1]]);
-    if (binding === undefined) values.set(name, [meaning, "as in each setup"]);
+    if (binding === undefined) {
+      const all = forms.inputs.map((one) => one[name]);
+      values.set(name, [`mean ${meaning}`, rangeText(all, forms.symbols[name].dimension)]);
+    }
     return name === "bandwidth" && hasPackets ? product([term], [symbol("packetFactor")]) : term;
   };
   const print: Printer = (expression) => {

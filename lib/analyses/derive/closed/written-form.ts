@@ -1,4 +1,5 @@
 /** Turns derived equations into a formula that a sweep can judge, with its LaTeX and the range in which it holds. */
+import { extent } from "simple-statistics";
 import { keysIn, mapValues } from "../../../core/collections/records.ts";
 import { type Dimension, formatInline, formatTyped } from "../../../core/units.ts";
 import { listed } from "../../../core/words.ts";
@@ -25,8 +26,10 @@ import type { ClosedForm } from "../../../results/closed-forms.ts";
 import { fitsColumn, linesOf, partToName } from "./column-latex.ts";
 import { type InSettings, inSettings } from "./in-settings.ts";
 
-/** Most equations that a short formula for the latency may need. */
+/** Most equations that a short formula for the latency may need, besides fitted factors and parts of wide lines. */
 export const MAX_EQUATIONS = 12;
+/** The prefix of the names of those parts. */
+const COLUMN_PART = "A_";
 
 /** With more statements than this, the parts of the wait lose their names. */
 const ROOMY_STATEMENTS = 13;
@@ -104,7 +107,7 @@ function narrowed(written: InSettings, known: Readonly<Record<string, string>>):
     for (let part: Term | undefined; !fitsColumn(term, notation); ) {
       part = partToName(termsIn(term).find((one) => !fitsColumn(one, notation)) as Term, notation);
       if (part === undefined) break;
-      const label = `A_${++count}`;
+      const label = `${COLUMN_PART}${++count}`;
       const text = textOf(part);
       [system[label], notation[label], meanings[label]] = [
         part,
@@ -123,12 +126,17 @@ const valueText = (value: number, dimension: Dimension): string =>
     ? "unlimited"
     : (dimension === "rate" ? formatInline : formatTyped)(Number(value.toPrecision(4)), dimension, 4);
 
-function rangeOf(name: string, dimension: Dimension, cases: readonly Case[]): string {
-  const values = cases.map((one) => Number(inputAt(one, name, dimension))).sort((a, b) => a - b);
-  return [...new Set([values[0], values[values.length - 1]].map((one) => valueText(one, dimension)))].join(
-    " to ",
-  );
+/** Writes the lowest and the highest of some values. */
+export function rangeText(values: readonly number[], dimension: Dimension): string {
+  const ends = extent([...values]).map((one) => valueText(one, dimension));
+  return [...new Set(ends)].join(" to ");
 }
+
+const rangeOf = (name: string, dimension: Dimension, cases: readonly Case[]): string =>
+  rangeText(
+    cases.map((one) => Number(inputAt(one, name, dimension))),
+    dimension,
+  );
 
 /** Lists the values of a symbol, each with those swept settings that change it. */
 function valuesOf(name: string, dimension: Dimension, cases: readonly Case[], { labelOf }: Naming): string[] {
@@ -186,7 +194,10 @@ export function writtenForm(
     statementsOf(roomy).length > ROOMY_STATEMENTS ? inColumn(inSettings(forms, cases, wanted, true)) : roomy;
   const written = statementsOf(compact).length < statementsOf(roomy).length ? compact : roomy;
   const sizeOf = (names: readonly string[]): number =>
-    names.length && Object.keys({ ...written.constants, ...neededFor(written.system, names) }).length;
+    names.length &&
+    Object.keys({ ...written.constants, ...neededFor(written.system, names) }).filter(
+      (name) => !(name in written.fitted || name.startsWith(COLUMN_PART)),
+    ).length;
   const means = metrics.filter((name) => LATENCIES.includes(name));
   const tails = metrics.filter((name) => !means.includes(name) && LATENCIES.includes(metricIn(name)));
   const latencies = [means, ...tails.map((name) => [name])].find((names) => sizeOf(names) > MAX_EQUATIONS);
