@@ -75,7 +75,7 @@ export function compareDesigns(
   return comparePaired(systems, options, { unfair: [] });
 }
 
-/** What a study knows about its designs. */
+/** Facts about the designs that only their study has. */
 interface Known {
   /** The reasons why the comparison may be unfair. */
   readonly unfair: readonly Warning[];

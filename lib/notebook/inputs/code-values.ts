@@ -1,4 +1,4 @@
-/** What is known about the values in a user's code before it runs, and the built-ins that make paths of them. */
+/** Represents the values in a user's code before it runs, and evaluates the built-ins that make paths of them. */
 import { dirname, isAbsolute, join } from "node:path";
 import type ts from "typescript";
 

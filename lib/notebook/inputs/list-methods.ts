@@ -1,4 +1,4 @@
-/** What is known about the results of the built-in methods of lists. */
+/** Infers the results of the built-in methods of lists, without running the user's code. */
 import {
   Closure,
   Collection,
