@@ -24,3 +24,13 @@ test("matches a Map for small and large keys, and copies are independent", () =>
   assert.deepEqual(store.entries(), inOrder(table));
   assert.equal(copy.get(store.entries()[0][0]), store.entries()[0][1] + 1);
 });
+
+test("writes that nothing has read keep their order, in the store and in its copy", () => {
+  const store = new ValueStore();
+  for (const value of [1, 2]) store.set(5000, value);
+  const copy = store.copy();
+  store.set(5000, 3);
+  copy.set(6000, 4);
+  assert.deepEqual(store.entries(), [[5000, 3]]);
+  assert.deepEqual([copy.get(5000), copy.get(6000)], [2, 4]);
+});

@@ -6,6 +6,9 @@
  */
 const ARRAY_KEYS = 1024;
 
+/** Most numbers in the list of writes that no read has needed yet. */
+const MAX_PENDING = 2 ** 19;
+
 export class ValueStore {
   /**
    * Values of the small keys. This is a plain array because a typed array is slower to create, and many
@@ -13,17 +16,19 @@ export class ValueStore {
    */
   private values: number[] = [];
   private others: Map<number, number> | null = null;
+  /** Later writes to the other keys, as key, value, key, and so on. Hashing them is costly, so it waits for a read. */
+  private pending: number[] | null = null;
 
   /** Returns the value of a key, or −1 if it has never been written. */
   get(key: number): number {
     if (key < this.values.length) return this.values[key];
-    return this.others?.get(key) ?? -1;
+    return this.hashed()?.get(key) ?? -1;
   }
 
   set(key: number, value: number): void {
     if (key >= ARRAY_KEYS) {
-      this.others ??= new Map();
-      this.others.set(key, value);
+      this.pending ??= [];
+      if (this.pending.push(key, value) >= MAX_PENDING) this.hashed();
       return;
     }
     while (this.values.length <= key) this.values.push(-1);
@@ -34,7 +39,7 @@ export class ValueStore {
   entries(): [key: number, value: number][] {
     const written: [number, number][] = [];
     for (const [key, value] of this.values.entries()) if (value !== -1) written.push([key, value]);
-    return this.others === null ? written : written.concat([...this.others].sort(([a], [b]) => a - b));
+    return written.concat([...(this.hashed() ?? [])].sort(([a], [b]) => a - b));
   }
 
   /** Returns an independent copy. */
@@ -42,6 +47,17 @@ export class ValueStore {
     const copy = new ValueStore();
     copy.values = this.values.slice();
     if (this.others !== null) copy.others = new Map(this.others);
+    if (this.pending !== null) copy.pending = this.pending.slice();
     return copy;
+  }
+
+  /** Returns the values of the other keys, with all pending writes. */
+  private hashed(): Map<number, number> | null {
+    const { pending } = this;
+    if (pending === null || pending.length === 0) return this.others;
+    this.others ??= new Map();
+    for (let at = 0; at < pending.length; at += 2) this.others.set(pending[at], pending[at + 1]);
+    pending.length = 0;
+    return this.others;
   }
 }
