@@ -110,3 +110,23 @@ test("a utilization that was not requested does not lengthen the runs", async ()
   const { mean, halfWidth } = measures.utilization ?? assert.fail("no utilization");
   assert.deepEqual([operations, halfWidth / mean > 0.015], [1000, true]);
 });
+
+test("a requested utilization needs the whole precision, and not half of it", async () => {
+  const measure = ["commitLatency", "utilization"];
+  const { operations, measures } = await rowOf(queue(ms(1)), workload.poisson(20), {
+    measure,
+    precision: 0.08,
+  });
+  const { mean, halfWidth } = measures.utilization ?? assert.fail("no utilization");
+  assert.equal(operations, 1000);
+  const strict = await rowOf(queue(ms(1)), workload.poisson(20), {
+    measure,
+    precision: (0.9 * halfWidth) / mean,
+  });
+  assert.equal(strict.operations, 5000);
+  const loose = await rowOf(queue(ms(1)), workload.poisson(20), {
+    measure,
+    precision: (1.8 * halfWidth) / mean,
+  });
+  assert.equal(loose.operations, 1000);
+});

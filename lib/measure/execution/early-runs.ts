@@ -20,6 +20,7 @@ import {
   widestOf,
 } from "../estimation/short-runs.ts";
 import type { RunSummary } from "../estimation/task.ts";
+import { UTILIZATION } from "../metrics/load-metrics.ts";
 import { locksDisks } from "../planning/batches.ts";
 import { cyclesOf } from "../planning/cycles.ts";
 import { MIN_RUNS } from "../planning/options.ts";
@@ -89,7 +90,11 @@ async function runShort(plan: PointPlan, context: RunContext): Promise<PointOutc
   const outcome = { ...(await runUpTo(minReplications, short, context, runs)), precisionReached: true };
   if (outcome.diagnosis.state !== "steady" || !runs.every((run) => isCalm(run, short))) return null;
   const relative = widestOf(runs, measures, level);
-  if (relative > BRIEF_PRECISION_FACTOR * precision || !coversRow(short, runs, settings)) return null;
+  // A utilization follows the number of arrivals. It hides no rare effect, so it needs no margin of precision.
+  const others = measures.filter(({ measure }) => measure !== UTILIZATION);
+  const isPrecise =
+    relative <= precision && widestOf(runs, others, level) <= BRIEF_PRECISION_FACTOR * precision;
+  if (!isPrecise || !coversRow(short, runs, settings)) return null;
   if (context.isDecided?.(outcome) === false) return null;
   context.looked(short, relative, minReplications);
   await refuseIdle(plan, context, runs);
