@@ -28,6 +28,8 @@ type LoadKey = keyof typeof LOAD_SETTINGS;
 const PROCESSES = ["poisson", "deterministic", "on-off", "closed"] as const;
 /** A higher load is more likely a percentage without its sign. */
 const MAX_LOAD = 4;
+/** Runs of the default length outlast this many requests in flight. */
+const FEW_IN_FLIGHT = 1000;
 
 /** Returns the defaults that other workload settings imply. A skewed choice of keys needs many keys. */
 export function impliedLoad(where: string, given: Settings): Settings {
@@ -103,13 +105,20 @@ function atLoad(reader: SettingReader, system: SystemSpec, requests: WorkloadSpe
   const { arrivals } = requests;
   const fraction = arrivals.process === "closed" || changes(requests) ? undefined : loadOf(reader);
   if (fraction === undefined || arrivals.process === "closed") return requests;
-  const { capacity: exact, isByLaw, doubt } = saturationOf(system, requests, true);
+  const { capacity: exact, isByLaw, doubt, latency = 0 } = saturationOf(system, requests, true);
   const capacity = Number(exact.toPrecision(4));
   const rate = Number((fraction * capacity).toPrecision(12));
+  // Latency grows with the load, so that of the confirming runs bounds the latency at any lower load.
+  const inFlight = Math.round(Math.min(rate, capacity) * latency);
+  const measured = {
+    ...(isByLaw && { isByLaw }),
+    ...(doubt && { doubt }),
+    ...(inFlight > FEW_IN_FLIGHT && { inFlight }),
+  };
   return {
     ...requests,
     arrivals: { ...arrivals, rate },
-    load: { fraction, capacity, ...(isByLaw && { isByLaw }), ...(doubt && { doubt }) },
+    load: { fraction, capacity, ...measured },
   };
 }
 

@@ -308,6 +308,8 @@ export interface WorkloadSpec {
     readonly isByLaw?: true;
     /** Present if open arrivals at 90% of the capacity collapse, or do not settle. */
     readonly doubt?: "collapses" | "drifts";
+    /** An upper estimate of the requests in flight, from the runs that confirmed the capacity. Absent if they are few. */
+    readonly inFlight?: number;
   };
   /** How the workload was described. Warnings and notes depend on it, and runs do not. */
   readonly origin?: SpecOrigin;

@@ -47,6 +47,8 @@ export interface Saturation {
   /** Present if few requests visit the bottleneck, so that a single run is imprecise. */
   readonly isRare?: true;
   readonly slowWait?: RunResult["slowWait"];
+  /** The mean latency of the ordinary runs that confirmed the capacity, in seconds. */
+  readonly latency?: number;
   /** Present if ordinary runs did not confirm the capacity. */
   readonly doubt?: NonNullable<NonNullable<WorkloadSpec["load"]>["doubt"]>;
 }

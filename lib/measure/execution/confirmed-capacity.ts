@@ -220,5 +220,6 @@ export function* confirming(task: CapacityTask, found: Saturation): Steps<Satura
   if (loses(below) && below.capacity > 0 && open.capacity <= reached)
     open = yield* probe(task, below.run, rate * (rate / below.capacity));
   const doubt = open.capacity > reached ? below.doubt : "collapses";
-  return { ...found, ...(doubt && { doubt }) };
+  const latency = Number(below.inFlight) / below.capacity;
+  return { ...found, ...(doubt && { doubt }), ...(latency > 0 && { latency }) };
 }

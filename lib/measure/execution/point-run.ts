@@ -135,6 +135,12 @@ const MAX_OPERATIONS_PER_QUEUE = 1000;
 const MIN_LENGTHENED_RUNS = 13;
 
 /**
+ * Number of operations from which a run is long. A point whose long runs stay unsettled gets no more of them. Long runs
+ * that were planned from the measured requests in flight are not lengthened either.
+ */
+const LONG_RUN = 25_000;
+
+/**
  * Number of runs while a mean of many requests, or a paired difference, has no variance. A setting without
  * effect looks the same as a rare event that has not occurred yet, so such points do not get all their runs.
  */
@@ -232,8 +238,9 @@ function mayLengthen(
   settings: RunSettings,
 ): boolean {
   const isCheap = plans.every(
-    ({ system, operations, batches }) =>
+    ({ system, workload, operations, batches }) =>
       costFactorOf(system, operations) < LENGTHEN &&
+      (workload.load?.inFlight === undefined || operations < LONG_RUN) &&
       (!batches || LENGTHEN_BATCHES * operations <= MAX_BATCHED_OPERATIONS),
   );
   return (
@@ -403,7 +410,8 @@ class Sample {
  * The state of a group after a round of runs. Each round ends in exactly one:
  *
  * - `settled`: a search's own rule is satisfied, whatever the precision.
- * - `closed`: no point can use more runs of this length. None is open, or one needs longer runs and may get them.
+ * - `closed`: no point can use more runs of this length. None is open, all are long and unsettled, or one needs longer runs
+ *   and may get them.
  * - `gathering`: the group has too few runs for their precision to count.
  * - `refining`: the precision was checked and missed, and more runs are allowed.
  * - `finished`: the precision is reached, or the limit on runs.
@@ -484,7 +492,10 @@ function endRound(group: Group, count: number, context: RunContext): RoundEnd {
     one.ties = one.isOpen && first.isOpen ? identicalDifferences(first.evidence, one.evidence) : [];
   const open = samples.filter(({ isOpen }) => isOpen);
   const isUnsettled = open.some(({ diagnosis }) => diagnosis.state === "unsettled");
-  if (open.length === 0 || (canLengthen && isUnsettled)) return { state: "closed" };
+  const isHopeless = open.every(
+    ({ diagnosis, plan }) => diagnosis.state === "unsettled" && plan.operations >= LONG_RUN,
+  );
+  if (isHopeless || (canLengthen && isUnsettled)) return { state: "closed" };
 
   const affordable =
     isSettled || targetsOf ? most : affordableRuns(settings, open[0].summaries, first.warmUp);

@@ -6,6 +6,7 @@ import type { StudyRow } from "../../results/row.ts";
 import { scenario } from "../../scenario/scenario.ts";
 import { study } from "../../study/study.ts";
 import type { PointShape } from "./points.ts";
+import { defaultLengths } from "./run-lengths.ts";
 
 const QUIET = { seed: 1, workers: 1, progress: false, runs: 5 } as const;
 
@@ -123,4 +124,26 @@ test("a rate at the capacity is told to be lowered, and retries put the client l
   assert.match(String(reason), /CPU of node 0 is 99\.9% of its capacity, .* lower the rate/);
   const retrying = await study(scenario("raft", { retry: "500 ms", operations: 100 })).run(QUIET);
   assert.equal(retrying.mainMeasure.measure, "clientLatency");
+});
+
+test("the runs at a load outlast the requests that were in flight when the capacity was confirmed", () => {
+  const described = study(scenario("pbft", { testbed: "lan", rate: 50_000 }));
+  const lengthsWith = (measured: object) => {
+    const load = { fraction: 0.5, capacity: 100_000, ...measured };
+    return defaultLengths(described.systemAt({}), { ...described.workloadAt({}), load });
+  };
+  assert.deepEqual(lengthsWith({}), { warmUp: 1000, operations: 5000 });
+  assert.deepEqual(lengthsWith({ inFlight: 4000 }), { warmUp: 12_000, operations: 20_000 });
+});
+
+thorough("PBFT's batches absorb a load below its capacity, however long they take to grow", async () => {
+  const { rows } = await study(scenario("pbft", { testbed: "lan", nodes: 7, load: 0.7 })).run({
+    seed: 1,
+    workers: 1,
+    progress: false,
+    warn() {},
+  });
+  assert.notEqual(rows[0].state, "unstable");
+  assert.equal(rows[0].replications, 5);
+  assertNear(rows[0], "throughput", Number(rows[0].rate), 0.01);
 });

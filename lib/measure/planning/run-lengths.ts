@@ -212,7 +212,8 @@ export function defaultLengths(
     warmUp = Math.max(warmUp, 4 * arrivals.clients);
     operations = Math.max(operations, 20 * share * arrivals.clients);
   } else {
-    const inFlight = arrivals.rate * (longestRtt(system.network, "sites") + (stay?.(system.settings) ?? 0));
+    const onPath = arrivals.rate * (longestRtt(system.network, "sites") + (stay?.(system.settings) ?? 0));
+    const inFlight = Math.max(onPath, workload.load?.inFlight ?? 0);
     const burst = arrivals.process === "on-off" ? arrivals.rate * (arrivals.onMean + arrivals.offMean) : 0;
     const users = arrivals.process === "mixed" ? arrivals.clients : 0;
     warmUp = Math.max(warmUp, 3 * inFlight, 5 * burst, 4 * users);

@@ -225,3 +225,18 @@ test("if few requests decide the latency, a slower growth counts", () => {
   // One request in 50 counts as a fraction of 0.04.
   startsAt(0.014 * 0.2, (slope) => growingLatency(runs({ ...rising(slope), values: [1, ...copies(49, 0)] })));
 });
+
+test("below a confirmed capacity, growth does not show an overload", () => {
+  const growsAt = (
+    load: Partial<NonNullable<WorkloadSpec["load"]>>,
+    timeout: number | null = null,
+  ): boolean => {
+    const own = { ...workload.poisson(100), timeout, load: { fraction: 0.7, capacity: 143, ...load } };
+    return Boolean(growingLatency(runs(spread(0.05, 0.005).map(rising), { workload: own })));
+  };
+  assert.deepEqual([growsAt({}), growsAt({ fraction: 0.99 })], [false, false]);
+  assert.deepEqual(
+    [growsAt({ fraction: 1 }), growsAt({ doubt: "collapses" }), growsAt({}, 60)],
+    [true, true, true],
+  );
+});

@@ -42,10 +42,26 @@ export function slopeText({ latency: { change }, served, rate }: Evidence): stri
   return `latency grows by ${formatQuantity(mean, "time")} per second (${spanText(low, high, "time")})`;
 }
 
-/** Whether growth may end: in a bounded queue that longer runs would fill, or in a backlog that began with a slow event. */
-const mayEnd = ({ isCapped, canLengthen, slow, overloaded }: Evidence): boolean =>
-  (isCapped && canLengthen) ||
-  (slow !== undefined && Number(overloaded?.backlog.first) < GROWTH * Number(overloaded?.backlog.second));
+/** Whether longer runs have sustained a higher rate. They had neither faults nor timeouts. */
+const isBelowCapacity = ({ workload: { load, timeout, retry = timeout }, regime }: Evidence): boolean =>
+  load !== undefined &&
+  load.fraction < 1 &&
+  load.doubt === undefined &&
+  retry === null &&
+  regime === "constant";
+
+/**
+ * Whether growth may end: below a confirmed capacity, in a bounded queue that longer runs would fill, or in a backlog that
+ * began with a slow event.
+ */
+function mayEnd(e: Evidence): boolean {
+  const { isCapped, canLengthen, slow, overloaded } = e;
+  return (
+    isBelowCapacity(e) ||
+    (isCapped && canLengthen) ||
+    (slow !== undefined && Number(overloaded?.backlog.first) < GROWTH * Number(overloaded?.backlog.second))
+  );
+}
 
 export const provenDemand: Rule = {
   ...UNSTABLE,
@@ -177,7 +193,10 @@ const growingMetrics = ({ observed }: Evidence): string[] =>
 export const growingMetric: Rule = {
   ...UNSTABLE,
   regimes: ["constant"],
-  check: (e) => (e.isFull || !e.canLengthen) && growingMetrics(e).map((symptom) => because(e, symptom)),
+  check: (e) =>
+    (e.isFull || !e.canLengthen) &&
+    !isBelowCapacity(e) &&
+    growingMetrics(e).map((symptom) => because(e, symptom)),
 };
 export const risingMetric: Rule = {
   code: "too-short",
