@@ -125,7 +125,7 @@ function settingsAt(cells: Cells): ScenarioSettings {
     ...(system === "station" && { serviceTime: "1 ms" }),
     // The model of Fast Paxos is for a single proposer.
     ...(system === "fast-paxos" && testbed === "none" && { clients: "near leader" }),
-    ...(["transaction-store", "percolator", "calvin", "spanner"].includes(system) && { keys: 1000 }),
+    ...(system === "spanner" && { keys: 1000 }),
     ...(["commit-wait", "spanner"].includes(system) && SHORT_CYCLE),
     ...Object.fromEntries([size.split("=")]),
     ...(bandwidth && { bandwidth }),
