@@ -1,5 +1,7 @@
 /** Public API: scenarios, studies, and their results. */
 
+export type { BestOptions } from "../analyses/best/best.ts";
+export type { BestResult, BestRow } from "../analyses/best/best-result.ts";
 export type { CrossoverOptions } from "../analyses/crossover/crossover.ts";
 export type { Crossing, CrossoverResult, CrossoverRow } from "../analyses/crossover/crossover-result.ts";
 export {

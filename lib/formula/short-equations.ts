@@ -135,7 +135,9 @@ class Statements {
   /** Returns the LaTeX and the meaning of a name. The user's notation wins, then the field's, then the fallback. */
   private described(name: string, meaning: string, fallback?: string): Pick<Quantity, "tex" | "meaning"> {
     const [stem, statistic] = name.replace(LABEL, "").split(".");
-    const label = LABEL.exec(name)?.[1].replace(/[^A-Za-z0-9=]+/g, " ");
+    const label = LABEL.exec(name)?.[1]
+      .replace(/^role=/, "")
+      .replace(/[^A-Za-z0-9=]+/g, " ");
     const marks = [statistic, label]
       .flatMap((one) => one ?? [])
       .join(", ")
@@ -143,7 +145,7 @@ class Statements {
     const field =
       fallback !== undefined && Object.hasOwn(FIELD, stem) ? FIELD[stem as keyof typeof FIELD] : undefined;
     // Whichever resource it means, a utilization has the same letter.
-    const usual = field?.[1] ?? (name === "utilization" ? FIELD[name][1] : fallback);
+    const usual = field?.[1] ?? (stem === "utilization" ? FIELD[stem][1] : fallback);
     const tex = usual === undefined || this.ownTex.includes(usual) ? texOfName(stem) : usual;
     return {
       tex: marks === "" ? tex : `${tex}^{\\mathrm{${marks}}}`,
@@ -451,13 +453,14 @@ export function equationModel(
   const sides = Object.entries(between).filter(
     ([side]) => !used.has(side) || Object.values(unjudged).includes(side),
   );
-  for (const [side] of sides) delete between[side];
   const title =
     name ?? `${unknowns.length > 0 ? "Fitted formula" : "Formula"}${id.replace(/\D+/, " ").trimEnd()}`;
   const equations = Object.entries(rights).map(([target, right]) => `${target} = ${right}`);
   const parts = {
     inputs,
-    between,
+    between: Object.fromEntries(
+      Object.entries(between).filter(([one]) => !sides.some(([side]) => side === one)),
+    ),
     outputs: { ...outputs, ...Object.fromEntries(sides) },
     functions,
     predicts,

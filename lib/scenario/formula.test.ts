@@ -5,6 +5,7 @@ import { loadMathjs } from "../formula/mathjs.ts";
 import type { Comparable } from "../measure/comparison/compare-spec.ts";
 import { type Prediction, predict } from "../measure/comparison/comparison.ts";
 import { modelIndex } from "../models/index.ts";
+import { defineProtocol } from "../protocols/define-protocol.ts";
 import { slow } from "../slow.fixture.ts";
 import { study } from "../study/study.ts";
 import type { AnyPoint } from "../views/plots/sweep-options.ts";
@@ -354,4 +355,20 @@ test("a product is not typeset as a difference, a longer number, or a mixed numb
 test("an unknown setting is rejected with the settings that the formula has", () => {
   const model = formula("commitLatency = rtt + 2 ms");
   assert.throws(() => model({ rtt: 1, nodes: 3 }), /unknown parameter "nodes" \(known: rtt\)/);
+});
+
+test("a formula may be written before the protocol that declares its setting", () => {
+  const early = formula("Early", "commitLatency = hopsOfLateProtocol * rtt");
+  assert.throws(() => early({ rtt: 1 }), /unknown setting "hopsOfLateProtocol"/);
+  defineProtocol({
+    name: "test-late",
+    answers: "none",
+    parameters: { hopsOfLateProtocol: { dimension: "one", min: 1, default: 2, meaning: "hops" } },
+    boot: () => ({}),
+    request: (_node, write, context) => context.reply(write, write.id),
+    messages: {},
+  });
+  assert.equal(early({ rtt: 1, hopsOfLateProtocol: 3 }).commitLatency, 3);
+  assert.equal(study(scenario("test-late")).compareWith(early).compared[0].model.title, "Early");
+  assert.throws(() => formula("commitLatency = 2 * rtts2"), /unknown setting/);
 });

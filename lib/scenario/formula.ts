@@ -3,7 +3,7 @@
 import type { Chart } from "../charts/chart.ts";
 import { inspect } from "../charts/display-symbols.ts";
 import { withUnitTexts } from "../core/cell-units.ts";
-import { checkNames, show, UsageError } from "../core/errors.ts";
+import { checkNames, nearest, show, UsageError } from "../core/errors.ts";
 import { type Dimension, SI_UNIT } from "../core/units.ts";
 import type { EquationModel } from "../formula/short-equations.ts";
 import { isEquation } from "../formula/short-equations.ts";
@@ -63,7 +63,8 @@ function meaningAmong(systems: readonly string[], name: string): string | undefi
  * yours that declares the most of them, and else from the shipped protocols.
  *
  * @param name the name in tables and legends. It may be left out.
- * @throws DomainError for an unknown name or inconsistent units
+ * @throws DomainError for inconsistent units or an unknown name. A name that a protocol may still declare is
+ *   rejected at the formula's first use.
  * @example
  * formula("Two copies", "commitLatency = rtt + 2 * payload / bandwidth")({ rtt: "1 ms", payload: "1 kB", bandwidth: "8 Mbit/s" }).commitLatency; // => 0.003
  */
@@ -75,10 +76,36 @@ export function formula(name: string, equations?: string, options: FormulaOption
     );
   checkNames("formula", "option", Object.keys(options), ["symbols", "units"]);
   checkNames("formula", "unit", Object.values(options.units ?? {}), Object.keys(SI_UNIT));
+  let mayBeDeclaredLater = false;
   const read = (ofStudy: Units = {}): Formula =>
-    formulaOf(text, equations === undefined ? undefined : name, options, ofStudy);
-  const [usual, ...others] = readingsIn(likelyScopes(text), read);
-  return Object.assign(others.length === 0 ? usual : withOtherReadings(usual, others), { [REREAD]: read });
+    formulaOf(text, equations === undefined ? undefined : name, options, ofStudy, (isTypo) => {
+      mayBeDeclaredLater = !isTypo;
+    });
+  const built = (): Formula => {
+    const [usual, ...others] = readingsIn(likelyScopes(text), read);
+    return Object.assign(others.length === 0 ? usual : withOtherReadings(usual, others), { [REREAD]: read });
+  };
+  try {
+    return built();
+  } catch (error) {
+    if (mayBeDeclaredLater) return atFirstUse(built);
+    throw error;
+  }
+}
+
+/** Returns a formula that is read when it is first used, by which time the file of its protocol has loaded. */
+function atFirstUse(built: () => Formula): Formula {
+  let known: Formula | undefined;
+  const now = (): Formula => (known ??= built());
+  // A console inspects the target of a proxy without its traps.
+  const target = Object.assign(() => {}, { [inspect.custom]: () => String(now()) });
+  return new Proxy(target, {
+    apply: (_, self, given) => Reflect.apply(now(), self, given),
+    get: (_, key) => Reflect.get(now(), key),
+    has: (_, key) => Reflect.has(now(), key),
+    ownKeys: () => Reflect.ownKeys(now()),
+    getOwnPropertyDescriptor: (_, key) => Reflect.getOwnPropertyDescriptor(now(), key),
+  }) as unknown as Formula;
 }
 
 /** Lets the settings of a call choose among the readings of a formula, if the usual one rejects their units. */
@@ -97,8 +124,18 @@ function withOtherReadings(usual: Formula, others: readonly Formula[]): Formula 
   });
 }
 
-/** Reads a formula for the user's protocols that are in scope, and for the settings of a study. */
-function formulaOf(text: string, name: string | undefined, options: FormulaOptions, ofStudy: Units): Formula {
+/**
+ * Reads a formula for the user's protocols that are in scope, and for the settings of a study.
+ *
+ * @param onUnknown called before an unknown name is rejected, with whether it resembles a known one
+ */
+function formulaOf(
+  text: string,
+  name: string | undefined,
+  options: FormulaOptions,
+  ofStudy: Units,
+  onUnknown: (isTypo: boolean) => void,
+): Formula {
   const { symbols = {}, units = {} } = options;
   const [others, own] = [allOwnProtocols(), ownProtocols()].map((all) =>
     all.map(({ protocol }) => protocol.name),
@@ -115,8 +152,10 @@ function formulaOf(text: string, name: string | undefined, options: FormulaOptio
     meaningOf: (key: string) =>
       key in units ? undefined : (meaningAmong(systems, key) ?? parameterTitle(key)),
     notation: Object.fromEntries(notation),
-    advice: (key: string) =>
-      `; for an input of your own, pass { units: { ${key}: "time" } }, or "rate" or "one"`,
+    advice(key: string): string {
+      onUnknown(nearest(key, Object.keys(vocabulary.settings)) !== undefined);
+      return `; for an input of your own, pass { units: { ${key}: "time" } }, or "rate" or "one"`;
+    },
   };
   const model = namedEquations(text, vocabulary, [], name);
   checkNames(

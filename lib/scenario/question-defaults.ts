@@ -25,7 +25,10 @@ export function questionDefaults(
   question: StudyQuestion,
   read: () => SimulateInput,
 ): object {
-  if ((systems.length > 1 || designs !== undefined) && !["difference", "crossover"].includes(question.method))
+  if (
+    (systems.length > 1 || designs !== undefined) &&
+    !["difference", "crossover", "best"].includes(question.method)
+  )
     throw new UsageError(
       `${question.method}: the scenario must have exactly one system, got ${designs === undefined ? systems.join(", ") : "designs"}`,
     );
@@ -60,7 +63,7 @@ export function questionDefaults(
   const seed = input.seedChosen ? {} : { seed: input.seed };
   if (method === "day" || method === "derive") return seed;
   const run = { ...seed, ...runDefaults(method, input, ofRun, options) };
-  if (["size", "whereItHolds", "crossover", "difference"].includes(method)) return run;
+  if (["size", "whereItHolds", "crossover", "best", "difference"].includes(method)) return run;
   const own = productIndex.get(systems[0])?.settings ?? {};
   // If a setting is varied over a FROM:TO range, its usual default is not the baseline. The baseline is the
   // value that the user set or, failing that, the midpoint of the range.
@@ -106,10 +109,14 @@ function runDefaults(
       warmUp: ifStated(warmUp, "warmUp"),
     });
   }
-  if (method === "whereItHolds" || method === "crossover") {
+  if (["whereItHolds", "crossover", "best"].includes(method)) {
     const [measure, ...more] = ifStated(input.measure, "measure") ?? [];
     if (more.length > 0)
       throw new UsageError(`${method}: measure must name one metric, got ${[measure, ...more].join(", ")}`);
+    if (method === "best" && ofRun.includes("precision"))
+      throw new UsageError(
+        "best: precision has no effect here; runs are added until its tolerance is decided",
+      );
     // A search has its own default precision.
     const own = { precision: ifStated(precision, "precision"), duration: ifStated(duration, "duration") };
     return defined({ ...shared, ...own, warmUp, measure });

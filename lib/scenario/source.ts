@@ -165,6 +165,8 @@ const FLAGS = [
   "before",
   "grid",
   "better",
+  "model",
+  "tolerance",
   "minimize",
   "require",
   "exclude",
@@ -322,6 +324,7 @@ export function commandOf(described: Described, question: StudyQuestion): string
   if (factors.some(({ names }) => names.length > 1))
     throw new UsageError("result: zip has no command-line equivalent; use toScript");
   const [options, flags] = optionWords(question, protocolOf(systems[0]).name);
+  const finds = method === "size" || method === "best";
   const over = factors.filter(
     ({ names: [name] }) => name !== SYSTEM || (systems.length === 1 && designs === undefined),
   );
@@ -329,7 +332,7 @@ export function commandOf(described: Described, question: StudyQuestion): string
     method === "difference"
       ? designFlags(subject as Designs, systems[0])
       : Object.entries(method === "day" ? {} : subject).flatMap(([key, value]) => [
-          method === "size" ? "--find" : "--vary",
+          finds ? "--find" : "--vary",
           `${key}=${rangeText(key, value)}`,
         ]);
   const settings: Record<string, unknown> = {
@@ -337,7 +340,7 @@ export function commandOf(described: Described, question: StudyQuestion): string
     ...(method === "day" ? subject : {}),
     ...options,
   };
-  for (const key of method === "size" ? Object.keys(subject) : over.map(({ names }) => names[0]))
+  for (const key of [...(finds ? Object.keys(subject) : []), ...over.map(({ names }) => names[0])])
     delete settings[key];
   const words = [
     method !== "run" ? method : factors.length === 0 ? "simulate" : "sweep",

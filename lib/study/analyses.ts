@@ -3,6 +3,7 @@
  * defaults to them.
  */
 
+import type { BestOptions } from "../analyses/best/best.ts";
 import type { CrossoverOptions } from "../analyses/crossover/crossover.ts";
 import type { DayOptions } from "../analyses/day/setup.ts";
 import type { DesignComparison } from "../analyses/difference/result.ts";
@@ -12,10 +13,10 @@ import type { SensitivityOptions } from "../analyses/sensitivity/sensitivity.ts"
 import { lastOf, parseRange, type Range } from "../analyses/sizing/candidates.ts";
 import type { SizingSource } from "../analyses/sizing/decide.ts";
 import type { SizingOptions } from "../analyses/sizing/smallest.ts";
-import type { Span } from "../analyses/where-it-holds/axis.ts";
+import type { SearchRange, Span } from "../analyses/where-it-holds/axis.ts";
 import type { ValidityOptions } from "../analyses/where-it-holds/holds.ts";
 import type { SearchOptions } from "../analyses/where-it-holds/simulator.ts";
-import type { Subject as Searched } from "../analyses/where-it-holds/subject.ts";
+import type { Case, Subject as Searched } from "../analyses/where-it-holds/subject.ts";
 import { isFields, mapValues } from "../core/collections/records.ts";
 import { withMean } from "../core/distributions/scaled.ts";
 import type { Distribution } from "../core/distributions.ts";
@@ -221,6 +222,30 @@ export class StudyAnalyses {
     });
   }
 
+  async best(setting: string | Subject<SearchRange>, options: Seedless<BestOptions>) {
+    const { findBest } = await import("../analyses/best/best.ts");
+    const { AUTO, readSpans } = await import("../analyses/where-it-holds/axis.ts");
+    const subject = typeof setting === "string" ? { [setting]: AUTO } : setting;
+    const [[name, range] = [], ...more] = Object.entries(isFields(subject) ? subject : {});
+    if (name === undefined || more.length > 0 || !isFields(options))
+      throw new UsageError(
+        `best needs one setting, such as "relays" or { relays: [1, 20] }, and then its options, got ${show(setting)}`,
+      );
+    const [span] =
+      range === AUTO ? [{ name, unit: undefined, values: [], isList: false }] : readSpans("best", subject, 1);
+    const { from, first } = this.searched([span]);
+    const question = { method: "best", subject, options, factors: this.factors } as const;
+    return this.runWithPresets(question, first, async (all: BestOptions) => {
+      const result = await findBest(from, span, all);
+      const points = resultOriginOf(result).cases.map((one) => (one as Case).point);
+      const stated = points.map((point) => this.withUnits(point, span.unit ? { [name]: span.unit } : {}));
+      return withSetup(
+        result,
+        this.presets?.setup?.(stated, result.measure === "capacity" ? [name, "rate"] : [name]),
+      );
+    });
+  }
+
   /** Runs a search over at most `most` parameters. */
   private async search<Options extends SearchOptions, Result extends object>(
     method: "whereItHolds" | "crossover",
@@ -229,8 +254,15 @@ export class StudyAnalyses {
     find: (from: Searched, spans: readonly Span[], options: Options) => Promise<Result>,
   ): Promise<Result> {
     const { readSpans } = await import("../analyses/where-it-holds/axis.ts");
-    const { study, presets } = this;
     const spans = readSpans(method, options?.over, most);
+    const { from, first } = this.searched(spans);
+    const factors = this.factors.filter(({ names }) => !spans.some(({ name }) => names.includes(name)));
+    return this.runWithPresets({ method, options, factors }, first, (all: Options) => find(from, spans, all));
+  }
+
+  /** Returns the view of the study that a search of some ranges needs, and the first point of that search. */
+  private searched(spans: readonly Span[]): { readonly from: Searched; readonly first: PointShape } {
+    const { study, presets } = this;
     const units = Object.fromEntries(spans.flatMap(({ name, unit }) => (unit ? [[name, unit]] : [])));
     const points = study.points();
     const source = this.sourceWith(units);
@@ -249,9 +281,7 @@ export class StudyAnalyses {
       },
     };
     const starts = spans.flatMap(({ name, values }) => (values.length > 0 ? [[name, values[0]]] : []));
-    const first = this.withUnits({ ...points[0], ...Object.fromEntries(starts) }, units);
-    const factors = this.factors.filter(({ names }) => !spans.some(({ name }) => names.includes(name)));
-    return this.runWithPresets({ method, options, factors }, first, (all: Options) => find(from, spans, all));
+    return { from, first: this.withUnits({ ...points[0], ...Object.fromEntries(starts) }, units) };
   }
 
   private runWithPresets<Options, Result extends object>(
@@ -260,7 +290,7 @@ export class StudyAnalyses {
     run: (options: Options) => Promise<Result>,
   ): Promise<Result> {
     const { at = {} } = (given.options ?? {}) as Pick<SensitivityOptions, "at">;
-    const ranges = given.method === "sensitivity" ? given.subject : {};
+    const ranges = ["sensitivity", "best"].includes(given.method) ? given.subject : {};
     const varied = Object.keys({ ...point, ...at, ...ranges });
     return this.withColumns(varied, async () =>
       withColumnsInViews(await this.runWithDefaults(given, point, run)),

@@ -1,15 +1,15 @@
 /** Implements `compareWith("derived")`: derives a sweep's closed forms, and adds them to its models. */
 
 import { closedForms, type Group } from "../analyses/derive/closed/closed-forms.ts";
+import { tailsAmong } from "../analyses/derive/closed/wanted.ts";
 import { defaultMetricsWithWorkload, withClientLatencies } from "../analyses/sweep/default-metrics.ts";
 import { keysIn } from "../core/collections/records.ts";
 import { LATENCIES } from "../derive/closed/short-forms.ts";
-import type { Tail } from "../derive/closed/tails.ts";
 import type { Case } from "../measure/comparison/bound-inputs.ts";
 import type { CompareOptions, CompareSpec } from "../measure/comparison/comparison.ts";
 import { readCompare } from "../measure/comparison/read-compare.ts";
 import { UTILIZATION } from "../measure/metrics/load-metrics.ts";
-import { metricIn, quantileOfLabel, referenceText } from "../measure/metrics/metrics.ts";
+import { metricIn, referenceText } from "../measure/metrics/metrics.ts";
 import { type RunOptions, readRunOptions } from "../measure/planning/options.ts";
 import { readSelector } from "../measure/planning/point-selector.ts";
 import { type PointShape, pointKey } from "../measure/planning/points.ts";
@@ -20,7 +20,10 @@ import { atOnce, yieldToEventLoop } from "../runs/yielding.ts";
 import { pointLabel } from "../views/plots/figure-text.ts";
 import { type OpenStudy, SweepRun } from "./sweep-run.ts";
 
-/** Selects the points of a group, and the unswept points between them, through which charts draw the formulas. */
+/**
+ * Selects the points of a group, and the unswept points through which charts draw its formulas. Those lie between its
+ * own, or beyond an end of the sweep that it reaches.
+ */
 function within(own: readonly Case[], all: readonly Case[]): (point: PointShape) => boolean {
   const [members, swept] = [own, all].map((cases) => new Set(cases.map(({ point }) => pointKey(point))));
   const tests = keysIn(own, "point").map((name) => {
@@ -28,8 +31,13 @@ function within(own: readonly Case[], all: readonly Case[]): (point: PointShape)
     const numbers = [...values]
       .filter((value): value is number => typeof value === "number")
       .sort((a, b) => a - b);
+    const low = numbers[0];
+    const high = numbers[numbers.length - 1];
+    const [goesBelow, goesAbove] = [-1, 1].map((sign) =>
+      all.every(({ point }) => sign * Number(point[name]) <= sign * (sign < 0 ? low : high)),
+    );
     return ({ [name]: value }: PointShape): boolean =>
-      values.has(value) || (Number(value) > numbers[0] && Number(value) < numbers[numbers.length - 1]);
+      values.has(value) || ((goesBelow || Number(value) > low) && (goesAbove || Number(value) < high));
   });
   return (point) =>
     swept.has(pointKey(point)) ? members.has(pointKey(point)) : tests.every((test) => test(point));
@@ -42,15 +50,6 @@ function sharedBy(own: readonly Case[], all: readonly Case[]): PointShape {
   return Object.fromEntries(
     Object.entries(own[0].point).filter(([name]) => isConstant(own, name) && !isConstant(all, name)),
   );
-}
-
-/** Returns the percentile of a latency that a metric is, if any. */
-function tailNamed(name: string): Tail[] {
-  const latency = metricIn(name);
-  const p = quantileOfLabel(name.slice(latency.length + 1));
-  return LATENCIES.includes(latency) && p !== undefined
-    ? [{ name, p, isAtClient: latency === "clientLatency" }]
-    : [];
 }
 
 /** Returns the study with its closed forms, and the options with the metrics on which they are judged. */
@@ -70,7 +69,7 @@ export async function withClosedForms<P extends PointShape>(
   const hasUsers = all.some(({ workload }) => workload.arrivals.process === "closed");
   const measures = asked ?? [referenceText(latency), ...(hasUsers ? ["throughput"] : []), UTILIZATION];
   const named = LATENCIES.filter((name) => measures.some((one) => metricIn(one) === name));
-  const tails = measures.flatMap(tailNamed);
+  const tails = tailsAmong(measures);
   const notice = noticesBeforeRuns(all.length, options);
   const signal = stopSignal(options.signal);
   let steps = 0;
@@ -85,7 +84,7 @@ export async function withClosedForms<P extends PointShape>(
       all.filter(({ point }) => isWanted(point)),
       {
         latencies: named.length > 0 ? named : [referenceText(latency)],
-        tails,
+        measures,
         taken: parts.compared.map(({ model }) => model.id),
         pause,
         labelOf: (point, axes) => pointLabel(study, point, axes),

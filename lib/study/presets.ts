@@ -21,6 +21,7 @@ export interface StudyQuestion {
     | "day"
     | "whereItHolds"
     | "crossover"
+    | "best"
     | "perRequest"
     | "place"
     | "derive";

@@ -6,6 +6,7 @@ import { compareSpec } from "../measure/comparison/compare-spec.ts";
 import { type CompareOptions, forMetrics } from "../measure/comparison/comparison.ts";
 import { loadModel } from "../measure/comparison/model-file.ts";
 import { columnMetrics } from "../measure/metrics/computed-metrics.ts";
+import { isOfEveryRole, rolesAmong, withRoles } from "../measure/metrics/node-sets.ts";
 import { mergeRunOptions, type RunOptions, readRunOptions } from "../measure/planning/options.ts";
 import type { PointPlan } from "../measure/planning/plan.ts";
 import { gridFactors, type PointShape } from "../measure/planning/points.ts";
@@ -156,6 +157,15 @@ function unprintablePart({
   return compared.length > 0 || toDerive ? "compareWith" : undefined;
 }
 
+/** Replaces a metric of every role, such as `utilization(role=*)`, with one for each role of the study's systems. */
+function withEachRole<P extends PointShape>({ open, options }: Prepared<P>): Prepared<P> {
+  const names = [options?.measure ?? []].flat();
+  if (!names.some(isOfEveryRole)) return { open, options };
+  const { study } = open;
+  const points = study.points().map((at) => ({ system: study.systemAt(at), workload: study.workloadAt(at) }));
+  return { open, options: { ...options, measure: withRoles(names, rolesAmong(points)) } };
+}
+
 /** Returns the study whose models are compared on the metrics that it measures. */
 function withMetrics<P extends PointShape>(open: OpenStudy<P>, options: RunOptions): OpenStudy<P> {
   const { study } = open;
@@ -187,9 +197,10 @@ export async function runStudy<P extends PointShape>(
   const chosen = withChoice(loaded, options);
   const fitted = open.parts.toFit?.length ? await calibrated(chosen.open, chosen.options) : chosen.open;
   const preset = await withDefaults(fitted, chosen.options);
+  const named = withEachRole(preset);
   const ready = open.parts.toDerive
-    ? await (await import("./closed-study.ts")).withClosedForms(preset.open, preset.options)
-    : preset;
+    ? await (await import("./closed-study.ts")).withClosedForms(named.open, named.options)
+    : named;
   const sweep = new SweepRun(withMetrics(ready.open, ready.options));
   const result = await sweep.run(withLengths(ready.open, ready.options), given, onPlanned);
   return withSource(result, preset.source?.());

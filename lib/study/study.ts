@@ -5,6 +5,8 @@
  * Studies are immutable: `sweep`, `zip`, `filter`, and `compareWith` each return a new study.
  */
 
+import type { BestOptions } from "../analyses/best/best.ts";
+import type { BestResult } from "../analyses/best/best-result.ts";
 import type { CrossoverOptions } from "../analyses/crossover/crossover.ts";
 import type { CrossoverResult } from "../analyses/crossover/crossover-result.ts";
 import type { DayAnswer } from "../analyses/day/result.ts";
@@ -21,6 +23,7 @@ import type { Range } from "../analyses/sizing/candidates.ts";
 import type { SizingAnswer } from "../analyses/sizing/result.ts";
 import type { SizingOptions } from "../analyses/sizing/smallest.ts";
 import { type ColumnOptions, checkColumn } from "../analyses/sweep/read-column.ts";
+import type { SearchRange } from "../analyses/where-it-holds/axis.ts";
 import type { ValidityOptions } from "../analyses/where-it-holds/holds.ts";
 import type { ValidityResult } from "../analyses/where-it-holds/holds-result.ts";
 import { withUnitTexts } from "../core/cell-units.ts";
@@ -371,6 +374,21 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    */
   crossover(options: Seedless<CrossoverOptions>): Promise<CrossoverResult> {
     return this.now(() => this.analyses.crossover(withRowUnits(options)));
+  }
+
+  /**
+   * Finds the value of a setting with the highest capacity, or the best value of another metric, for each point. It
+   * searches a written or derived formula, and then simulates that value and its neighbors.
+   *
+   * @param setting its name and its range, such as `{ batchDelay: "0 ms:5 ms" }`. A count needs only its name.
+   * @throws UsageError for unknown settings, metrics, and options; DomainError if no formula depends on the setting
+   */
+  best(
+    setting: string | Readonly<Record<string, SearchRange>>,
+    options: Seedless<BestOptions> = {},
+  ): Promise<BestResult> {
+    const all = this.parts.toDerive ? { model: DERIVED, ...options } : options;
+    return this.now(() => this.with({ toDerive: undefined }).analyses.best(setting, all));
   }
 
   /**

@@ -37,7 +37,7 @@ interface Verdict {
   readonly isRefuted: boolean;
 }
 
-function verdictOf({ rows }: ResultData, { model }: ClosedForm, metric: string): Verdict {
+function verdictOf({ rows }: ResultData, { model, metrics }: ClosedForm, metric: string): Verdict {
   const judged = rows.flatMap(({ comparisons }) =>
     comparisons.filter((one) => one.model === model && one.measure === metric && one.verdict !== null),
   );
@@ -50,7 +50,7 @@ function verdictOf({ rows }: ResultData, { model }: ClosedForm, metric: string):
   const open = count("undecided") > 0 ? ` and is undecided at ${count("undecided")}` : "";
   const isRefuted = count("differs") > 0;
   const isOfOthers = rows.some(({ comparisons }) =>
-    comparisons.some(({ measure }) => measure.startsWith(`${metric}.`)),
+    comparisons.some(({ measure }) => measure.startsWith(`${metric}.`) && !metrics.includes(measure)),
   );
   const subject = isOfOthers
     ? `The formula gives only the mean of ${metric}. There it`

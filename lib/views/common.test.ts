@@ -42,6 +42,11 @@ const RESULTS: Readonly<Record<string, () => Result | Promise<Result>>> = {
       over: { payload: "1KiB:2KiB" },
       grid: 2,
     }),
+  best: () =>
+    queue.best(
+      { servers: [1, 3] },
+      { ...RUN, ...SHORT, measure: "utilization", model: "utilization = rate * serviceTime / servers" },
+    ),
   day: () => study(scenario("station", { serviceTime: "1 ms", schedule: "0 s=2/s,10 min=4/s" })).day(RUN),
   elections: () => protolab.elections({ system: raft({ network: lan }), elections: 10, seed: 1 }),
   availability: () =>

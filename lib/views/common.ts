@@ -89,8 +89,12 @@ export abstract class BaseResult {
     return { ...this, assumptions: this.assumptions };
   }
 
-  [inspect.custom](): string {
+  toString(): string {
     return [this.table(), ...closedFormsIn(this)].join("\n\n");
+  }
+
+  [inspect.custom](): string {
+    return BaseResult.prototype.toString.call(this);
   }
 
   [RICH_DISPLAY](): Readonly<Record<string, unknown>> {

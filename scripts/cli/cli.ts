@@ -93,7 +93,7 @@ export async function runCli(
 
 /** Commands that may call a protocol's handlers on the main thread, and have no partial results to keep. */
 const ALL_OR_NOTHING =
-  "size sensitivity difference day derive explain place holds crossover protocols site mcp".split(" ");
+  "size sensitivity difference day derive explain place holds crossover best protocols site mcp".split(" ");
 
 /** Whether a command line runs a user's code in a way that only the default action of a signal can stop. */
 const mayBlock = ([command, ...words]: readonly string[]): boolean =>

@@ -4,7 +4,7 @@ import { Command, Help, type Option } from "commander";
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   "Start here:": ["lab", "sweep", "simulate", "derive", "notebook", "new"],
   "Test a formula:": ["holds", "model", "explain"],
-  "Compare and plan:": ["difference", "crossover", "sensitivity", "size", "place", "day"],
+  "Compare and plan:": ["difference", "crossover", "best", "sensitivity", "size", "place", "day"],
   "Use your measurements:": ["fit", "import"],
   "Look up:": ["protocols", "products", "models", "cite"],
   "Share results:": ["export", "archive", "site"],

@@ -17,6 +17,8 @@ import type { Result } from "../../views/common.ts";
 import { notesOf } from "../../views/metric-table.ts";
 import { type FigureWords, scaleOf } from "../../views/plots/figure-text.ts";
 import { columnUnit, digits, headed, intervalText, TextTable } from "../../views/tables/text-table.ts";
+import type { Meeting } from "../meeting/meeting.ts";
+import { meetingSentences, type Stated } from "../meeting/meeting-text.ts";
 import { type Axis, bracketText, chartAxis, quantityText } from "../where-it-holds/axis.ts";
 import type { Sample } from "../where-it-holds/line-search.ts";
 import { SearchResult } from "../where-it-holds/search-result.ts";
@@ -37,6 +39,8 @@ export interface Crossing {
   /** The nearest simulated values with opposite winners, or null if the simulation has no such crossing. */
   readonly simulated: { readonly low: number; readonly high: number } | null;
   readonly status: Confirmation;
+  /** The equation of the two formulas there. Absent unless the user wrote both as plain arithmetic. */
+  readonly equation?: Meeting;
 }
 
 /** One system at one value of the parameter. */
@@ -72,7 +76,7 @@ interface Found {
   readonly reference: MeasureReference | null;
   /** Whether it is known which value is better. */
   readonly isDirected?: boolean;
-  readonly crossings: readonly Matched[];
+  readonly crossings: readonly (Matched & Pick<Crossing, "equation">)[];
   readonly duels: readonly (Duel & {
     readonly value: number;
     readonly predicted: Predictions;
@@ -218,6 +222,13 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
         ? []
         : [`A model does not apply to part of the range, such as ${this.at(gaps[0][0])}.`]),
     ];
+  }
+
+  protected override equations(): Stated[] {
+    const all = this.crossings.map(
+      ({ predicted, equation = null }) => [this.at(Number(predicted)), equation] as const,
+    );
+    return meetingSentences(all, "The two formulas meet", this.found.axis.dimension);
   }
 
   protected override method(): string {

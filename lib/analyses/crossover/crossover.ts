@@ -4,7 +4,7 @@
  * models misplace or miss.
  */
 
-import { checkNames, DomainError, show, UsageError } from "../../core/errors.ts";
+import { checkNames, DomainError, REJECTIONS, show, succeeds, UsageError } from "../../core/errors.ts";
 import type { Direction } from "../../core/general-metrics.ts";
 import { DIRECTIONS } from "../../core/general-metrics.ts";
 import { differingField } from "../../core/spec/workloads.ts";
@@ -25,6 +25,7 @@ import type { PointShape } from "../../measure/planning/points.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import { factsSince, withResultOrigin } from "../../results/origin.ts";
 import { profileOf } from "../../simulation/profile.ts";
+import { crossingEquation, type Meeting } from "../meeting/meeting.ts";
 import { mainMetricOf } from "../sweep/default-metrics.ts";
 import { type Fineness, LOADS, quantityText, type Span } from "../where-it-holds/axis.ts";
 import { FIRST_RATE, requireRate, simulatedCapacity } from "../where-it-holds/capacity.ts";
@@ -124,6 +125,32 @@ export function prepare(from: Subject, given: Span, options: CrossoverOptions): 
   return { fineness, margin, reference, better, sides, models, points: grid.flatMap(pointsAt) };
 }
 
+/** The models' crossing lies within this fraction of the value that was solved. */
+const SOLVED_TO = 0.002;
+
+function equationAt(
+  from: Subject,
+  sides: Prepared["sides"],
+  models: readonly SideModel[],
+  name: string,
+  value: number,
+): Meeting | null {
+  // A count's crossing is the first value with the new winner.
+  const isStep = Number.isInteger(value);
+  const points = pointsOf(
+    sides,
+    name,
+    isStep || succeeds(REJECTIONS, () => caseAt(from, pointsOf(sides, name, value)[0]))
+      ? value
+      : Math.round(value),
+  );
+  const both = models.flatMap(({ predictor }, i) =>
+    predictor ? { ...predictor, at: caseAt(from, points[i]) } : [],
+  );
+  const low = Math.min(value * (1 - SOLVED_TO), isStep ? value - 1 : value);
+  return crossingEquation(both, { name, low, high: value * (1 + SOLVED_TO) });
+}
+
 /** Fraction of the client latency by which commit latency may differ and still count as the same. */
 const SAME_LATENCY = 0.01;
 
@@ -180,7 +207,10 @@ export async function findCrossover(
       axis,
       reference,
       isDirected: better !== undefined,
-      crossings: matchCrossings(solved, duels),
+      crossings: matchCrossings(solved, duels).map((one) => {
+        const equation = one.predicted !== null && equationAt(from, sides, models, given.name, one.predicted);
+        return { ...one, ...(equation && { equation }) };
+      }),
       duels: duels.map(([value, one]) => ({
         ...one,
         predicted: predictedAt(value),

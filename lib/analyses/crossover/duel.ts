@@ -1,4 +1,4 @@
-/** Simulates both sides of a crossover at one value of the parameter, and decides which is better. */
+/** Simulates rival points on common random numbers, and decides which side of a crossover is better. */
 
 import type { Direction } from "../../core/general-metrics.ts";
 import type { Warning } from "../../core/warning.ts";
@@ -34,6 +34,12 @@ export interface Duel {
   readonly warnings: readonly (readonly Warning[])[];
 }
 
+/** The outcome of any number of rivals. */
+export interface Contest extends Pick<Duel, "simulated" | "overloaded" | "warnings"> {
+  /** Each later rival's value minus the first one's. */
+  readonly differences: readonly (Bounds | null)[];
+}
+
 const boundsOf = (interval: Bounds | undefined): Bounds | null =>
   interval === undefined ? null : { mean: interval.mean, low: interval.low, high: interval.high };
 
@@ -44,17 +50,16 @@ function betterOf(difference: Bounds | null, better: Direction): Winner {
 }
 
 /**
- * Compares a metric by paired runs, which are added until the difference has a clear sign. A side that serves
- * its load beats one that does not, and one whose metric has a mean beats one where it grows.
- * @param precision half-width, relative to the metric, at which a tie gets no more runs
+ * Estimates a metric at each point by paired runs.
+ *
+ * @param halfWidthFor returns the precision that a difference still needs, given the size of the first point's metric
  */
-export async function pairedDuel(
+export async function pairedContest(
   on: Simulator,
   points: readonly PointShape[],
   reference: MeasureReference,
-  precision: number,
-  better: Direction = "lower",
-): Promise<Duel> {
+  halfWidthFor: (difference: Bounds, size: number) => number | undefined,
+): Promise<Contest> {
   const { level } = on.context.settings;
   const plans = points.map((point) => on.plan(point));
   const runnable = plans.filter(({ system, workload }) => provenOverload(system, workload) === null);
@@ -73,37 +78,74 @@ export async function pairedDuel(
       : undefined;
   const differenceIn = ([a, b]: readonly (PointOutcome | undefined)[]): Interval | undefined =>
     a && b && estimate(a) && estimate(b) ? differenceOf(a, b, reference, level) : undefined;
+  const inOrder = (ran: readonly PointOutcome[]): (PointOutcome | undefined)[] =>
+    plans.map((plan) => ran[runnable.indexOf(plan)]);
   const targetsOf = (soFar: readonly PointOutcome[]): PrecisionTarget[] => {
-    const difference = differenceIn(soFar);
-    if (difference === undefined || betterOf(difference, better) !== null) return [];
-    const floor = precision * Math.abs(estimate(soFar[0])?.mean ?? 0);
-    return [
-      { difference, targetHalfWidth: Math.max(floor, Math.abs(difference.mean) / 2, Number.MIN_VALUE) },
-    ];
+    const [first, ...others] = inOrder(soFar);
+    return others.flatMap((other) => {
+      const difference = differenceIn([first, other]);
+      const wanted = difference && halfWidthFor(difference, Math.abs(estimate(first)?.mean ?? 0));
+      return difference && wanted !== undefined
+        ? { difference, targetHalfWidth: Math.max(wanted, Number.MIN_VALUE) }
+        : [];
+    });
   };
-  const ran = await runGroup(runnable, { ...on.context, targetsOf });
-  const sides = plans.map((plan): PointOutcome | undefined => ran[runnable.indexOf(plan)]);
-  const simulated = sides.map((one) => boundsOf(estimate(one)));
+  const sides = inOrder(await runGroup(runnable, { ...on.context, targetsOf }));
   const overloaded = sides.map((one) => one === undefined || fails(one));
-  const difference = boundsOf(differenceIn(sides));
-  const survivor = ([0, 1] as const).find((i) => simulated[i] !== null && overloaded[1 - i]);
-  const warnings = sides.map((one, i) => (overloaded[i] || !one ? [] : warningsFor(one, [reference])));
-  return { winner: survivor ?? betterOf(difference, better), simulated, overloaded, difference, warnings };
+  return {
+    simulated: sides.map((one) => boundsOf(estimate(one))),
+    overloaded,
+    differences: sides.slice(1).map((other) => boundsOf(differenceIn([sides[0], other]))),
+    warnings: sides.map((one, i) => (overloaded[i] || !one ? [] : warningsFor(one, [reference]))),
+  };
 }
 
-/** Compares capacities. A side wins if its whole interval lies above the other's. */
-export async function capacityDuel(
+/** Measures the capacity at each point. A difference is as wide as both intervals together. */
+export async function capacityContest(
   on: Simulator,
   from: PairedSystems,
   points: readonly PointShape[],
-): Promise<Duel> {
-  const [a, b] = await Promise.all(points.map((point) => simulatedCapacity(on, from, point)));
-  const difference = { mean: b.mean - a.mean, low: b.low - a.high, high: b.high - a.low };
+): Promise<Contest> {
+  const all = await Promise.all(points.map((point) => simulatedCapacity(on, from, point)));
+  const [a, ...others] = all;
   return {
-    winner: betterOf(difference, "higher"),
-    simulated: [a, b].map(boundsOf),
-    overloaded: [false, false],
-    difference,
-    warnings: [a.warnings ?? [], b.warnings ?? []],
+    simulated: all.map(boundsOf),
+    overloaded: all.map(() => false),
+    differences: others.map((b) => ({ mean: b.mean - a.mean, low: b.low - a.high, high: b.high - a.low })),
+    warnings: all.map(({ warnings = [] }) => warnings),
   };
 }
+
+/** A side that serves its load beats one that does not, and one whose metric has a mean beats one where it grows. */
+function duelOf(
+  { differences: [difference], simulated, overloaded, warnings }: Contest,
+  better: Direction,
+): Duel {
+  const survivor = ([0, 1] as const).find((i) => simulated[i] !== null && overloaded[1 - i]);
+  return { winner: survivor ?? betterOf(difference, better), simulated, overloaded, difference, warnings };
+}
+
+/**
+ * Compares a metric by paired runs, which are added until the difference has a clear sign.
+ * @param precision half-width, relative to the metric, at which a tie gets no more runs
+ */
+export async function pairedDuel(
+  on: Simulator,
+  points: readonly PointShape[],
+  reference: MeasureReference,
+  precision: number,
+  better: Direction = "lower",
+): Promise<Duel> {
+  const halfWidthFor = (difference: Bounds, size: number): number | undefined =>
+    betterOf(difference, better) === null
+      ? Math.max(precision * size, Math.abs(difference.mean) / 2)
+      : undefined;
+  return duelOf(await pairedContest(on, points, reference, halfWidthFor), better);
+}
+
+/** Compares capacities. A side wins if its whole interval lies above the other's. */
+export const capacityDuel = async (
+  on: Simulator,
+  from: PairedSystems,
+  points: readonly PointShape[],
+): Promise<Duel> => duelOf(await capacityContest(on, from, points), "higher");

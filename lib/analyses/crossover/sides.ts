@@ -30,6 +30,8 @@ export interface Side {
 export interface SideModel {
   /** Null if the side has no model, so that only the simulation is searched. */
   readonly spec: CompareSpec | null;
+  /** The output that gives the metric. Absent if a capacity only follows from the model's stability. */
+  readonly predictor?: Predictor | undefined;
   /** Whether the model's commit latency is used because it predicts no client latency. */
   readonly usesCommitLatency: boolean;
   /** Returns the predicted metric, or null if the model does not apply. It is Infinity if the model is unstable. */
@@ -109,7 +111,12 @@ export function modelOf(
     const capacity = modeledCapacity(spec, from, point);
     return typeof capacity === "number" ? capacity : null;
   };
-  return { spec, usesCommitLatency: false, valueAt };
+  return {
+    spec,
+    predictor: predictorOf(spec, { measure: "capacity", statistic: "mean" }),
+    usesCommitLatency: false,
+    valueAt,
+  };
 }
 
 /** A model of the commit latency stands in for one of the client latency. */
@@ -127,6 +134,7 @@ function metricModel(from: Subject, spec: CompareSpec, reference: MeasureReferen
     );
   return {
     spec,
+    predictor: found,
     usesCommitLatency: predictorOf(spec, reference) === undefined,
     valueAt(point) {
       const { outputs, inapplicable } = predict(found.spec, caseAt(from, point));

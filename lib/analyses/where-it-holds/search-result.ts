@@ -1,11 +1,16 @@
-/** The text output that the results of `whereItHolds` and `crossover` share. */
+/** The text output that the results of `whereItHolds`, `crossover`, and `best` share. */
 import { inspect, RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { DEFAULT_TITLE, type FigureText, withOverrides } from "../../charts/figure-text.ts";
 import { checkNames } from "../../core/errors.ts";
+import { latexText } from "../../core/latex-text.ts";
 import type { Warning } from "../../core/warning.ts";
-import { BaseResult } from "../../views/common.ts";
+import { BaseResult, type Result } from "../../views/common.ts";
+import type { ExportedFiles } from "../../views/export/result-export.ts";
+import { exportRows, type RowExportOptions } from "../../views/export/row-export.ts";
+import { plainMarkdown } from "../../views/item-list.ts";
 import { type FigureWords, WORD_KEYS, warned } from "../../views/plots/figure-text.ts";
 import { withTable } from "../../views/tables/text-table.ts";
+import type { Stated } from "../meeting/meeting-text.ts";
 
 export abstract class SearchResult extends BaseResult {
   /** The finding, as one sentence. */
@@ -22,6 +27,18 @@ export abstract class SearchResult extends BaseResult {
     return `${this.operations.toLocaleString("en-US")} operations simulated, seed ${this.seed}`;
   }
 
+  /** Returns the equations behind the finding. */
+  protected equations(): Stated[] {
+    return [];
+  }
+
+  override export(folder: string, options: RowExportOptions = {}): Promise<ExportedFiles> {
+    const equations = this.equations().map(
+      ({ lead, latex }) => `${latexText(lead)}:\n\\begin{equation}\n${latex}\n\\end{equation}\n`,
+    );
+    return exportRows(folder, this as unknown as Result, options, equations.join(""));
+  }
+
   /** Returns the text of a chart, with the caller's changes. */
   protected chartText(title: string, subtitle: string, words: FigureWords = {}): FigureText {
     checkNames("plot", "option", Object.getOwnPropertyNames(words), WORD_KEYS);
@@ -32,7 +49,11 @@ export abstract class SearchResult extends BaseResult {
   }
 
   override toString(): string {
-    return [this.headline, ...this.details].join("\n");
+    return [
+      this.headline,
+      ...this.details,
+      ...this.equations().map(({ lead, text }) => `${lead}: ${text}`),
+    ].join("\n");
   }
 
   override [inspect.custom](): string {
@@ -41,6 +62,12 @@ export abstract class SearchResult extends BaseResult {
 
   override [RICH_DISPLAY](): Readonly<Record<string, unknown>> {
     const { text, html } = withTable(String(this), this.table());
-    return { "text/html": html, "text/plain": text };
+    const equations = this.equations().map(
+      ({ lead, latex }) => `${plainMarkdown(lead)}:\n\n$$\n${latex}\n$$`,
+    );
+    if (equations.length === 0) return { "text/html": html, "text/plain": text };
+    // Of all formats, only Markdown has its math typeset by every viewer.
+    const words = plainMarkdown([this.headline, ...this.details].join(" "));
+    return { "text/markdown": [words, ...equations, this.table().html()].join("\n\n"), "text/plain": text };
   }
 }

@@ -104,7 +104,7 @@ export function readFineness(where: string, options: SearchOptions, usual: Finen
 /** Returns the settings of every run of a search. */
 export function settingsOf(
   where: string,
-  options: SearchOptions,
+  options: Omit<SearchOptions, "over"> & { readonly over?: unknown },
   reference: MeasureReference,
   minRuns: number,
   system?: Pick<SystemSpec, "settings">,

@@ -33,6 +33,17 @@ export type ModelPoint =
   | { readonly x: number; readonly y: number }
   | { readonly x: number; readonly unstable: string };
 
+/** The ranges of x in which a model is backed by simulated points, and by those or traced requests. */
+export interface Support
+  extends Readonly<Record<"simulated" | "confirmed", readonly [low: number, high: number]>> {
+  /** Whether traced requests contradict the model further out. */
+  readonly isRefuted: boolean;
+}
+
+export const supportAt = (support: Support, x: number): "simulated" | "confirmed" | "neither" =>
+  (["simulated", "confirmed"] as const).find((kind) => x >= support[kind][0] && x <= support[kind][1]) ??
+  "neither";
+
 /** One line of a chart, with any of simulated points, real measurements, and model points. */
 export interface SeriesInput {
   /** Series name, such as `1 MiB`. Lines of the same series share a color. */
@@ -53,6 +64,8 @@ export interface SeriesInput {
   readonly model?: readonly ModelPoint[];
   /** The x values at which the model does not apply. Its line is interrupted there. */
   readonly modelGaps?: readonly number[];
+  /** Outside the simulated range, the model's line is thin where it is confirmed, and else dotted. */
+  readonly support?: Support;
   /** Legend name for the model, to distinguish it from other models in the chart. Defaults to `model`. */
   readonly modelName?: string;
   /** False if a verdict does not confirm the model at some point, however close its line is. */
@@ -99,6 +112,7 @@ export interface SeriesLine {
   readonly measuredName: string;
   readonly model: readonly ModelPoint[];
   readonly modelGaps: readonly number[];
+  readonly support?: Support;
   readonly modelName: string;
   readonly agrees: boolean;
   readonly isShared: boolean;
@@ -119,6 +133,7 @@ const SERIES_KEYS = [
   "measuredName",
   "model",
   "modelGaps",
+  "support",
   "modelName",
   "overloaded",
   "missing",
@@ -199,6 +214,7 @@ function readLine(where: string, name: string, input: SeriesInput): SeriesLine {
     bounds: [],
     measuredName,
     modelGaps,
+    ...(input.support && { support: input.support }),
     modelName,
     overloaded,
     missing,

@@ -12,7 +12,7 @@ import {
   SHORT_FORMS,
 } from "../figure-text.ts";
 import { INK } from "../palette.ts";
-import { hasPrediction, limitsOf, type SeriesLine } from "./series-input.ts";
+import { hasPrediction, limitsOf, type SeriesLine, supportAt } from "./series-input.ts";
 import { hasPoints, hasSeveralSeries, labelOf, type Styling, styleOf } from "./series-style.ts";
 import {
   connectorOf,
@@ -146,6 +146,21 @@ function fillMarks(simulated: readonly SeriesLine[], styling: Styling, form: Mar
   return fills.length > 1 ? fills : [];
 }
 
+/** Explains the strokes of models beyond their simulated points. */
+function supportMarks(lines: readonly SeriesLine[]): string[] {
+  const has = ({ support, model }: SeriesLine, kind: string): boolean =>
+    support !== undefined && model.some((point) => "y" in point && supportAt(support, point.x) === kind);
+  const refuted = lines.filter(({ support }) => support?.isRefuted);
+  const names = [...new Set(refuted.map(({ series }) => series))].join(", ");
+  return [
+    ...(lines.some((line) => has(line, "confirmed")) ? ["Thin lines: confirmed by traced requests"] : []),
+    ...(lines.some((line) => has(line, "neither") && !refuted.includes(line))
+      ? ["Dotted lines: not checked"]
+      : []),
+    ...(refuted.length > 0 ? [`Traced requests contradict the dotted line${names && ` of ${names}`}`] : []),
+  ];
+}
+
 /** Adds the sentences that say what the marks are, such as `Points: simulation` and `Lines: model`. */
 export function withMarks<Text extends FrameText>(
   text: Text,
@@ -178,6 +193,7 @@ export function withMarks<Text extends FrameText>(
   const marks = [
     simulated.length > 0 && (hasStars || some(hasPrediction)) && ofPoints,
     hasModel && `${model}: model`,
+    ...supportMarks(lines),
     hasStars && `Stars: measured${experiments.length === 1 ? ` (${experiments[0]})` : ""}`,
     some(({ measured }) => measured.some(({ fitted }) => fitted)) && "Hollow stars: fitted",
     ...fills,
@@ -194,6 +210,7 @@ export function withMarks<Text extends FrameText>(
   ];
   const briefMarks = [
     hasModel && some(hasPoints) && (isJoined ? `Solid: ${origin}. Dashed: model` : `${model}: model`),
+    ...supportMarks(lines),
     hasStars && `Stars: ${experiments.length === 1 ? experiments[0] : "measured"}`,
     hasLimits && form === "lines" && "Vertical: saturation",
     hasBounds && "Downward triangles: upper bounds",

@@ -16,7 +16,9 @@ import {
   type PanelInput,
   runs,
   type SeriesLine,
+  type Support,
   stretchesOf,
+  supportAt,
 } from "./series-input.ts";
 import { hasSeveralSeries, labelOf, type Styling, styleOf } from "./series-style.ts";
 import type { ValueLines } from "./tooltips.ts";
@@ -365,6 +367,17 @@ export function modelStroke(
   return { color: style.color, width: dash === "solid" ? 2 : styling.followsModels ? 1.5 : 1.2, dash };
 }
 
+/** Cuts a model's points into stretches with the same support. Neighboring stretches share a point. */
+function bySupport<Point extends { readonly x: number }>(points: Point[], support: Support | undefined) {
+  if (support === undefined || points.length < 2) return [{ kind: "simulated" as const, part: points }];
+  const kinds = points.slice(1).map(({ x }, i) => supportAt(support, (points[i].x + x) / 2));
+  const starts = [...kinds.keys()].filter((i) => kinds[i] !== kinds[i - 1]);
+  return starts.map((from, i) => ({
+    kind: kinds[from],
+    part: points.slice(from, (starts[i + 1] ?? kinds.length) + 1),
+  }));
+}
+
 /**
  * Draws the model as a line, with gaps where it is unstable or does not apply. A prediction without a neighbor is
  * a short horizontal stroke.
@@ -393,14 +406,25 @@ function modelTrace(line: SeriesLine, axes: PanelAxes, styling: Styling): Data[]
   const isolated = runs(points, (p) => p.y !== null).flatMap(({ from, to }) =>
     from === to ? [points[from]] : [],
   );
+  const isLabeled =
+    !styling.joinsPoints || !(line.simulated.length > 0 || styling.extraDashes.has(line.measure));
+  const strokes = {
+    simulated: stroke,
+    confirmed: { ...stroke, width: 0.9, dash: "solid" },
+    neither: { ...stroke, width: 1.2, dash: "1px,3px" },
+  };
+  const { support } = line;
+  const traced = points.filter(({ x }) => support?.confirmed.includes(x) && !support.simulated.includes(x));
   return [
-    {
-      ...traceOf(points),
+    ...bySupport(points, support).map(({ kind, part }, i, all) => ({
+      ...traceOf(part),
       connectgaps: false,
-      line: stroke,
-      ...((!styling.joinsPoints || !(line.simulated.length > 0 || styling.extraDashes.has(line.measure))) &&
-        labelFor(line, styling)),
-    },
+      line: strokes[kind],
+      ...(isLabeled && i === all.length - 1 && labelFor(line, styling)),
+    })),
+    ...(traced.length === 0
+      ? []
+      : [{ ...traceOf(traced), mode: "markers", marker: markerOf("diamond-open", style.color, 7) }]),
     ...(isolated.length === 0
       ? []
       : [{ ...traceOf(isolated), mode: "markers", marker: markerOf("line-ew-open", style.color, 14) }]),

@@ -74,9 +74,10 @@ function withMarks(structure: Structure): Structure {
     ...load,
     roles: load.roles.map((role) => ({ ...role, busy: byResource((name) => marked(role.busy[name])) })),
   });
-  const ofKind = ({ paths, toClient, alone, saturated, byEntry }: RequestKind): RequestKind => {
+  const ofKind = ({ paths, toClient, alone, saturated, byEntry, ...others }: RequestKind): RequestKind => {
     const full = ofLoad(saturated);
     return {
+      ...others,
       paths: paths.map(marked),
       toClient: toClient && marked(toClient),
       alone: alone === saturated ? full : alone && ofLoad(alone),

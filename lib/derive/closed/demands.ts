@@ -25,7 +25,7 @@ export interface Demands {
 }
 
 /** Returns the work that a request needs alone, but not as one more request of a batch. */
-function perBatchOf({ finder }: Structure, { alone, saturated }: RequestKind): Load {
+export function perBatchOf({ finder }: Structure, { alone, saturated }: RequestKind): Load {
   const less = (whole: Form, part: Form): Form =>
     Object.fromEntries(
       Object.entries(whole).flatMap(([atom, count]) => {

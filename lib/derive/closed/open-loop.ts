@@ -136,6 +136,12 @@ async function samplesOf(basis: Basis, system: System): Promise<(Sample & { read
   });
 }
 
+/** Returns the equations of the load and the capacity, without the probes that a wait needs. */
+export const loadOnlyOf = async (basis: Basis): Promise<Completed> => ({
+  system: withBatches(basis, await batchFormOf(basis)),
+  symbols: {},
+});
+
 export async function openLoopOf(basis: Basis): Promise<Completed> {
   const { system, terms: all } = waitTermsOf(basis, withBatches(basis, await batchFormOf(basis)));
   const samples = await samplesOf(basis, system);

@@ -11,7 +11,8 @@ import { type Basis, basisOf } from "./basis.ts";
 import type { Batching } from "./batching.ts";
 import { closedLoopOf } from "./closed-loop.ts";
 import { mayNeedDelays } from "./idle.ts";
-import { openLoopOf } from "./open-loop.ts";
+import { loadOnlyOf, openLoopOf } from "./open-loop.ts";
+import { type NodeMetric, roleLoadsOf } from "./role-loads.ts";
 import { NEGLIGIBLE, pruned, type System, solved, type Target } from "./shorten.ts";
 import { type Covered, isClosed, situationOf } from "./situation.ts";
 import { CLOSED_SYMBOLS, FACTORS, TAIL_WAITS } from "./symbols.ts";
@@ -33,6 +34,8 @@ export interface ShortForms {
   readonly leftOut: readonly string[];
   /** For each percentile without a formula, the reason. */
   readonly refused: Tails["refused"];
+  /** Sentences about the loads of roles and nodes that have no formula. */
+  readonly missing?: readonly string[];
 }
 
 export const LATENCIES = ["commitLatency", "clientLatency"];
@@ -78,6 +81,7 @@ export async function shortForms(
   covered: readonly Covered[],
   latencies: readonly string[],
   tails: readonly Tail[] = [],
+  ofNodes: readonly NodeMetric[] = [],
 ): Promise<ShortForms> {
   // The equations have terms for reads only if their operating point has reads.
   const { subject: own, point: at } = covered.find(({ point }) => point.reads > 0) ?? covered[0];
@@ -89,12 +93,15 @@ export async function shortForms(
     situationOf({ ...one, subject: { ...one.subject, counts, header, field } }, needsDelays),
   );
   const basis = await basisOf(structure, batching, situations, latencies);
-  const means = await (isClosed(covered[0]) ? closedLoopOf(basis) : openLoopOf(basis));
+  const complete = isClosed(covered[0]) ? closedLoopOf : latencies.length > 0 ? openLoopOf : loadOnlyOf;
+  const means = await complete(basis);
   const ofTails = await tailsOf(basis, means.system, tails);
-  const whole = { ...means.system, ...ofTails.system };
-  const symbols = { ...symbolsFor(subject), ...CLOSED_SYMBOLS, ...means.symbols, ...ofTails.symbols };
+  const usual = { ...symbolsFor(subject), ...CLOSED_SYMBOLS, ...means.symbols, ...ofTails.symbols };
+  const roles = roleLoadsOf(basis, means.system, usual, ofNodes);
+  const whole = { ...means.system, ...ofTails.system, ...roles.system };
+  const symbols = { ...usual, ...roles.symbols };
   const hasClientPath = structure.write.toClient !== null;
-  const results = [...RESULT_NAMES, ...tails.map(({ name }) => name)].filter(
+  const results = [...RESULT_NAMES, ...[...tails, ...ofNodes].map(({ name }) => name)].filter(
     (name) => name in whole && (hasClientPath || name !== "clientLatency"),
   );
   const largest = Math.max(...covered.map(({ point }) => point.shape.nodes));
@@ -143,6 +150,7 @@ export async function shortForms(
     ),
     capacityRatio: basis.capacityRatio,
     idleRatio: basis.idleGaps.worstRatio(),
+    missing: roles.missing,
     leftOut: [...new Set(covered.flatMap((one) => leftOutOf(one.subject)))],
     refused: ofTails.refused,
   };

@@ -49,6 +49,7 @@ export function situationOf({ subject, point }: Covered, needsDelays: boolean): 
     setupPackets: SETUP_SYMBOLS.packetFactor.valueAt(system, workload),
     ...(framing &&
       meanOf(workload.payload) + subject.header <= framing.payload && { packetHeader: framing.overhead }),
+    ...(framing && { packetOverhead: framing.overhead }),
     ...(window !== undefined && { setupWindow: window, tcpWindow: windowOf(system.network) }),
     ...(delays && { setupPath: delays.path, setupClient: delays.client, setupSpread: delays.spread }),
     ...(arrivals.process === "closed" && { userCount: arrivals.clients, thinkTime: meanOf(arrivals.think) }),

@@ -83,6 +83,7 @@ export const CLOSED_SYMBOLS: Symbols = symbolsFrom({
   setupPackets: FIELD.packetFactor,
   setupWindow: renamed("R_window", FIELD.windowDelay),
   packetHeader: [...sub("h", "packet"), "size", "headers of a packet"],
+  packetOverhead: [...sub("h", "packet"), "size", "headers of a packet"],
   tcpWindow: FIELD.tcpWindow,
   windowDemand: [...sub("D", "window"), "time", "time for which a request occupies the busiest TCP window"],
   readDelay: [...sub("t", "clientRead"), "time", "extra delay per client round trip of a read"],

@@ -26,6 +26,7 @@ export interface OwnSystem {
 
 /** The analyses and charts that Explore never uses. */
 const UNUSED = [
+  "analyses/best/best",
   "analyses/crossover/crossover",
   "analyses/day/simulate-day",
   "analyses/difference/designs",

@@ -13,8 +13,8 @@ import {
 } from "../../formula/short-equations.ts";
 import { DERIVED } from "../../formula/solvers.ts";
 import { SETUP_SYMBOLS } from "../../protocols/setup-symbols.ts";
-import { readNode } from "../metrics/metric.ts";
 import { isBare, isLoad, metricInfo, ownersOf, readMetric, referenceText } from "../metrics/metrics.ts";
+import { readNodeSet } from "../metrics/node-sets.ts";
 import type { ComparableModel } from "./comparison.ts";
 import { functionNamed } from "./formula-functions.ts";
 import { calledModel } from "./model-call.ts";
@@ -33,7 +33,7 @@ export const judgedLoad = new Ambient<readonly string[]>();
 export function metricNamed(name: string): ReturnType<Vocabulary["metric"]> {
   try {
     const reference = readMetric("model", name);
-    const names = [reference.measure, readNode(reference.measure).stem];
+    const names = [reference.measure, readNodeSet(reference.measure).stem];
     if (isLoad(reference.measure) && !names.some((one) => judgedLoad.value?.includes(one))) return undefined;
     const owners = ownersOf(reference.measure);
     const { dimension } = metricInfo(reference.measure, owners.slice(-1));

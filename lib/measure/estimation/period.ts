@@ -2,6 +2,7 @@
 import { type RequestOutcomes, SCALARS } from "../../core/general-metrics.ts";
 import type { Peers } from "../../core/math/peers.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
+import { nodeRoles } from "../../simulation/timed/node-roles.ts";
 import type { DelayNames } from "../../simulation/timed/replicas/delay-meter.ts";
 import { hasOneLog, LagWatch } from "../../simulation/timed/replicas/replica-lag.ts";
 import type { RunResult, SimulateOptions } from "../../simulation/timed/run.ts";
@@ -12,7 +13,8 @@ import { unsampledDemands } from "../planning/offered-load.ts";
 import type { RunSummary, StudyTask } from "./task.ts";
 
 type Point = Pick<StudyTask, "system" | "workload">;
-type Counters = Omit<Period, "system" | "leader" | "unsampled" | "outcomes"> & Pick<RunResult, "outcome">;
+type Counters = Omit<Period, "system" | "leader" | "unsampled" | "roles" | "outcomes"> &
+  Pick<RunResult, "outcome">;
 
 /** Returns the leader at the end, since the initial one may have crashed long before. Falls back to the initial one. */
 function leaderOf({ system }: Point, { outcome }: Counters): number {
@@ -31,6 +33,7 @@ export const periodOf = (
   system: point.system,
   leader: leaderOf(point, counters),
   unsampled: unsampledDemands(point.system, point.workload, protocol),
+  roles: () => nodeRoles(protocol, point.system, point.workload, leaderOf(point, counters)),
 });
 
 /** Returns the options with which a run keeps the counters of some metrics of load. */

@@ -350,7 +350,7 @@ function summaryOf(
     peers: peersOf(load, period),
     halves: recorder.inOrder.means,
     eighths: recorder.inOrder.parts(8),
-    load: run.load && { ...run.load, peers: undefined },
+    load: run.load && { ...run.load, peers: undefined, byNode: undefined },
     unfinished: run.unfinished,
     postponedTimeouts: run.postponedTimeouts,
     orderDelay: run.orderDelay,

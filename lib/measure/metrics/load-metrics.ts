@@ -4,21 +4,22 @@
  */
 import { largest } from "../../core/general-metrics.ts";
 import type { Peers } from "../../core/math/peers.ts";
-import { crossFitted, peersAmong } from "../../core/math/peers.ts";
+import { crossFitted, peersAmong, utilizationPeers } from "../../core/math/peers.ts";
 import { sum } from "../../core/math/sum.ts";
 import { unsampledUse } from "../planning/offered-load.ts";
 import { LAG_METRICS, lagMetric } from "./lag-metrics.ts";
-import { type Metric, type Period, readNode, requireClients, requireNode } from "./metric.ts";
+import { type Metric, type Period, requireClients } from "./metric.ts";
+import { membersIn, type NodeSet, nodeSetTitle, readNodeSet, requireNodeSet } from "./node-sets.ts";
 
 export const UTILIZATION = "utilization";
 
 /** A count of traffic. */
-interface TrafficCount {
+export interface TrafficCount {
   readonly unit: "bytes" | "messages";
   readonly per: "seconds" | "requests";
   readonly scope: keyof typeof SCOPES;
-  /** The node of `sent` or `received`. Without it, the count is that of the busiest node. */
-  readonly node?: number | undefined;
+  /** For `sent` or `received`, the nodes whose busiest one counts. */
+  readonly nodes: NodeSet;
 }
 
 const QUANTITIES = {
@@ -56,10 +57,10 @@ const QUANTITIES = {
 const SCOPES = {
   total: ["", "that nodes and remote clients send over the network"],
   site: [" between sites", "that are sent from one site to another"],
-  sent: [" sent by the busiest node", "that the busiest node sends, or one node, as with (node=2)"],
+  sent: [" sent by the busiest node", "that the busiest node sends, or that of (role=leader) or (node=2)"],
   received: [
     " received by the busiest node",
-    "that the busiest node receives, or one node, as with (node=2)",
+    "that the busiest node receives, or that of (role=leader) or (node=2)",
   ],
 } as const;
 
@@ -83,17 +84,58 @@ function utilizationOf({
   );
 }
 
+/** Returns the utilizations of some nodes in each half of a period. Without samples, only CPUs and links count. */
+function halvesOf({ load, utilisation }: Period, members: readonly number[]): [number[], number[]] {
+  const { cpu, egress, ingress } = utilisation;
+  const sampled = load && load.to > load.from ? load.byNode : undefined;
+  const half = (part: "first" | "second"): number[] =>
+    members.map((node) =>
+      sampled
+        ? (sampled[part][node] ?? 0)
+        : Math.min(1, Math.max(cpu[node], egress[node], ingress[node])) / 2,
+    );
+  return [half("first"), half("second")];
+}
+
+/** Declares the utilization of one node, or of the busiest node of a role. */
+function nodeUtilization(name: string, nodes: NodeSet): Metric {
+  const requestsIn = ({ load }: Period): number => load?.byNode?.requests ?? 0;
+  const declared = ({ unsampled, throughput, load }: Period): number =>
+    Math.max(
+      0,
+      ...unsampled.map(
+        (one) => (one.role && one.role === nodes.role && unsampledUse(one, throughput, load)) || 0,
+      ),
+    );
+  return {
+    ...LOAD_METRICS[UTILIZATION],
+    title: `utilization of ${nodeSetTitle(nodes)}`,
+    meaning: `fraction of the measured time that the busiest resource of ${nodeSetTitle(nodes)} was busy`,
+    of(period) {
+      const members = membersIn(nodes, period);
+      if (members.length === 0) return Number.NaN;
+      return Math.max(declared(period), sum(crossFitted(...halvesOf(period, members), requestsIn(period))));
+    },
+    peers(period) {
+      const members = membersIn(nodes, period);
+      if (members.length < 2 || declared(period) > 0) return undefined;
+      return utilizationPeers(...halvesOf(period, members), (i) => String(members[i]), requestsIn(period));
+    },
+    check: (where, points) => requireNodeSet(where, name, points),
+  };
+}
+
 /** Returns the amounts of each half of a period, by node. A total also has those of the clients. */
 const amountsOf = ({ traffic = [] }: Period, { unit, scope }: TrafficCount): (readonly number[])[] =>
   traffic.map((half) => half[scope === "total" ? "sent" : scope === "site" ? "crossed" : scope][unit]);
 
 function amountOf(period: Period, count: TrafficCount): number {
-  const { scope, node } = count;
+  const { scope } = count;
   const parts = amountsOf(period, count);
-  const nodes = period.utilisation.cpu.length;
   if (scope === "total" || scope === "site") return sum(parts.map(sum));
-  if (node !== undefined) return node < nodes ? sum(parts.map((part) => part[node])) : Number.NaN;
-  const [first, second] = parts.map((part) => part.slice(0, nodes));
+  const members = membersIn(count.nodes, period);
+  if (members.length === 0) return Number.NaN;
+  const [first, second] = parts.map((part) => members.map((node) => part[node]));
   const requests = sum((period.traffic ?? []).map((half) => half.requests));
   return second === undefined ? largest(first) : sum(crossFitted(first, second, requests));
 }
@@ -108,22 +150,22 @@ function scaled(amount: number, { traffic = [] }: Period, { unit, per }: Traffic
 /** A period without halves gives its whole amount to the first. */
 function trafficPeers(period: Period, count: TrafficCount): Peers {
   const factor = scaled(1, period, count) || 0;
-  const nodes = period.utilisation.cpu.length;
+  const members = membersIn(count.nodes, period);
   const [first = [], second] = amountsOf(period, count).map((part) =>
-    part.slice(0, nodes).map((amount) => factor * amount),
+    members.map((node) => factor * part[node]),
   );
-  return peersAmong(first, second ?? first.map(() => 0), String);
+  return peersAmong(first, second ?? first.map(() => 0), (i) => String(members[i]));
 }
 
 function trafficMetric(name: string, scope: keyof typeof SCOPES, quantity: keyof typeof QUANTITIES): Metric {
   const { unit, per, dimension, title, what } = QUANTITIES[quantity];
   const [after, meaning] = SCOPES[scope];
-  const { node } = readNode(name);
-  const count = { unit, per, scope, node };
-  const isOfBusiest = node === undefined && (scope === "sent" || scope === "received");
+  const nodes = readNodeSet(name);
+  const count = { unit, per, scope, nodes };
+  const isOfBusiest = nodes.node === undefined && (scope === "sent" || scope === "received");
   return {
     dimension,
-    title: title + (node === undefined ? after : after.replace("the busiest node", `node ${node}`)),
+    title: title + after.replace("the busiest node", nodeSetTitle(nodes)),
     meaning: `${what} ${meaning}`,
     better: "lower",
     ...(per === "seconds" && { followsRate: true }),
@@ -133,7 +175,7 @@ function trafficMetric(name: string, scope: keyof typeof SCOPES, quantity: keyof
     ...(isOfBusiest && { peers: (period: Period) => trafficPeers(period, count) }),
     check(where, points) {
       if (per === "requests") requireClients(where, name, points);
-      requireNode(where, name, points);
+      requireNodeSet(where, name, points);
     },
   };
 }
@@ -152,7 +194,7 @@ export const LOAD_METRICS: Readonly<Record<string, Metric>> = {
     dimension: "one",
     title: "utilization of the busiest resource",
     meaning:
-      "fraction of the measured time that the busiest CPU, link, disk, or resource of the protocol was busy",
+      "fraction of the measured time that the busiest CPU, link, disk, or resource of the protocol was busy, or that of (role=leader) or (node=2)",
     better: "lower",
     isUtilization: true,
     followsRate: true,
@@ -166,9 +208,19 @@ export const LOAD_METRICS: Readonly<Record<string, Metric>> = {
   ...LAG_METRICS,
 };
 
-/** Returns the record of a name such as `dataRate` or `sentDataRate(node=2)`, whether or not the user has taken that name. */
+/** Describes the traffic of nodes that a name such as `sentDataRate(role=relay)` counts, if it counts any. */
+export function trafficOfNodes(name: string): TrafficCount | undefined {
+  const nodes = readNodeSet(name);
+  const [scope, quantity] = TRAFFIC.get(nodes.stem) ?? [];
+  if (quantity === undefined || (scope !== "sent" && scope !== "received")) return undefined;
+  return { unit: QUANTITIES[quantity].unit, per: QUANTITIES[quantity].per, scope, nodes };
+}
+
+/** Returns the record of a name such as `dataRate` or `utilization(role=relay)`, whether or not the user has taken that name. */
 export function loadInfo(name: string): Metric | undefined {
   if (Object.hasOwn(LOAD_METRICS, name)) return LOAD_METRICS[name];
-  const parts = TRAFFIC.get(readNode(name).stem);
-  return parts?.[0] === "sent" || parts?.[0] === "received" ? trafficMetric(name, ...parts) : lagMetric(name);
+  const nodes = readNodeSet(name);
+  if (nodes.stem === UTILIZATION) return nodeUtilization(name, nodes);
+  const parts = TRAFFIC.get(nodes.stem);
+  return parts && trafficOfNodes(name) ? trafficMetric(name, ...parts) : lagMetric(name);
 }

@@ -18,9 +18,11 @@ export interface Period
   readonly system: SystemSpec;
   readonly outcomes: RequestOutcomes;
   /** Null if the resources were not sampled. */
-  readonly load: Pick<LoadProfile, "from" | "to" | "busiest" | "peers" | "serial"> | null;
+  readonly load: Pick<LoadProfile, "from" | "to" | "busiest" | "peers" | "byNode" | "serial"> | null;
   /** The resources that the protocol declares, because runs cannot sample them. */
   readonly unsampled: readonly Demand[];
+  /** Returns the role of each node. */
+  roles(): readonly string[];
 }
 
 /** The course of a value over a period's first half, third quarter, and last quarter. */

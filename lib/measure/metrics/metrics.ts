@@ -29,6 +29,7 @@ import { learnedMetrics, learnedPart } from "./learned-metrics.ts";
 import { LOAD_METRICS, loadInfo } from "./load-metrics.ts";
 import type { MeasuredPoint, Metric } from "./metric.ts";
 import { readNode, requireClients, SAMPLED_TIME } from "./metric.ts";
+import { readNodeSet } from "./node-sets.ts";
 import { ownMetric } from "./own-metrics.ts";
 
 export { GENERAL_NAMES, LATENCIES };
@@ -69,6 +70,9 @@ export const COSTS = {
 
 /** Advice for a user who looks for the maximum throughput. */
 export const CAPACITY_HINT = "measure=capacity finds the maximum throughput";
+
+const OF_NODES_HINT =
+  "utilization and the traffic of a node, such as sentDataRate or receivedBytesPerOperation, take (role=…) or (node=…)";
 
 /** Metrics that need runs of their own, and so are measured only on request. */
 const ON_REQUEST = {
@@ -487,6 +491,7 @@ export function readMetric(where: string, text: unknown): MeasureReference {
       ]),
     ];
     const error = unknownName(where, "metric", measure, known);
+    if (readNodeSet(measure).stem !== measure) throw new UsageError(`${error.message}; ${OF_NODES_HINT}`);
     if (synonym(measure, known) !== "capacity") throw error;
     throw new UsageError(`${error.message}; ${CAPACITY_HINT}`);
   }

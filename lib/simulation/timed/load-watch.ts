@@ -76,6 +76,11 @@ export interface ArrivalParts {
   readonly lost: readonly number[];
 }
 
+/** The parts of some utilizations that fall into each half of a period, and the number of requests in that period. */
+export interface Halves extends Pick<Peers, "first" | "second"> {
+  readonly requests: number;
+}
+
 /** A summary of resource use and backlog growth over a run. */
 export interface LoadProfile {
   /** Times at which the first and the last measured request were sent, in seconds. */
@@ -88,7 +93,9 @@ export interface LoadProfile {
   readonly busiest: number;
   /** Its rivals. A study keeps them apart from the profile. */
   readonly peers?: Peers | undefined;
-  /** That resource. Present only in a run with faults, where it may be idle in the second half. */
+  /** The utilization of each node's busiest resource. A study does not keep it. */
+  readonly byNode?: Halves | undefined;
+  /** The busiest resource. Present only in a run with faults, where it may be idle in the second half. */
   readonly busiestUse?: NamedUse;
   /** For each `observed` metric, the backlog of time measurements that have started but not finished. */
   readonly open: Readonly<Record<string, Backlog>>;
@@ -135,7 +142,7 @@ function poolOf(utilizations: readonly number[]): Pick<ResourceUse, "pool"> {
 export function busiestOver(
   samples: readonly Omit<LoadSample, "open">[],
   requests: number,
-): { readonly busiest: number; readonly peers: Peers; readonly most: Reading | undefined } {
+): Pick<LoadProfile, "busiest" | "byNode"> & { readonly peers: Peers; readonly most: Reading | undefined } {
   const [first, middle, last] = samples.map((one) => ({ ...one, readings: one.withCrashed ?? one.readings }));
   const [atFirst, atMiddle, atLast] = [first, middle, last].map(finderIn);
   const all = [...middle.readings, ...last.readings.filter((one, i) => atMiddle(one, i) === undefined)];
@@ -155,9 +162,27 @@ export function busiestOver(
     (i) => keyOf(all[i]),
     requests,
   );
+  const ofNodes: number[][] = [];
+  for (const [i, { node, label }] of all.entries()) {
+    if (label !== undefined) continue;
+    ofNodes[node] ??= [];
+    ofNodes[node].push(i);
+  }
+  const halves = Array.from(ofNodes, (own = []) =>
+    crossFitted(
+      own.map((i) => before[i]),
+      own.map((i) => after[i]),
+      requests,
+    ),
+  );
   return {
     busiest: overBoth(...crossFitted(before, after, requests)),
     peers,
+    byNode: {
+      first: halves.map(([early]) => overBoth(early, 0)),
+      second: halves.map(([, late]) => overBoth(0, late)),
+      requests,
+    },
     most: all[top(before.map((early, i) => overBoth(early, after[i])))],
   };
 }
@@ -234,7 +259,7 @@ export function profileOf(
     name,
     [middle.open[name], late.open[name], last.open[name]],
   ]);
-  const { busiest: utilization, peers, most } = busiestOver([first, middle, last], requests);
+  const { busiest: utilization, peers, byNode, most } = busiestOver([first, middle, last], requests);
   return {
     from: first.time,
     to: last.time,
@@ -242,6 +267,7 @@ export function profileOf(
     resources: resources.slice(0, MAX_RESOURCES),
     busiest: utilization,
     peers,
+    byNode,
     ...(last.withCrashed && most && { busiestUse: namedUse(most, roleOf) }),
     open: Object.fromEntries(open),
   };

@@ -28,7 +28,7 @@ export interface TimeSlice {
   readonly samples: Record<string, number[]>;
   readonly counters: Counters &
     Pick<RunResult, "throughput" | "busyTimes" | "traffic" | "lag" | "outcome"> & {
-      readonly load: Pick<LoadProfile, "from" | "to" | "busiest" | "peers" | "serial">;
+      readonly load: Pick<LoadProfile, "from" | "to" | "busiest" | "peers" | "byNode" | "serial">;
     };
   readonly outcomes: RequestOutcomes;
 }
@@ -149,7 +149,7 @@ class Slicer {
     const counters = countersBetween(engine, from, to);
     const [ok, failed, unanswered] = to.outcomes.map((count, i) => count - from.outcomes[i]);
     const requests = ok + failed + unanswered;
-    const { busiest, peers } = busiestOver([start, middle, end], requests);
+    const { busiest, peers, byNode } = busiestOver([start, middle, end], requests);
     const serial = clients?.serial?.cut(counters.seconds);
     const totals = [start, middle, end].flatMap(({ traffic }) => traffic ?? []);
     this.slices.push({
@@ -161,7 +161,7 @@ class Slicer {
         throughput: this.throughput,
         outcome: protocol.outcome?.(engine.states, engine) ?? {},
         busyTimes: { samples: [start.busy, middle.busy, end.busy], requests },
-        load: { from: start.time, to: time, busiest, peers, ...(serial && { serial }) },
+        load: { from: start.time, to: time, busiest, peers, byNode, ...(serial && { serial }) },
         ...(totals.length > 0 && { traffic: [0, 1].map((i) => trafficBetween(totals[i], totals[i + 1])) }),
         ...(lag && { lag }),
       },

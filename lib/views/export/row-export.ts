@@ -66,12 +66,14 @@ export function checkExport(folder: unknown, formats: readonly unknown[], known:
  * Writes `rows.csv`, `rows.parquet`, `columns.json`, `rows.json`, `table.tex`, `chart.svg`, and `provenance.json`.
  * A result without any estimate has no chart.
  *
+ * @param equations the contents of `equations.tex`, if the result has any
  * @throws DataError for files that could not be written, after writing the others; UsageError for unknown formats
  */
 export async function exportRows(
   folder: string,
   result: Result,
   options: RowExportOptions,
+  equations = "",
 ): Promise<ExportedFiles> {
   checkNames("export", "option", Object.getOwnPropertyNames(options), [
     "formats",
@@ -92,6 +94,7 @@ export async function exportRows(
     if (formats.includes("json"))
       await into.write("rows.json", () => jsonParts(head, "rows", rows.map(withoutNaN)));
     if (formats.includes("tex")) await into.write("table.tex", () => `${result.table().latex()}\n`);
+    if (formats.includes("tex") && equations) await into.write("equations.tex", () => equations);
     const chart = formats.includes("svg") ? chartOf(result) : null;
     if (chart !== null) await into.write("chart.svg", () => staticSvg(chart));
     for (const [file, text] of captionFiles("chart", chart ?? {})) await into.write(file, () => text);

@@ -4,6 +4,7 @@ import type { Dimension } from "../../core/units.ts";
 import { listed } from "../../core/words.ts";
 import { readDimension, sameDimension } from "../../formula/dimension.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
+import { outputApart } from "../../formula/one-output.ts";
 import type { AnyPoint } from "./sweep-options.ts";
 
 export interface PointCurve {
@@ -57,6 +58,7 @@ export function outputFor(where: string, formula: FormulaCurve, name: string, di
  * Evaluates one result of a formula, in SI units.
  *
  * @param read returns the value of an input, in SI units
+ * @param isApart whether the result stays if a condition fails that it does not depend on
  * @throws UsageError if an input has neither a value nor a default; UnstableError without a steady state
  */
 export function formulaAt(
@@ -64,6 +66,7 @@ export function formulaAt(
   formula: FormulaCurve,
   output: string,
   read: (name: string, dimension?: Dimension) => unknown,
+  isApart = false,
 ): number {
   const inputs = Object.entries(formula.inputs).flatMap(([name, input]) => {
     const value = read(name, "dimension" in input ? input.dimension : undefined);
@@ -75,5 +78,7 @@ export function formulaAt(
   });
   const answer = formula.evaluate(Object.fromEntries(inputs) as never);
   if (answer.stable) return answer.outputs[output];
+  const kept = isApart ? outputApart(formula, output, Object.fromEntries(inputs)) : undefined;
+  if (kept !== undefined) return kept;
   throw new UnstableError(answer.reason);
 }

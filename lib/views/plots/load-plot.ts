@@ -7,12 +7,13 @@ import { UTILIZATION } from "../../measure/metrics/load-metrics.ts";
 import { type MetricName, metricInfo, referenceText } from "../../measure/metrics/metrics.ts";
 import { statedMetrics, withLoadModels } from "../../results/load-models.ts";
 import type { ResultData } from "../../results/result-data.ts";
+import { measuredRoles, ROLE, roleSource } from "../role-source.ts";
 import { downsample } from "./downsample.ts";
 import { WORD_KEYS } from "./figure-text.ts";
 import { hiddenPoints, plotSource, rowsAt, studyPlot } from "./main-figure.ts";
 import { pairedPlot } from "./paired-plot.ts";
-import { overRates } from "./rate-axis.ts";
-import { isNumeric } from "./source.ts";
+import { loadOrRatePlot, overRates } from "./rate-axis.ts";
+import { isNumeric, varyingIn } from "./source.ts";
 import { sweepLayout } from "./sweep-layout.ts";
 import { defaultX, type SweepPlotOptions } from "./sweep-options.ts";
 
@@ -30,6 +31,7 @@ const SHARED = [
   "headings",
   "order",
   "models",
+  "along",
 ] as const;
 const OF_WHOLE = [...WORD_KEYS.filter((key) => !key.endsWith("Label")), "columns", "titles"];
 
@@ -41,6 +43,8 @@ export interface LoadPlotOptions
   readonly y?: MetricName;
   /** The metric of the lower row. Defaults to the first load in `measure` or in a formula, or else `utilization`. */
   readonly load?: MetricName;
+  /** Draws only the load, with a line for each role. The study must measure them, as with `utilization(role=*)`. */
+  readonly by?: "role";
 }
 
 const isOfLoad = (measure: string): boolean =>
@@ -69,8 +73,31 @@ export function defaultLoad(result: ResultData): string | undefined {
 export const hasLoadPlot = (result: ResultData): boolean =>
   result.rows.length > 1 && defaultLoad(result) !== undefined && firstMeasured(result, false) !== undefined;
 
+/** Gives the colors to the roles, and a panel to each combination of the other parameters. */
+function rolePlot(result: ResultData, { by, load, ...options }: LoadPlotOptions): Chart {
+  checkNames(WHERE, "value of by", [String(by)], [ROLE]);
+  const idle = (["y", "series", "titles"] as const).find((key) => options[key] !== undefined);
+  if (idle !== undefined) throw new UsageError(`${WHERE}: ${idle} has no effect with by: "role"`);
+  const { stem, roles, metrics } = measuredRoles(WHERE, result, load);
+  const shown = downsample(withLoadModels(result, metrics));
+  const rows = rowsAt(shown, options.at);
+  const { x = defaultX(rows, [options.panels ?? []].flat()) } = options;
+  const swept = x === "rate" && rows.every(({ point }) => "load" in point) ? "load" : x;
+  const others = varyingIn(rows).filter((name) => name !== swept);
+  const layout =
+    x === undefined ? { x: ROLE } : { x, series: ROLE, ...(others.length > 0 && { panels: others }) };
+  return loadOrRatePlot(WHERE, roleSource(plotSource(shown), stem, roles), {
+    ...layout,
+    ...options,
+    y: stem,
+  });
+}
+
 export function loadPlot(result: ResultData, options: LoadPlotOptions = {}): Chart {
-  checkNames(WHERE, "option", Object.keys(options), [...new Set([...SHARED, "y", "load", ...OF_WHOLE])]);
+  checkNames(WHERE, "option", Object.keys(options), [
+    ...new Set([...SHARED, "y", "load", "by", ...OF_WHOLE]),
+  ]);
+  if (options.by !== undefined) return rolePlot(result, options);
   const { y = firstMeasured(result, false) ?? "clientLatency" } = options;
   const { load = defaultLoad(result) ?? UTILIZATION } = options;
   if (options.load === undefined && !result.rows.some(({ measures }) => load in measures))

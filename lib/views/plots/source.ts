@@ -6,7 +6,7 @@ import { show, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import type { Dimension, WrittenUnit } from "../../core/units.ts";
 import { type Note, notesOn, type Warning } from "../../core/warning.ts";
-import type { CompareSpec } from "../../measure/comparison/comparison.ts";
+import type { CompareSpec, Traced } from "../../measure/comparison/comparison.ts";
 import { isAboutStalls, isMinor } from "../../measure/diagnosis/caveats.ts";
 import { concerns } from "../../measure/diagnosis/relevance.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
@@ -55,6 +55,8 @@ export interface PlotRow {
   predict?(metric: string, changes: PointShape): ModelValue;
   /** Returns the title of the model that `predict` uses at this point. */
   modelTitle?(metric: string): string | undefined;
+  /** Compares that model with traced requests, after replacing the parameters in `changes`. */
+  trace?(metric: string, changes: PointShape): Traced | undefined;
   /** Returns the table's verdict on that model. */
   verdict?(metric: string): string | null | undefined;
   /** Whether the simulation was overloaded, for a row that does not come from a study. */

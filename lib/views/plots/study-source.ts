@@ -5,6 +5,8 @@ import { type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
 import { listed } from "../../core/words.ts";
 import { causeOf } from "../../formula/model-point.ts";
+import { outputApart } from "../../formula/one-output.ts";
+import type { Case } from "../../measure/comparison/bound-inputs.ts";
 import type { ComparableModel } from "../../measure/comparison/comparison.ts";
 import { type CompareSpec, ignoredBy, type Prediction } from "../../measure/comparison/comparison.ts";
 import { omissionVerb } from "../../measure/comparison/inferred-coverage.ts";
@@ -73,6 +75,10 @@ export function studySource(given: ResultData, { everyModel = false } = {}): Plo
     estimate: (metric, transient) => estimateAt(origin.row, metric, transient),
     predict: (metric, changes) => withKnownCapacities(() => predictAt(origin, metric, changes, evaluate)),
     modelTitle: (metric) => predictorOf(origin, metric)?.spec.model.title,
+    trace(metric, changes) {
+      const { model } = predictorOf(origin, metric)?.spec ?? {};
+      return model?.traceAt?.(builtAt(result, { ...origin.row.point, ...changes }), metric);
+    },
     verdict: (metric) => {
       const id = predictorOf(origin, metric)?.spec.model.id;
       return origin.row.comparisons.find(({ model, measure }) => model === id && measure === metric)?.verdict;
@@ -291,9 +297,22 @@ function rankingNotes(results: readonly ResultData[], plotted: readonly string[]
   return notesOn("ranking", [`Commit latency omits ${omitted}`]);
 }
 
+const builtAt = ({ study }: ResultData, point: PointShape): Case => ({
+  point,
+  system: study.systemAt(point),
+  workload: study.workloadAt(point),
+});
+
+/** Whether a metric keeps its meaning without a steady state, as a capacity or a cost per request does. */
+export function outlastsOverload(metric: string, protocols: readonly string[]): boolean {
+  const info = metricInfo(metricIn(metric), protocols);
+  return (
+    info !== undefined && !info.canGrow && !info.followsRate && !info.isUtilization && metric !== "throughput"
+  );
+}
+
 function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evaluate: Evaluate): ModelValue {
   const { result, row } = origin;
-  const { study } = result;
   const point = { ...row.point, ...changes };
   const isSwept = Object.keys(row.point).every((name) => row.point[name] === point[name]);
   if (metric === OFFERED_RATE) return isSwept ? rateOf(row.workload) : offeredAt(result, point)?.mean;
@@ -308,14 +327,19 @@ function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evalu
         return undefined;
       continue;
     }
-    if (prediction.outputs === null) return `unstable: ${causeOf(prediction.unstable ?? "")}`;
+    if (prediction.outputs === null) {
+      const inputs = (): object => inputsOf(spec, isSwept ? row : builtAt(result, point)) ?? {};
+      const isKept = outlastsOverload(metric, [row.system.protocol]);
+      const kept =
+        (metric === "capacity" ? prediction.capacity : undefined) ??
+        (isKept && evaluate(spec, point) ? outputApart(spec.model, output, inputs()) : undefined);
+      return kept ?? `unstable: ${causeOf(prediction.unstable ?? "")}`;
+    }
     if (probability === undefined) return prediction.outputs[output] ?? loadsOf(prediction)[output];
     // The model's own variables may have changed since the study.
     if (isSwept && evaluate(spec, point) === undefined) return undefined;
     try {
-      const plan = isSwept
-        ? row
-        : { point, system: study.systemAt(point), workload: study.workloadAt(point) };
+      const plan = isSwept ? row : builtAt(result, point);
       const evaluation = spec.model.evaluate({ ...inputsOf(spec, plan), probability } as never);
       return evaluation.stable ? evaluation.outputs[output] : "unstable";
     } catch {

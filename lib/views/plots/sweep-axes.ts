@@ -148,6 +148,8 @@ export function parameterAxis(
   drawn: readonly SeriesInput[],
 ): AxisInput & AxisUnit {
   const swept = rows.map(({ point }) => point[x] as number);
+  const [low, high] = extent(swept);
+  const beyond = typeof options.along === "object" ? options.along.filter((at) => at < low || at > high) : [];
   const heading = derived ? undefined : (headingOf(options, x) ?? nameAsLabel(x, dimension));
   const positions = drawn.flatMap(({ simulated = [], model = [] }) =>
     [...simulated, ...model].map((one) => one.x),
@@ -160,7 +162,7 @@ export function parameterAxis(
     ...(!derived && !source.isOwn && isFraction(x) && inPercent(swept, options, "x")),
     ...(categories === null && !source.isLiteral?.x && unitIn([options.xLabel ?? heading], dimension)),
     ...rangeOf(`${where}: xRange`, options.xRange, dimension, positions),
-    ...(xScale === "log" && !derived && { ticks: swept }),
+    ...(xScale === "log" && !derived && { ticks: [...swept, ...beyond] }),
   };
 }
 
@@ -177,7 +179,7 @@ export const suitsBars = (
   series.some(({ simulated }) => simulated?.length);
 
 /** The parameters of a scenario whose values need no axis title, unlike those of its settings. */
-const SELF_EXPLANATORY = ["system", "design", "placement", "variant", "site", "kind", "tag"];
+const SELF_EXPLANATORY = ["system", "design", "placement", "variant", "site", "kind", "tag", "role"];
 
 /** Whether a parameter is a scenario's setting, whose values need its name even if they are words. */
 export const needsName = ({ rows }: SweepContext, parameter: string): boolean =>

@@ -5,12 +5,14 @@ import {
   limitsOf,
   type ModelPoint,
   type SeriesInput,
+  type Support,
 } from "../../charts/figures/series-input.ts";
 import { orElse, show, UnstableError } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
 import { inputAt } from "../../measure/comparison/bound-inputs.ts";
 import { judgedState } from "../../measure/comparison/verdicts.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
+import { beyondSweep } from "../beyond-sweep.ts";
 import { type Curve, formulaAt, isFormula, outputFor } from "./curves.ts";
 import { pointLabel, valueLabel } from "./figure-text.ts";
 import { curveOf, denseSamples, type Sample } from "./model-curve.ts";
@@ -24,6 +26,7 @@ import {
   selectRows,
   varyingIn,
 } from "./source.ts";
+import { outlastsOverload } from "./study-source.ts";
 import { CLUSTER_SIZES } from "./sweep-layout.ts";
 import { metricLabel } from "./sweep-legend.ts";
 import type { SweepContext } from "./sweep-plot.ts";
@@ -94,7 +97,8 @@ function curveLines(
         return Number(at["load"]) * study.row.workload.load.capacity;
       return at[input] ?? (study && unit && inputAt(study.row, input, unit));
     };
-    return formulaAt(where, curve, outputFor(where, curve, key, baseline ? undefined : dimension), read);
+    const output = outputFor(where, curve, key, baseline ? undefined : dimension);
+    return formulaAt(where, curve, output, read, study && outlastsOverload(key, [study.row.system.protocol]));
   };
   const [base] = baseline ? selectRows(where, context.source, baseline, "baseline") : [];
   const ofBase = Object.fromEntries(Object.keys(baseline ?? {}).map((one) => [one, base.point[one]]));
@@ -173,8 +177,9 @@ function metricLines(context: SweepContext, group: readonly PlotRow[], metric: P
       (row) => !model && row.verdict?.(metric.key),
     );
     const doubt = verdicts.some((verdict) => verdict && verdict !== "agrees") && { agrees: false };
+    const support = supportOf(context, rival ? rowsFor(rival, group) : group, curve.model, metric);
     return {
-      input: { name: series, ...input, ...curve, ...(input.simulated && doubt) },
+      input: { name: series, ...input, ...curve, ...(input.simulated && doubt), ...(support && { support }) },
       label,
       titles: model ? [] : titles,
       swept,
@@ -200,6 +205,26 @@ function metricLines(context: SweepContext, group: readonly PlotRow[], metric: P
       swept: [],
     })),
   ];
+}
+
+/** The parameters that only change the waits, which a request that is alone cannot confirm. */
+const LOADS = ["rate", "load", "users", "think"];
+
+/** Checks the part of a model's curve that `along` draws beyond the simulated points. */
+function supportOf(
+  { x, options, derived }: SweepContext,
+  group: readonly PlotRow[],
+  model: readonly ModelPoint[],
+  { key }: PlotMetric,
+): Support | undefined {
+  const rows = group.filter((row) => isSimulated(row) && row.study);
+  if (typeof options.along !== "object" || derived || rows.length === 0) return undefined;
+  const base = options.model || LOADS.includes(x) ? undefined : rows.find((row) => row.modelTitle?.(key));
+  return beyondSweep(
+    rows.map(({ point }) => Number(point[x])),
+    model.flatMap((point) => ("y" in point ? point.x : [])),
+    (value) => base?.trace?.(key, { [x]: value }),
+  );
 }
 
 function modelTitles(
@@ -301,7 +326,7 @@ function withSharedModels(lines: readonly Line[], { study }: PlotRow): Line[] {
   const single = shared
     .filter((line) => line === alike(line)[0])
     .map((line): Line => {
-      const { model = [], modelGaps = [], measure = "", simulated } = line.input;
+      const { model = [], modelGaps = [], measure = "", simulated, support } = line.input;
       const title = line.titles?.[0]?.title ?? "model";
       const isDefault = study?.result.study.compared.some(
         (spec) => spec.protocols && spec.model.title === title,
@@ -312,6 +337,7 @@ function withSharedModels(lines: readonly Line[], { study }: PlotRow): Line[] {
         measure: simulated ? measure : (lines[0].input.measure ?? ""),
         model,
         modelGaps,
+        ...(support && { support }),
         isShared: true,
       };
       return { ...line, label: "", input };

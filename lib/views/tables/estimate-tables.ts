@@ -30,6 +30,7 @@ import { neverName, readRecoveryMetric } from "../../simulation/recovery-metric-
 import { readGroupMetric } from "../../simulation/request-groups.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { defaultColumns, leadsAtClient, limitColumn, rateColumn } from "./default-columns.ts";
+import { hiddenVerdictNotes } from "./hidden-verdicts.ts";
 import { loadColumns, unjudgedNotes } from "./load-columns.ts";
 import { type Comparisons, measuredColumns, percentileNotes, predictionCells } from "./measured-columns.ts";
 import { screenNotes } from "./screen-notes.ts";
@@ -180,7 +181,7 @@ export function resultTable(
       : []),
   ];
   const busiest = load.length === 0 ? [] : loadNotes(rows).filter(({ code }) => code === "busiest");
-  const unjudged = unjudgedNotes(result);
+  const unjudged = [...hiddenVerdictNotes(result, references), ...unjudgedNotes(result)];
   const ofLoad = [...unjudged, ...busiest].map(({ text }) => text);
   const notes = [...new Set([...tableNotes(result, references), ...ofLoad, ...more])];
   const method = [...shownNotes(result, references), ...unjudged, ...busiest];

@@ -68,9 +68,14 @@ export function screenNotes(
     ),
     ...notes.flatMap((one) => (one.code === "equation" && isNamed(one.model) ? one.text : [])),
   ];
-  const equations = about("calibration", "equation", "fit", "comparable-sweep", "unjudged-load").filter(
-    (text) => rest.includes(text) && !routine.includes(text),
-  );
+  const equations = about(
+    "calibration",
+    "equation",
+    "fit",
+    "comparable-sweep",
+    "hidden-verdict",
+    "unjudged-load",
+  ).filter((text) => rest.includes(text) && !routine.includes(text));
   const placed = [...models, ...equations, ...full, ...routine];
   const brief = briefSetupNotes(setup);
   return {

@@ -6,7 +6,9 @@ import { formulaTable } from "../../../lib/analyses/derive/formula-table.ts";
 import type { PerRequest } from "../../../lib/analyses/derive/per-request.ts";
 import { show, UsageError } from "../../../lib/core/errors.ts";
 import { readSettings } from "../../../lib/core/settings/setting-texts.ts";
+import { sharedRow } from "../../../lib/core/settings/shared-settings.ts";
 import { scenario } from "../../../lib/scenario/scenario.ts";
+import { protocolOf } from "../../../lib/scenario/systems.ts";
 import { checkOutputFile } from "./output-paths.ts";
 import { protocolArgument } from "./protocol-argument.ts";
 import { numberOf, runMethod } from "./questions.ts";
@@ -31,12 +33,26 @@ function checkFiles({ out, diagram, table }: DeriveFlags, systems: readonly stri
   for (const file of [out, diagram, table]) checkOutputFile(file);
 }
 
+/** Leaves out the settings that only the other systems have. */
+function flagsFor(name: string, names: readonly string[], flags: DeriveFlags): DeriveFlags {
+  const has = (system: string, key: string): boolean => Object.hasOwn(protocolOf(system).parameters, key);
+  const isOwn = (key: string): boolean =>
+    has(name, key) || sharedRow(key) !== undefined || !names.some((other) => has(other, key));
+  return {
+    ...flags,
+    set: flags.set.filter((text) => Object.keys(readSettings("derive", "--set", [text])).every(isOwn)),
+  };
+}
+
 async function perRequest(terminal: Terminal, names: readonly string[], flags: DeriveFlags): Promise<number> {
   if ((flags.out ?? flags.diagram ?? (names.length > 1 ? flags.table : undefined)) !== undefined)
     throw new UsageError("derive: --per-request writes only the --table of one protocol");
   const results: PerRequest[] = [];
   for (const name of names) {
-    const result = await runMethod(terminal, name, flags, { method: "perRequest", options: {} });
+    const result = await runMethod(terminal, name, flagsFor(name, names, flags), {
+      method: "perRequest",
+      options: {},
+    });
     if (result !== null) results.push(result);
   }
   if (results.length === 0) return 0;
@@ -51,12 +67,15 @@ export async function derive(terminal: Terminal, given: string, flags: DeriveFla
   checkFiles(flags, systems);
   const names: string[] = [];
   for (const system of systems) names.push(await protocolArgument(system));
-  // Reject a setting that one of the systems lacks before any of them is derived.
+  // Reject a setting that no system has before any of them is derived.
   if (names.length > 1) scenario(names, readSettings("derive", "--set", flags.set), flags.fault);
   if (flags.perRequest) return perRequest(terminal, names, flags);
   const results: Derivation[] = [];
   for (const name of names) {
-    const result = await runMethod(terminal, name, flags, { method: "derive", options: {} });
+    const result = await runMethod(terminal, name, flagsFor(name, names, flags), {
+      method: "derive",
+      options: {},
+    });
     if (result !== null) results.push(result);
   }
   if (results.length === 0) return 0;

@@ -33,6 +33,8 @@ const FORMULA = "text, latex, exact";
 const PATH = `{ ${FORMULA}, critical, messageDelays, syncs }`;
 const LOAD =
   "{ messages, busiestBytes, roles: [{ role, uniform, bytesSent, bytesReceived, cpuTime, workerTime, syncs }] }";
+const EQUATION = "{ text, latex, solution: { text, latex, value, isUnrounded } }";
+const AT_VALUE = "value, predicted, simulated: { mean, low, high }";
 const CROSSOVER_SIDE = "{ predicted, simulated: { mean, low, high }, overloaded }";
 
 const MODEL =
@@ -177,9 +179,16 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
   crossover: [
     [
       "",
-      "{ text, details: [], crossings: [{ below, above, status, predicted, simulated: { low, high } }], " +
+      `{ text, details: [], crossings: [{ below, above, status, predicted, simulated: { low, high }, equation?: ${EQUATION} }], ` +
         `rows: [{ value, first: ${CROSSOVER_SIDE}, second: ${CROSSOVER_SIDE}, difference: { mean, low, high }, expected, winner }], ` +
         `sides: [{ name, model }], parameter, measure, operations, ${CAVEATS}, level, seed }`,
+    ],
+  ],
+  best: [
+    [
+      "",
+      `{ text, details: [], confirmed, rows: [{ point: { PARAMETER }, ${AT_VALUE}, status, neighbors: [{ ${AT_VALUE}, overloaded }], equation: ${EQUATION} }], ` +
+        `parameter, measure, tolerance, operations, ${CAVEATS}, level, seed }`,
     ],
   ],
   day: [

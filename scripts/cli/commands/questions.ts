@@ -31,17 +31,20 @@ export async function runMethod<Method extends Exclude<StudyMethod, "run">>(
   terminal: Terminal,
   contenders: string | Pick<Described, "systems" | "designs">,
   flags: ScenarioFlags,
-  { method, subject, options }: StudyQuestion & { readonly method: Method },
+  { method, subject, options, factors = [] }: StudyQuestion & { readonly method: Method },
 ): Promise<Awaited<ReturnType<Study<PointShape>[Method]>> | null> {
   const settings = readSettings(method, "--set", flags.set);
   const named = typeof contenders === "string" ? { systems: [contenders] } : contenders;
   const described: Described = { ...named, settings, faults: flags.fault };
   const name = described.systems.join();
-  const target = study(scenario(described.designs ?? described.systems, settings, flags.fault));
+  const target = factors.reduce(
+    (all, { names: [key], values: [values] }) => all.sweep({ [key]: values }),
+    study(scenario(described.designs ?? described.systems, settings, flags.fault)) as Study<PointShape>,
+  );
   // A derivation has a default seed, so that its fitted factors do not change from call to call.
   const derives = method === "derive" || method === "perRequest";
   const seed = Object.hasOwn(settings, "seed") || derives || method === "place" ? undefined : chooseSeed();
-  const question = { method, ...(subject && { subject }), options: defined({ ...options, seed }) };
+  const question = { method, factors, ...(subject && { subject }), options: defined({ ...options, seed }) };
   if (flags.printScript) {
     terminal.out(
       scriptOf(described, {

@@ -20,7 +20,7 @@ import type { CrossoverFlags } from "./validity.ts";
 type Run<Flags> = (terminal: Terminal, name: string, flags: Flags) => Promise<number>;
 
 /** The commands whose runs can go to remote workers and into a journal, as those of a sweep do. */
-const ANALYSES = ["size", "sensitivity", "difference", "holds", "crossover"];
+const ANALYSES = ["size", "sensitivity", "difference", "holds", "crossover", "best"];
 
 function withScenarioFlags(command: Command): Command {
   const listed = command.name() === "simulate" ? "listed below" : "listed in simulate --help";
@@ -243,6 +243,25 @@ export function addValidity(add: Add, choose: Choose): void {
         (await validity()).crossover(terminal, [name, other], { ...flags, set: [...flags.set, ...more] }),
       ),
   );
+  addBest(add, choose);
+}
+
+function addBest(add: Add, choose: Choose): void {
+  const best = add(
+    "best <protocol> [settings...]",
+    "find the best value of a setting from a formula, and confirm it by simulation",
+    "best pig-paxos --find groups --over nodes=9,17 payload=4kB",
+  )
+    .option("--find <setting[=from:to]>", "the setting to choose; a count needs no range", collect, [])
+    .option("--over <key=values>", "a setting to sweep, as in sweep; repeatable", collect, [])
+    .option(
+      "--model <name|file|equation>",
+      "the formula of the capacity, or of measure=NAME (default: derived)",
+    )
+    .option("--better <direction>", "lower or higher (default: the direction of the metric)")
+    .option("--tolerance <fraction>", "by how much a simulated neighbor may be better (default: 0.03)")
+    .option("--out <file>", "write the chart to this file (.svg, .png, .pdf, or .html)");
+  withScenario(best, choose, async () => (await validity()).best);
 }
 
 export function addComparisons(add: Add, choose: Choose): void {

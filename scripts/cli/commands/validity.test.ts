@@ -34,8 +34,14 @@ slow("the command of a result prints the same JSON, in the documented shape", as
       grid: 2,
     }),
     await study(scenario(["raft", "chain"], { ...SETTINGS, nodes: 4 })).crossover({ ...RUN, over }),
+    await study(scenario("pig-paxos", { ...SETTINGS, measure: "utilization" }))
+      .sweep({ nodes: [7, 9] })
+      .best(
+        { groups: [1, 4] },
+        { ...RUN, model: "utilization=rate*cpuSend*max(groups,nodes/groups)", tolerance: 0.1 },
+      ),
   ]) {
-    const line = result.toCommand().replace("npx protolab ", "");
+    const line = result.toCommand().replace("npx protolab ", "").replaceAll('"', "");
     const { out, err } = await run(`${line} --json`);
     assert.equal(err, "");
     assert.deepEqual(JSON.parse(out), JSON.parse(JSON.stringify(result)));
@@ -69,4 +75,10 @@ test("mistakes get one line", async () => {
     assert.deepEqual([code > 0, out, err.trim().split("\n").length], [true, "", 1], err);
     assert.match(err, message);
   }
+});
+
+slow("derive gives a setting only to the systems that have it", async () => {
+  const { code, out, err } = await run("derive chain,pig-paxos nodes=5 groups=2 --per-request");
+  assert.deepEqual([code, err], [0, ""]);
+  assert.match(out, /Chain.*PigPaxos/s);
 });

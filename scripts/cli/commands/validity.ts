@@ -1,4 +1,4 @@
-/** `holds` and `crossover`: each turns its flags into one call of a method of `Study`. */
+/** `holds`, `crossover`, and `best`: each turns its flags into one call of a method of `Study`. */
 
 import { AUTO } from "../../../lib/analyses/where-it-holds/axis.ts";
 import type { SearchResult } from "../../../lib/analyses/where-it-holds/search-result.ts";
@@ -6,7 +6,9 @@ import { show, UsageError } from "../../../lib/core/errors.ts";
 import { readSettings } from "../../../lib/core/settings/setting-texts.ts";
 import { metricNamed } from "../../../lib/measure/comparison/stated-model.ts";
 import { isLoad } from "../../../lib/measure/metrics/metrics.ts";
+import { gridFactors } from "../../../lib/measure/planning/points.ts";
 import { readDesigns, splitDesign, systemsOf } from "../../../lib/scenario/designs.ts";
+import { readAxes } from "../../../lib/scenario/sweep-plan.ts";
 import { modelArgument, splitModel } from "./model-argument.ts";
 import { checkOutputFile } from "./output-paths.ts";
 import { protocolArgument } from "./protocol-argument.ts";
@@ -31,15 +33,21 @@ export interface CrossoverFlags extends SearchFlags {
   readonly better?: string;
 }
 
+export interface BestFlags extends SearchFlags, Pick<HoldsFlags, "model" | "tolerance"> {
+  readonly find: readonly string[];
+  readonly better?: string;
+}
+
 function readOver(
   where: string,
   { over, set }: SearchFlags,
   example: string,
+  flag = "--over",
 ): Readonly<Record<string, string>> {
   if (over.length === 0)
-    throw new UsageError(`${where}: --over is missing: the setting to search, such as ${example}`);
+    throw new UsageError(`${where}: ${flag} is missing: the setting to search, such as ${example}`);
   const texts = over.map((text) => (text.includes("=") ? text : `${text}=${AUTO}`));
-  const ranges = readSettings(where, "--over", texts);
+  const ranges = readSettings(where, flag, texts);
   const both = Object.keys(readSettings(where, "--set", set)).find((key) => Object.hasOwn(ranges, key));
   if (both !== undefined) throw new UsageError(`${where}: ${both} must be either set or searched, got both`);
   return ranges;
@@ -103,5 +111,24 @@ export async function crossover(
       method: "crossover",
       options,
     }),
+  );
+}
+
+export async function best(terminal: Terminal, given: string, flags: BestFlags): Promise<number> {
+  const systems: string[] = [];
+  for (const system of given.split(",")) systems.push(await protocolArgument(system));
+  const subject = readOver("best", { ...flags, over: flags.find }, "relays or batchDelay=0ms:5ms", "--find");
+  const fixed = { systems, settings: readSettings("best", "--set", flags.set), faults: flags.fault };
+  const factors = gridFactors(readAxes("best", fixed, readSettings("best", "--over", flags.over)));
+  checkOutputFile(flags.out);
+  const options = {
+    model: flags.model === undefined ? undefined : await modelArgument(flags.model),
+    tolerance: numberOf("best: --tolerance", flags.tolerance),
+    better: flags.better,
+  };
+  return report(
+    terminal,
+    flags,
+    await runMethod(terminal, { systems }, flags, { method: "best", subject, options, factors }),
   );
 }

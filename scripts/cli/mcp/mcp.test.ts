@@ -173,8 +173,12 @@ slow("the searches take a shipped model, but import no model file", async (t) =>
   assert.match(held.text, /^rttPlusFsync is within 50% .* over the whole range.*Repeat: .* holds raft/s);
   const crossed = await ask("crossover", { ...search, system: "raft,chain", over: { nodes: "5,7" } });
   assert.match(crossed.text, /^No crossover from nodes = 5 to 7: raft beats chain in client latency/);
+  const choice = { system: "raft", find: ["nodes=3:5"], metric: "utilization", settings };
+  const best = await ask("best", { ...choice, formula: "utilization = rate * nodes * cpuSend" });
+  assert.match(best.text, /with nodes = 3\. The simulation confirms.*Repeat: .* best raft/s);
   const file = join(scratch(t), "model.ts");
   writeFileSync(file, 'throw new Error("imported");\n');
+  await assertRejected("best", { ...choice, formula: file }, /not listed with --allow/);
   await assertRejected("where_model_holds", { ...search, formula: file }, /not listed with --allow/);
   const both = { ...search, system: "raft,chain", formulas: { raft: file } };
   await assertRejected("crossover", both, /not listed with --allow/);
@@ -198,7 +202,17 @@ slow("a product is simulated with faults", async () => {
   const { tools } = await client.listTools();
   assert.deepEqual(
     tools.filter(({ inputSchema }) => inputSchema.properties?.["faults"]).map(({ name }) => name),
-    ["simulate", "sweep", "day", "size", "compare", "what_matters_most", "where_model_holds", "crossover"],
+    [
+      "simulate",
+      "sweep",
+      "day",
+      "size",
+      "compare",
+      "what_matters_most",
+      "where_model_holds",
+      "crossover",
+      "best",
+    ],
   );
 });
 

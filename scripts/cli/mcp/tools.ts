@@ -275,6 +275,33 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       ...scenario(given),
     ],
   },
+  best: {
+    description:
+      "Finds the best value of a setting, such as the number of relay groups, from a derived or written formula, and confirms it by simulation.",
+    properties: {
+      system: SYSTEM,
+      find: texts(
+        'one setting, with a range unless it is a count, such as ["groups"] or ["batchDelay=0ms:5ms"]',
+      ),
+      over: values('values to sweep for other settings, such as {"nodes": "9,17"}'),
+      metric: text("such as commitLatency or utilization(role=leader); defaults to capacity"),
+      better: text("lower or higher, for a metric without a direction of its own"),
+      formula: text("a name from list_formulas, or equations over settings; defaults to a derived formula"),
+      settings: SETTINGS,
+      faults: FAULTS,
+    },
+    required: ["system", "find"],
+    words: ({ metric, better, formula, ...given }) => [
+      "best",
+      String(given["system"]),
+      ...listed(given["find"], "--find"),
+      ...pairs(given["over"], "--over"),
+      ...(formula === undefined ? [] : ["--model", String(formula)]),
+      ...(better === undefined ? [] : ["--better", String(better)]),
+      ...(metric === undefined ? [] : ["--set", `measure=${metric}`]),
+      ...scenario(given),
+    ],
+  },
   check: {
     description:
       "Fuzzes a protocol with random message orders, message loss, and crashes to find violations of its guarantees.",

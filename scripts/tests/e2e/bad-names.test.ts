@@ -104,7 +104,7 @@ slow("unknown and duplicate names are rejected", async () => {
     [
       ["simulat"],
       2,
-      'command line: unknown command "simulat" (known: simulate, sweep, collect, archive, worker, size, sensitivity, difference, derive, place, explain, holds, crossover, day, import, models, protocols, products, cite, model, fit, lab, site, mcp, notebook, export, kernel, new, check, reproduce; did you mean simulate?)',
+      'command line: unknown command "simulat" (known: simulate, import, size, fit, lab, site, sweep, collect and 23 more; did you mean simulate?)',
     ],
     [
       ["simulate", "raft", "--sett", "a=1"],

@@ -29,6 +29,7 @@ const COMMANDS = [
   "place",
   "holds",
   "crossover",
+  "best",
   "sweep",
   "worker",
   "notebook",

@@ -22,15 +22,23 @@ async function check(definition: ReturnType<typeof scenario>): Promise<void> {
   );
   const simulated = await subject.run({
     ...RUN,
-    measure,
+    measure: [...measure, "utilization(role=*)", "utilization(node=0)", "sentMessageRate(role=*)"],
     ...("rate" in subject.workloadAt({ rtt: 0.001 }).arrivals &&
       hasRequests && { operations: 100, warmUp: 20 }),
   });
   const result = simulated.withColumn("twice = 2 * dataRate");
   const listed = Object.keys(result.rows[0].measures).filter(
-    (name) => /^\w+(\.max)?$/.test(name) && result.rows.every(({ measures }) => measures[name]?.mean),
+    (name) =>
+      /^\w+(\.max|\((role|node)=.+\))?$/.test(name) &&
+      result.rows.every(({ measures }) => measures[name]?.mean),
   );
   assert.ok(listed.includes("totalMessageRate") || result.rows[0].measures.totalMessageRate?.mean === 0);
+  const { measures } = result.rows[0];
+  const ofRoles = listed
+    .filter((name) => name.startsWith("utilization(role="))
+    .map((name) => Number(measures[name]?.mean));
+  // A link between sites, or a lock, belongs to no role.
+  assert.ok(Math.max(0, ...ofRoles) <= 1.25 * Number(measures.utilization?.high) + 1e-9, `roles: ${ofRoles}`);
   for (const metric of listed) {
     const records = result.records({ metrics: metric });
     const [{ unit, estimate }] = records;

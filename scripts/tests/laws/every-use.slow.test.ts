@@ -45,6 +45,10 @@ const LOADS = [
   "replicationDelay(node=2)",
   "replicaLag(node=2)",
   "sentDataRate(node=1)",
+  "utilization(node=1)",
+  "utilization(role=follower)",
+  "sentBytesPerOperation(role=leader)",
+  "receivedMessageRate(role=follower)",
 ];
 
 const SUBJECTS: Readonly<Record<string, Subject>> = {

@@ -154,6 +154,21 @@ export const USES: Readonly<Record<string, Use>> = {
         );
     },
   },
+  best: {
+    async check(one) {
+      const { name, subject, parameter, values, rows } = one;
+      const scale = `${values[0]} ${SI_UNIT[subject.unitOf(parameter)]}`;
+      const model = `${name} = ${withUnit(one, rows[0].estimate || 1)} * ${parameter} / (${scale})`;
+      const found = await subject.best(
+        { [parameter]: { values } },
+        { ...RUN, runs: 5, measure: name, model, better: "lower" },
+      );
+      const [{ value, simulated, neighbors }] = found.rows;
+      assert.equal(value, values[0]);
+      assertMeets(simulated, rows[0]);
+      assertMeets(neighbors[0].simulated, rows[1]);
+    },
+  },
   size: {
     async check(one) {
       const { name, subject, parameter, values, rows } = one;

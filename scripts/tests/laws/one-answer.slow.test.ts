@@ -81,7 +81,14 @@ for (const [kind, [declared, setup]] of Object.entries(KINDS))
         .crossover({ ...QUIET, over: { overhead: "10 ms:80 ms" } });
       const { low = 0, high = 0 } = crossed.crossings[0].simulated ?? {};
       assert.ok(low <= work / 2 && work / 2 <= high, crossed.headline);
-      for (const answer of [paired, varied, sized, crossed]) assert.match(String(answer), /reply/);
+      const formula = "reply = work / parts + overhead * parts";
+      const best = await one.best(
+        { parts: { values: [1, 2, 3, 4] } },
+        { ...QUIET, measure: "reply", better: "lower", model: formula },
+      );
+      assert.deepEqual([best.rows[0].value, best.confirmed], [swept.lowest().parts, true]);
+      assertNear("best", best.rows[0].simulated?.mean, at(4));
+      for (const answer of [paired, varied, sized, crossed, best]) assert.match(String(answer), /reply/);
 
       const [fit] = await one.calibrate("work", { reply: at(1) }).fitCosts(RUN);
       assertNear("calibrate", fit.settings.work, 2 * (at(1) - 0.002), 0.02);

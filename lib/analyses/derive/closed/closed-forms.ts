@@ -12,7 +12,6 @@ import {
 import type { ShortForms } from "../../../derive/closed/short-forms.ts";
 import { LATENCIES, shortForms } from "../../../derive/closed/short-forms.ts";
 import type { Covered } from "../../../derive/closed/situation.ts";
-import type { Tail } from "../../../derive/closed/tails.ts";
 import { type Screened, screen } from "../../../derive/screening.ts";
 import { structureOf } from "../../../derive/structure.ts";
 import { type Point, type Subject, subjectOf } from "../../../derive/subject.ts";
@@ -26,6 +25,8 @@ import { currentCode } from "../../../runs/code/protocol-code.ts";
 import { reused } from "../../../runs/reuse.ts";
 import { gapsOf } from "./gaps.ts";
 import { itemsInSettings } from "./items-in-settings.ts";
+import { tracerOf } from "./traced-check.ts";
+import { nodeMetricsAmong, tailsAmong } from "./wanted.ts";
 import { type Naming, type WrittenForm, writtenForm } from "./written-form.ts";
 
 /** The formulas of some points, or the reason why they have none. */
@@ -66,10 +67,12 @@ function subjectAt({ system, workload }: Case, pause: Subject["pause"]): Subject
 }
 
 export interface Request extends Pick<Naming, "labelOf"> {
-  /** The latencies to write formulas for. */
+  /** The latencies to write formulas for. Without any, an open load gets no wait, which is much quicker. */
   readonly latencies: readonly string[];
-  /** The percentiles to write formulas for. */
-  readonly tails?: readonly Tail[];
+  /** All metrics in question. The percentiles and the loads of roles and nodes among them get formulas too. */
+  readonly measures?: readonly string[];
+  /** The only points at which requests are traced. The others get the formulas that cover them, or none. */
+  readonly traced?: ReadonlySet<Case>;
   /** The IDs of the study's other models. */
   readonly taken: readonly string[];
   readonly pause: Subject["pause"];
@@ -79,7 +82,7 @@ export interface Request extends Pick<Naming, "labelOf"> {
 async function formsAt(
   chosen: Subject,
   alike: readonly Subject[],
-  { latencies, tails }: Pick<Request, "latencies" | "tails">,
+  { latencies, measures, traced }: Request,
   caseOf: (subject: Subject) => Case,
 ): Promise<{
   readonly forms: ShortForms;
@@ -91,18 +94,28 @@ async function formsAt(
   const subject = withoutLimit(screened.subject, { limit: batching?.limit });
   const pointsIn = (own: Screened): (Point | null)[] =>
     alike.map((one) => (one === chosen ? own.subject.at : coveredPoint(own, one, batching?.limit)));
+  const isTraced = (i: number): boolean => traced?.has(caseOf(alike[i])) ?? true;
   const structure = await structureOf(
     { ...screened, subject, hasBatchTimer: batching?.timer !== undefined },
     {
-      settings: alike.map(({ at, system }) => ({ nodes: at.shape.nodes, settings: system.settings })),
-      points: (own) => pointsIn(own).flatMap((point) => point ?? []),
+      settings: alike
+        .filter((_, i) => isTraced(i))
+        .map(({ at, system }) => ({ nodes: at.shape.nodes, settings: system.settings })),
+      points: (own) => pointsIn(own).flatMap((point, i) => (point && isTraced(i) ? point : [])),
     },
   );
   const points = pointsIn(structure.screened).map((point, i) =>
     point && (alike[i] === chosen || describes(structure, point)) ? point : null,
   );
   const covered = points.flatMap((point, i): Covered[] => (point ? [{ subject: alike[i], point }] : []));
-  const forms = await shortForms(structure, batching, covered, latencies, tails);
+  const forms = await shortForms(
+    structure,
+    batching,
+    covered,
+    latencies,
+    tailsAmong(measures),
+    nodeMetricsAmong(measures),
+  );
   const cases = covered.map((one) => caseOf(one.subject));
   const withReads = covered.find(({ point }) => point.reads > 0)?.point ?? structure.screened.subject.at;
   const listed = {
@@ -111,20 +124,23 @@ async function formsAt(
   };
   return {
     forms,
-    items: itemsInSettings(listed, forms, cases, latencies.includes("clientLatency")),
+    items: traced ? null : itemsInSettings(listed, forms, cases, latencies.includes("clientLatency")),
     covered: points.flatMap((point, i) => (point ? i : [])),
   };
 }
 
 /** Derives at one of the open points, and returns the group of those that the result covers. */
-async function nextGroup(
-  open: ReadonlyMap<Subject, Case>,
-  { latencies, tails = [], taken, labelOf }: Request,
-): Promise<Group> {
-  const [first] = open.keys();
-  const alike = [...open.keys()].filter(({ protocol }) => protocol === first.protocol);
-  const chosen = mostTelling(alike);
+async function nextGroup(open: ReadonlyMap<Subject, Case>, request: Request): Promise<Group> {
+  const { latencies, measures, traced, taken, labelOf } = request;
+  const tails = tailsAmong(measures);
   const caseOf = (subject: Subject): Case => open.get(subject) as Case;
+  const seeds = [...open.keys()].filter((one) => traced?.has(caseOf(one)) ?? true);
+  if (seeds.length === 0)
+    return without([...open.values()], "the traced requests do not describe these points");
+  const isAlike = ({ protocol }: Subject): boolean => protocol === seeds[0].protocol;
+  const alike = [...open.keys()].filter(isAlike);
+  const chosen = mostTelling(seeds.filter(isAlike));
+  const ofNodes = nodeMetricsAmong(measures).map(({ name }) => name);
   try {
     const { protocol } = chosen.system;
     const inputs = alike.map(({ system, workload, given, sendsWhole }) => [
@@ -134,20 +150,29 @@ async function nextGroup(
       sendsWhole,
     ]);
     const code = ownProtocol(protocol) === undefined ? "" : currentCode(protocol);
-    const { forms, covered, items } = await reused([inputs, latencies, tails], code, () =>
-      formsAt(chosen, alike, { latencies, tails }, caseOf),
+    const { forms, covered, items } = await reused(
+      [inputs, latencies, tails, ofNodes, alike.map((one) => seeds.includes(one))],
+      code,
+      () => formsAt(chosen, alike, request, caseOf),
     );
     const cases = covered.map((index) => caseOf(alike[index]));
     const known = latencies.filter((name) => name in forms.system);
     const wanted = [
       UTILIZATION,
       ...(forms.capacityRatio === 1 ? ["capacity"] : []),
-      ...(known.length > 0 ? known : LATENCIES.slice(0, 1)),
+      ...(known.length > 0 ? known : LATENCIES.slice(0, Math.min(1, latencies.length))),
       ...tails.flatMap(({ name }) => (name in forms.system ? name : [])),
       ...("throughput" in forms.system ? ["throughput"] : []),
+      ...ofNodes.filter((name) => name in forms.system),
     ];
     const written = writtenForm(forms, cases, wanted, { name: "Derived formula", taken, labelOf });
-    const missing = [...gapsOf(forms, written.metrics), ...written.missing, ...(items ? [] : [TIMED])];
+    const missing = [
+      ...gapsOf(forms, written.metrics),
+      ...written.missing,
+      ...(forms.missing ?? []),
+      ...(items || traced ? [] : [TIMED]),
+    ];
+    if (items && written.model) Object.assign(written.model, { traceAt: tracerOf(written.model, SEED) });
     return { ...written, cases, missing, ...(items && written.model && { items }) };
   } catch (error) {
     if (!(isRejection(error) || error instanceof LimitError)) throw error;

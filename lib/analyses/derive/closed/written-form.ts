@@ -19,7 +19,7 @@ import type { EquationModel } from "../../../formula/short-equations.ts";
 import { type Case, inputAt } from "../../../measure/comparison/bound-inputs.ts";
 import { judgedLoad, namedEquations, vocabularyWith } from "../../../measure/comparison/stated-model.ts";
 import { UTILIZATION } from "../../../measure/metrics/load-metrics.ts";
-import { metricIn } from "../../../measure/metrics/metrics.ts";
+import { isLoad, metricIn } from "../../../measure/metrics/metrics.ts";
 import { findProtocol } from "../../../protocols/index.ts";
 import { isSetupSymbol } from "../../../protocols/setup-symbols.ts";
 import type { ClosedForm } from "../../../results/closed-forms.ts";
@@ -85,12 +85,12 @@ function modelOf(written: InSettings, { name, taken }: Naming, protocol: string)
     })),
     meaningOf: (key: string) => findProtocol(protocol)?.parameters[key]?.meaning.split(/[;.] /)[0],
   };
-  return judgedLoad.during([UTILIZATION], () =>
+  return judgedLoad.during([UTILIZATION, ...Object.keys(written.system).filter(isLoad)], () =>
     namedEquations(statementsOf(written).join("\n"), vocabulary, taken, name),
   );
 }
 
-/** Returns the LaTeX of each name. A percentile has it under the name of its metric too. */
+/** Returns the LaTeX of each name. A percentile or the load of a role has it under the name of its metric too. */
 function notationOf(model: EquationModel): Record<string, string> {
   const own = Object.fromEntries(model.symbols().map(({ name, tex }) => [name, tex]));
   return { ...own, ...mapValues(model.predicts ?? {}, (output) => own[output]) };
@@ -167,7 +167,7 @@ function latexOf(written: InSettings, model: EquationModel): string {
     "rate < capacity": `${notation["rate"]} &< ${notation["capacity"]}`,
   };
   const typeset = statements.map((text) => {
-    const [name] = text.split(" ");
+    const [name] = text.split(/ [=≈<] /);
     if (name in written.fitted) return `${notation[name]} &= ${written.fitted[name]}`;
     return conditions[text] ?? lines[name] ?? model.latex(name).replace(" = ", " &= ");
   });
@@ -190,8 +190,12 @@ export function writtenForm(
   if (metrics.length === 0) return { model: null, text: "", latex: "", symbols: [], metrics, missing };
   const inColumn = (one: InSettings): InSettings => narrowed(one, notationOf(modelOf(one, naming, protocol)));
   const roomy = inColumn(wide);
+  // The load of a role takes two statements, which crowd no wait.
+  const ofRoles = 2 * metrics.filter((name) => name !== UTILIZATION && isLoad(name)).length;
   const compact =
-    statementsOf(roomy).length > ROOMY_STATEMENTS ? inColumn(inSettings(forms, cases, wanted, true)) : roomy;
+    statementsOf(roomy).length - ofRoles > ROOMY_STATEMENTS
+      ? inColumn(inSettings(forms, cases, wanted, true))
+      : roomy;
   const written = statementsOf(compact).length < statementsOf(roomy).length ? compact : roomy;
   const sizeOf = (names: readonly string[]): number =>
     names.length &&

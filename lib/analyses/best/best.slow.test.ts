@@ -1,0 +1,87 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { RICH_DISPLAY } from "../../charts/display-symbols.ts";
+import { relayTree } from "../../derive/items/protocols.fixture.ts";
+import { scenario, study } from "../../index.ts";
+import { near } from "../../models/queueing/checks.fixture.ts";
+
+const RUN = { seed: 1, workers: 1, progress: false } as const;
+const SHORT = { ...RUN, operations: 200, warmUp: 20, measure: "utilization" } as const;
+const tree = study(scenario(relayTree, { rtt: "1 ms", payload: "4 kB", transport: "ideal", rate: 500 }));
+const at13 = tree.sweep({ nodes: [13] });
+
+test("the derived capacity of a tree peaks where the leader and a relay send equally much", async () => {
+  const result = await tree.sweep({ nodes: [7, 13] }).best("relays", RUN);
+  assert.deepEqual(
+    result.rows.map(({ value, status, neighbors }) => [value, status, neighbors.map((one) => one.value)]),
+    [
+      [2, "confirmed", [1, 3]],
+      [3, "confirmed", [2, 4]],
+    ],
+  );
+  near(Number(result.rows[1].simulated?.mean), 125e6 / (3 * 4064), 0.02);
+  assert.match(String(result), /the solution gives 2 and 3: relays = \(sqrt\(4 \* nodes - 3\) - 1\) \/ 2$/m);
+  assert.match(String(result[RICH_DISPLAY]()["text/markdown"]), /\\sqrt\{4\\, n-3\}/);
+  const { x, y } = result.plot().data.at(-1) as { x: number[]; y: number[] };
+  assert.deepEqual(
+    [x, y],
+    [
+      [7, 13],
+      [2, 3],
+    ],
+  );
+});
+
+test("a wrong formula is not confirmed, and the result names the better value", async () => {
+  const result = await at13
+    .compareWith("utilization = rate * cpuSend * max(relays, 36 / relays)")
+    .best("relays", SHORT);
+  assert.deepEqual(
+    [result.confirmed, result.rows[0].value, result.rows[0].status],
+    [false, 6, "contradicted"],
+  );
+  assert.match(String(result), /not confirmed\.\nAt this point, relays = 5 is better in simulation/);
+});
+
+test("swept values are the candidates, and the end of a range is named", async () => {
+  const model = "utilization = rate * (nodes / relays) * payload / bandwidth";
+  const result = await at13.sweep({ relays: [2, 1] }).best("relays", { ...SHORT, model });
+  assert.deepEqual([result.rows.length, result.rows[0].value, result.confirmed], [1, 2, true]);
+  assert.match(String(result), /highest that was searched/);
+});
+
+test("bad input is rejected before any run", async () => {
+  const model = "capacity = 1 / rtt";
+  for (const [setting, options, message] of [
+    ["relay", {}, /unknown setting "relay".*did you mean relays/],
+    ["rtt", {}, /rtt needs a range/],
+    [{ relays: [1, 3], nodes: [5, 7] }, {}, /best needs one setting/],
+    ["relays", { mesure: "x" }, /unknown option "mesure"/],
+    ["relays", { tolerance: 3 }, /tolerance must be/],
+    ["relays", { measure: "utilization(role=relai)" }, /unknown role "relai"/],
+    ["relays", { model }, /capacity does not change with relays/],
+    ["relays", { model, measure: "commitLatency" }, /must predict commitLatency/],
+  ] as const)
+    await assert.rejects(at13.best(setting, { ...RUN, ...options } as never), message);
+});
+
+test("a crossover of two written formulas has their equation and its solution", async () => {
+  const models = {
+    raft: "clientLatency = 2 * rtt + 4 * payload / bandwidth",
+    chain: "clientLatency = 3 * rtt + 2 * payload / bandwidth",
+  };
+  const result = await study(
+    scenario(["raft", "chain"], { rtt: "1 ms", rate: 10, operations: 20, warmUp: 5 }),
+  ).crossover({
+    ...RUN,
+    over: { payload: "50kB:80kB" },
+    models,
+    grid: 2,
+    refine: 1,
+    runs: 5,
+  });
+  const { predicted, equation } = result.crossings[0];
+  near(Number(equation?.solution?.value), 62_500, 1e-9);
+  near(Number(predicted), 62_500, 1e-3);
+  assert.match(String(result), /The solution gives 62\.5 kB: payload = rtt \* bandwidth \/ 2$/m);
+});

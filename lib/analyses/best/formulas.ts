@@ -1,0 +1,123 @@
+/** Finds the formula that predicts a metric for each value of a setting: the user's, or a derived one. */
+import { DomainError, UsageError } from "../../core/errors.ts";
+import { DERIVED } from "../../formula/solvers.ts";
+import { type Case, settingAt } from "../../measure/comparison/bound-inputs.ts";
+import { type ComparableModel, type CompareSpec, predict } from "../../measure/comparison/comparison.ts";
+import { readCompare } from "../../measure/comparison/read-compare.ts";
+import { isLatency, type MeasureReference, referenceText } from "../../measure/metrics/metrics.ts";
+import type { PointShape } from "../../measure/planning/points.ts";
+import { closedForms, type Group, type Request } from "../derive/closed/closed-forms.ts";
+import { modeledCapacity } from "../where-it-holds/capacity.ts";
+import { caseAt, predictorOf, type Subject, specOf } from "../where-it-holds/subject.ts";
+import { WHERE } from "./candidates.ts";
+
+/** One point of the sweep, and the values of the setting there. */
+export interface Choice {
+  readonly point: PointShape;
+  readonly values: readonly number[];
+}
+
+export interface Question {
+  readonly from: Subject;
+  readonly name: string;
+  readonly reference: MeasureReference;
+  readonly choices: readonly Choice[];
+}
+
+/** The formula of each value of each choice, where it has one. */
+export type Formulas = (CompareSpec | undefined)[][];
+
+const isCapacity = ({ measure }: MeasureReference): boolean => measure === "capacity";
+
+/** Returns a formula's value, or null if it is unstable or does not apply. */
+export function predictedBy(
+  spec: CompareSpec,
+  { from, reference }: Question,
+  point: PointShape,
+): number | null {
+  const found = isCapacity(reference) ? undefined : predictorOf(spec, reference);
+  const value = found
+    ? predict(found.spec, caseAt(from, point)).outputs?.[found.output]
+    : modeledCapacity(spec, from, point);
+  return typeof value === "number" && Number.isFinite(value) ? value : null;
+}
+
+/** A derivation is asked about this many values of the setting, which decide the terms that it may drop. */
+const MAX_VALUES = 12;
+
+/** Keeps values whose positions grow by a constant factor, because a count changes most at its low end. */
+const thinned = (values: readonly number[]): number[] =>
+  values.length <= MAX_VALUES
+    ? [...values]
+    : Array.from(
+        { length: MAX_VALUES },
+        (_, i) => values[Math.round(values.length ** (i / (MAX_VALUES - 1))) - 1],
+      );
+
+/** Returns the value at which to trace requests: the user's, unless it is the lowest, which often turns a step off. */
+function tracedValue({ from, name }: Question, { point, values }: Choice): number {
+  const own = name in point ? undefined : settingAt(caseAt(from, point), name, from.unitOf(name));
+  const usable = values.slice(1);
+  return usable.find((value) => value === own) ?? usable[Math.floor(Math.sqrt(usable.length)) - 1];
+}
+
+async function derivedFormulas(question: Question, pause: Request["pause"]): Promise<Formulas> {
+  const { from, name, reference, choices } = question;
+  const metric = referenceText(reference);
+  const traced = new Set<Case>();
+  const asked = choices.map((choice) => {
+    const own = tracedValue(question, choice);
+    return [...new Set([own, ...thinned(choice.values)])].map((value) => {
+      const at = caseAt(from, { ...choice.point, [name]: value });
+      if (value === own) traced.add(at);
+      return { value, at };
+    });
+  });
+  const latencies = isLatency(reference.measure) ? [reference.measure] : [];
+  const groups = await closedForms(
+    asked.flat().map(({ at }) => at),
+    { latencies, measures: [metric], traced, taken: [], pause, labelOf: () => "" },
+  );
+  const specs = new Map<Case, CompareSpec>();
+  for (const { model, cases } of groups.filter(({ metrics }) => metrics.includes(metric))) {
+    const spec = readCompare(model as NonNullable<Group["model"]>, {});
+    for (const one of cases) specs.set(one, spec);
+  }
+  if (specs.size === 0) {
+    const [reason = ""] = groups.flatMap(({ missing }) => missing);
+    throw new DomainError(
+      `${WHERE}: no derived formula gives ${metric}; pass your own as the model. ${reason}`.trim(),
+    );
+  }
+  return choices.map(({ values }, i) =>
+    values.map((value) => {
+      const nearest = asked[i].reduce((a, b) =>
+        Math.abs(b.value - value) < Math.abs(a.value - value) ? b : a,
+      );
+      return specs.get(nearest.at);
+    }),
+  );
+}
+
+/** @param stated the option `model`. Without it, the study's compared models come before a derived formula. */
+export async function formulasOf(
+  question: Question,
+  stated: ComparableModel | string | undefined,
+  pause: Request["pause"],
+): Promise<Formulas> {
+  const { from, name, reference, choices } = question;
+  if (stated === DERIVED || (stated === undefined && from.compared.length === 0))
+    return derivedFormulas(question, pause);
+  const given = stated === undefined ? from.compared : [specOf(WHERE, stated, from.units, reference.measure)];
+  const usable = given.filter((spec) => isCapacity(reference) || predictorOf(spec, reference));
+  if (usable.length === 0)
+    throw new UsageError(
+      `${WHERE}: ${given[0].model.id} must predict ${referenceText(reference)}, but its outputs are ${Object.keys(given[0].model.outputs).join(", ")}`,
+    );
+  return choices.map(({ point, values }) => {
+    const applies = (spec: CompareSpec): boolean =>
+      values.some((value) => predictedBy(spec, question, { ...point, [name]: value }) !== null);
+    const spec = usable.find(applies);
+    return values.map(() => spec);
+  });
+}

@@ -1,0 +1,57 @@
+/** Checks a derived formula where nothing was simulated, against a few traced requests. */
+import { Memo } from "../../../core/collections/memo.ts";
+import { LimitError, orElse, REJECTIONS } from "../../../core/errors.ts";
+import { largest } from "../../../core/general-metrics.ts";
+import { canonicalJson } from "../../../core/spec/system.ts";
+import { type TracedCosts, tracedCosts } from "../../../derive/closed/traced-costs.ts";
+import { subjectOf } from "../../../derive/subject.ts";
+import type { EquationModel } from "../../../formula/short-equations.ts";
+import { boundInputs, type Case } from "../../../measure/comparison/bound-inputs.ts";
+import type { ComparableModel, Traced } from "../../../measure/comparison/comparison.ts";
+import { IDLE_RATE } from "../../../measure/comparison/operational-laws.ts";
+import { UTILIZATION } from "../../../measure/metrics/load-metrics.ts";
+import { metricIn } from "../../../measure/metrics/metrics.ts";
+import { membersOf, readNodeSet } from "../../../measure/metrics/node-sets.ts";
+
+/** The number of traces that a formula keeps. */
+const KEPT = 64;
+
+/** Returns the metrics that a formula gives for a request that is alone, and the rate at which it gives them. */
+function aloneAt(model: EquationModel, at: Case): Readonly<Record<string, number | undefined>> {
+  const light = Object.entries({ rate: IDLE_RATE, users: 1 }).filter(([name]) => name in model.inputs);
+  const answer = model.evaluate({ ...boundInputs(model, at, null), ...Object.fromEntries(light) });
+  const metrics = Object.entries(model.predicts ?? {}).map(([name, output]) => [
+    name,
+    answer.stable ? answer.outputs[output] : undefined,
+  ]);
+  return { throughput: IDLE_RATE, ...Object.fromEntries(metrics) };
+}
+
+/** Returns the traced value over the formula's, for each cost behind a metric. A latency has its path and its bottleneck. */
+function ratiosOf(metric: string, alone: ReturnType<typeof aloneAt>, traced: TracedCosts): number[] {
+  const ofLoad = (name: string): number => {
+    const demand = largest(membersOf(readNodeSet(name), traced.roles).map((node) => traced.demands[node]));
+    return (demand * Number(alone["throughput"])) / Number(alone[name]);
+  };
+  const measure = metricIn(metric);
+  if (measure === "commitLatency" || measure === "clientLatency")
+    return [traced[measure] / Number(alone[measure]), ofLoad(UTILIZATION)];
+  if (measure === "capacity") return [largest(traced.demands) * Number(alone[measure])];
+  return readNodeSet(measure).stem === UTILIZATION ? [ofLoad(measure)] : [];
+}
+
+export function tracerOf(model: EquationModel, seed: number): NonNullable<ComparableModel["traceAt"]> {
+  const known = new Memo<readonly [TracedCosts, events: number]>(KEPT);
+  return (at, metric) =>
+    orElse([...REJECTIONS, LimitError], undefined, (): Traced | undefined => {
+      const { system, workload } = at;
+      const [traced, events] = known.get(canonicalJson([system, workload]), () => {
+        const subject = subjectOf(system, workload, { seed, pause: async () => {} });
+        return [tracedCosts(subject), subject.spent.events];
+      });
+      const errors = ratiosOf(metric, aloneAt(model, at), traced).map((ratio) => Math.abs(ratio - 1));
+      return errors.length > 0 && errors.every(Number.isFinite)
+        ? { error: largest(errors), events }
+        : undefined;
+    });
+}

@@ -1,0 +1,93 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { termOf, textOf, valueAt } from "../../derive/closed/algebra.ts";
+import { formula, scenario, study } from "../../index.ts";
+import { readCompare } from "../../measure/comparison/read-compare.ts";
+import { near } from "../../models/queueing/checks.fixture.ts";
+import { crossingEquation, type Expressed, optimumEquation } from "./meeting.ts";
+import { solutionsOf } from "./solve.ts";
+
+const VALUES = { x: 2, a: 3, b: 5, c: 7, n: 13 };
+const solved = (left: string, right: string) =>
+  solutionsOf([termOf(left), termOf(right)], "x", VALUES, (name) => name === "n");
+
+test("linear and quadratic equations are solved in the form of a paper", () => {
+  assert.deepEqual(solved("a * x + b", "c").map(textOf), ["(c - b) / a"]);
+  assert.deepEqual(solved("a * x", "b / x").map(textOf), ["sqrt(b / a)", "-sqrt(b / a)"]);
+  assert.equal(textOf(solved("x * a", "((n - 1) / x - 1) * a")[0]), "(sqrt(4 * n - 3) - 1) / 2");
+});
+
+test("every solution solves its equation", () => {
+  for (const [left, right, count] of [
+    ["a * x^2 + b * x", "c", 2],
+    ["a / (x + 1)", "b / (x + 2) + c / (x + 2)", 1],
+    ["c - a * x", "b * x^-1 / n", 2],
+    ["a * x^3", "b * x^2", 1],
+    ["a * b * x^2 + x", "b * a * x^2 + c", 1],
+    ["1 / x + 1 / (x + a)", "b", 2],
+  ] as const) {
+    const all = solved(left, right).map((term) => ({ ...VALUES, x: valueAt(term, VALUES) }));
+    assert.equal(all.length, count, left);
+    for (const values of all) near(valueAt(termOf(left), values), valueAt(termOf(right), values), 1e-9);
+  }
+});
+
+test("other equations have no solution", () => {
+  for (const left of ["x^3 + x", "log(x)", "a^x", "x^0.5", "a"])
+    assert.deepEqual(solved(left, "c"), [], left);
+});
+
+function expressed(text: string, settings: Record<string, string | number>): Expressed {
+  const one = study(scenario("pig-paxos", settings));
+  const model = formula(text);
+  const at = { point: {}, system: one.systemAt({}), workload: one.workloadAt({}) };
+  return { spec: readCompare(model, {}), output: Object.values(model.predicts ?? {})[0], at };
+}
+
+const GROUPS = { nodes: 31, groups: 5, payload: "1 kB" };
+const AROUND = { name: "groups", low: 4, high: 6 };
+
+test("an optimum between two demands has their equation, and its solution without the rounding", () => {
+  const text =
+    "m = (payload + 64 B) / bandwidth; g = ceil((nodes - 1) / groups) - 1; capacity = 1 / max(groups * m, g * m, cpuSend)";
+  const found = optimumEquation(expressed(text, GROUPS), AROUND);
+  assert.equal(
+    found?.text,
+    "(ceil((nodes - 1) / groups) - 1) * (payload + 64 B) / bandwidth = groups * (payload + 64 B) / bandwidth",
+  );
+  assert.deepEqual(found?.solution, {
+    text: "groups = (sqrt(4 * nodes - 3) - 1) / 2",
+    latex: "\\mathit{groups} = \\frac{\\sqrt{4\\, n-3}-1}{2}",
+    value: 5,
+    isUnrounded: true,
+  });
+});
+
+test("an optimum has no equation unless a change of terms causes it, and no solution beyond a square", () => {
+  const of = (text: string) => optimumEquation(expressed(`commitLatency = rtt * (${text})`, GROUPS), AROUND);
+  assert.equal(of("groups + 25 / groups"), null);
+  assert.equal(of("max(groups, 2 * groups - 5)"), null);
+  assert.equal(of("groups > 5 ? groups : 10 - groups"), null);
+  assert.deepEqual(
+    [of("max(2^groups, 160 / groups)")?.text, of("max(2^groups, 160 / groups)")?.solution],
+    ["160 / groups = 2^groups", null],
+  );
+  assert.equal(of("max(5, 25 / groups)")?.solution?.text, "groups = 5");
+});
+
+test("two formulas cross where they are equal, and a setting in which they differ is told apart", () => {
+  const text = "commitLatency = rtt + (nodes - 1) * payload / bandwidth";
+  const both = [
+    expressed(text, { nodes: 5, rtt: "2 ms", payload: "1 kB" }),
+    expressed(text, { nodes: 9, rtt: "1 ms", payload: "1 kB" }),
+  ];
+  const found = crossingEquation(both, { name: "payload", low: 31_000, high: 32_000 });
+  assert.equal(found?.text, "rtt_1 + 4 * payload / bandwidth = rtt_2 + 8 * payload / bandwidth");
+  near(Number(found?.solution?.value), 31_250, 1e-9);
+  near(
+    Number(crossingEquation(both, { name: "bandwidth", low: 3e7, high: 4e7 })?.solution?.value),
+    3.2e7,
+    1e-9,
+  );
+  assert.equal(crossingEquation(both, { name: "payload", low: 1000, high: 2000 }), null);
+});
