@@ -98,8 +98,12 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
   "how-short-may-the-interval-be": { '"1 h", precision': '"10 min", runs: 5' },
   "one-validator-away": { "operations: 3000": "operations: 300, warmUp: 30" },
   "what-is-my-protocols-formula": {
-    "precision: 0.025": "runs: 5, operations: 500, warmUp: 100",
-    "[0.1, 0.3, 0.5, 0.7, 0.8]": "[0.1, 0.7]",
+    "precision: 0.05": "runs: 5, operations: 200, warmUp: 50",
+    '"capacity", "utilization': '"utilization',
+    '["commitLatency", "capacity"]': '["commitLatency"]',
+    'y: "capacity"': 'y: "commitLatency"',
+    "[7, 13, 25]": "[7, 25]",
+    "[7, 13, 21]": "[7]",
   },
   "what-does-a-good-clock-buy": {
     "operations: 1000, precision: 0.01": "operations: 100, warmUp: 20, runs: 5",
