@@ -31,7 +31,7 @@ export interface Measured {
   readonly error: number;
 }
 
-/** Returns the mean of some values, with its standard error if they differ by chance. */
+/** Returns the mean of some values, with its standard error if they differ at random. */
 export const meanOf = (values: readonly number[], varies: boolean): Measured => ({
   value: mean([...values]),
   error: varies && values.length > 1 ? sampleStandardDeviation([...values]) / Math.sqrt(values.length) : 0,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Candidate, chooseTerms } from "./choose-terms.ts";
+import { type Candidate, chooseForEachPoint, chooseTerms } from "./choose-terms.ts";
 
 const LOADS = Array.from({ length: 16 }, (_, i) => 0.05 * (i + 1));
 const QUEUE = LOADS.map((load) => load / (1 - load));
@@ -52,4 +52,14 @@ test("terms add up, unless they are alternatives or too many", () => {
   ]);
   assert.equal(chosen(both, [first, { ...second, wait: "a" }]).length, 1);
   assert.equal(chosen(both, [first, second], 1).length, 1);
+});
+
+test("a busy point is fitted although many idle ones hide its error", () => {
+  const idle = {};
+  const busy = {};
+  const waits = Array.from({ length: 60 }, (_, i) => (i < 2 ? 1 : 0));
+  const samples = waits.map((wait) => ({ swept: wait ? busy : idle, wait, latency: 1 + wait, weight: 1 }));
+  const candidates = [{ wait: "queue", price: 0.004, values: waits.map((wait) => 0.8 * wait) }];
+  assert.deepEqual(chooseTerms(candidates, samples, 1).terms, [{ index: 0, factor: 1 }]);
+  assert.ok(Math.abs(chooseForEachPoint(candidates, samples, 1).terms[0].factor - 1.25) < 0.06);
 });

@@ -1,4 +1,6 @@
 /** Chooses the terms of a wait. Those of queueing theory are tried as they stand, before any gets a fitted factor. */
+import { groupBy } from "../../core/collections/records.ts";
+import { average } from "../../core/math/sum.ts";
 import { SubsetFits, subsets } from "../least-squares.ts";
 
 export interface Candidate {
@@ -98,4 +100,38 @@ export function chooseTerms(
   };
   const plain = search(false);
   return plain.error <= plainError ? plain : search(true);
+}
+
+/** A point whose samples are off by this fraction on average gets that factor on their weights. */
+const MISSED = 0.06;
+const EMPHASIS = 4;
+
+/**
+ * Chooses terms that miss no swept point by much. Among many idle points, one busy point hardly shows in the mean error.
+ *
+ * @param samples each with the point near which it was taken
+ */
+export function chooseForEachPoint(
+  candidates: readonly Candidate[],
+  samples: readonly (Sample & { readonly swept: object })[],
+  most: number,
+): Choice {
+  const points = [...groupBy([...samples.keys()], (i) => samples[i].swept).values()];
+  const missesOf = ({ terms }: Choice): number[] => {
+    const errors = samples.map(
+      ({ wait, latency }, i) =>
+        terms.reduce((rest, { index, factor }) => rest - factor * candidates[index].values[i], wait) /
+        latency,
+    );
+    return points.map((own) => Math.abs(average(own.map((i) => errors[i]))));
+  };
+  const first = chooseTerms(candidates, samples, most);
+  const misses = missesOf(first);
+  const missed = points.flatMap((own, i) => (misses[i] > MISSED ? own : []));
+  if (missed.length === 0) return first;
+  const stressed = samples.map((one, i) =>
+    missed.includes(i) ? { ...one, weight: EMPHASIS * one.weight } : one,
+  );
+  const second = chooseTerms(candidates, stressed, most);
+  return Math.max(...missesOf(second)) < Math.max(...misses) ? second : first;
 }

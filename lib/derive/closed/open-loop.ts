@@ -6,7 +6,7 @@ import { call, sum, symbol, termOf, valueAt } from "./algebra.ts";
 import type { Completed } from "./basis.ts";
 import { type Basis, weighted } from "./basis.ts";
 import { type BatchForm, batchForms } from "./batching.ts";
-import { chooseTerms, type Sample } from "./choose-terms.ts";
+import { chooseForEachPoint, type Sample } from "./choose-terms.ts";
 import { keepUpSizes } from "./demands.ts";
 import { nearby } from "./real-probes.ts";
 import { type System, solved } from "./shorten.ts";
@@ -103,11 +103,16 @@ export function expectedIn(basis: Basis, system: System, near: Situation): Expec
   };
 }
 
-async function samplesOf(basis: Basis, system: System): Promise<(Sample & { readonly values: Values })[]> {
+interface Probe extends Sample {
+  readonly values: Values;
+  readonly swept: Situation;
+}
+
+async function samplesOf(basis: Basis, system: System): Promise<Probe[]> {
   const { screened } = basis.structure;
   const { subject } = screened;
   const lastEvent = subject.spent.events + EVENT_BUDGET;
-  const samples: (Omit<Sample, "weight"> & { values: Values; swept: Situation; noise: number })[] = [];
+  const samples: (Omit<Probe, "weight"> & { readonly noise: number })[] = [];
   for (const [run, { swept, near }] of loadedNearby(basis, system, PROBES).entries()) {
     if (subject.spent.events > lastEvent && samples.length >= PROBES / 2) break;
     const expected = expectedIn(basis, system, near);
@@ -130,8 +135,8 @@ async function samplesOf(basis: Basis, system: System): Promise<(Sample & { read
   }
   // A run that met a long queue is both higher and noisier, so trusting each by its own noise would lower the wait.
   // Only one that collapsed under contention is trusted less than the others near its point.
-  return samples.map(({ swept, noise, ...sample }) => {
-    const usual = median(samples.flatMap((one) => (one.swept === swept ? one.noise : [])));
+  return samples.map(({ noise, ...sample }) => {
+    const usual = median(samples.flatMap((one) => (one.swept === sample.swept ? one.noise : [])));
     return { ...sample, weight: 1 / Math.hypot(1, Math.max(usual, noise / OUTLIER) / TRUSTED_NOISE) };
   });
 }
@@ -162,7 +167,7 @@ export async function openLoopOf(basis: Basis): Promise<Completed> {
     price: PRICES.term + PRICES.rarity * rarity,
   }));
   // The equations of batches leave room for fewer terms.
-  const choice = chooseTerms(candidates, samples, WAITS.length - (basis.batching ? 1 : 0));
+  const choice = chooseForEachPoint(candidates, samples, WAITS.length - (basis.batching ? 1 : 0));
   const waits = namedWaits(choice.terms.map(({ index }) => terms[index]));
   const { factors, terms: chosen } = weighted(
     choice.terms.map(({ factor }, i) => [symbol(WAITS[i]), factor]),

@@ -4,6 +4,7 @@ import { type Symbols, sub, symbolsFrom } from "../../formula/field-symbols.ts";
 import type { Equations } from "../equations.ts";
 import { exactEquations, mixesReads } from "../equations.ts";
 import { countText } from "../expressions.ts";
+import { isLed } from "../items/roles.ts";
 import { queueWait, waitEquations } from "../waits.ts";
 import { product, symbol, type Term, termOf } from "./algebra.ts";
 import type { Basis } from "./basis.ts";
@@ -65,6 +66,13 @@ function queueRows({ structure }: Basis, queue: string, has: (name: string) => b
       `rest of another request's turn, at each ${title} on the path that is busy`,
     ],
   ];
+  // Without a leader, every node broadcasts. The longest of n similar waits grows with the logarithm of n.
+  const ofSlowest: Row = [
+    "slowest",
+    2,
+    `${onPath} * ${busy} * log(nodes) / 2`,
+    "wait of the slowest reply behind its sender's own broadcast, which grows with the number of replies",
+  ];
   return [
     [queue, 0, plain, `M/D/${cores} wait at the busiest ${title}`],
     [
@@ -81,6 +89,7 @@ function queueRows({ structure }: Basis, queue: string, has: (name: string) => b
     ],
     ...(has(`${queue}OfWrite`) && cores === 1 ? ofMix : []),
     ...(has(onPath) ? ofPath : []),
+    ...(has(onPath) && queue === "link" && !isLed(structure.screened.subject) ? [ofSlowest] : []),
   ];
 }
 

@@ -1,4 +1,4 @@
-/** Says which of a role's items each request of a large batch still needs, so that no count at saturation is fitted. */
+/** Finds the items that each request of a large batch still needs, so that its counts need no fit. */
 import { sum } from "../../core/math/sum.ts";
 import { type Atom, atomValue } from "../costs.ts";
 import { type Count, countFrom } from "../counts.ts";

@@ -14,7 +14,7 @@ export interface Found {
   readonly equalGroups?: Division | undefined;
 }
 
-/** A term that is at least `least` exactly where something exists, such as a role or a step. */
+/** A term that is at least `least` exactly at the shapes that have a role or a step. */
 export interface Threshold {
   readonly term: LawTerm;
   readonly least: number;
@@ -56,7 +56,7 @@ export class CountLaws {
     return sumOfCounts([product([number(factor), symbol(name)]), number(offset - factor * inName)]);
   }
 
-  /** Lists the laws by which a mean may be a whole number's share: of the nodes, the locations, or a setting. */
+  /** Lists the divisors that may turn a whole total into a mean: the nodes, all but one or two of them, or a setting. */
   private divisors(): Law[] {
     const [nodes, ...settings] = this.terms.slice(0, this.settings.length + 1);
     return [
@@ -65,7 +65,7 @@ export class CountLaws {
     ];
   }
 
-  /** Returns the terms that a law may have. Means that are left to chance cannot tell the unusual ones apart. */
+  /** Returns the terms that a law may have. Noisy means cannot tell the unusual ones apart. */
   private termsFor(samples: readonly Sample[]): readonly LawTerm[] {
     const known = samples.filter(({ error }) => error <= ROUNDING);
     return known.length >= SHAPES_FOR_TWO / 2 || known.length === samples.length ? this.terms : this.plain;
@@ -89,7 +89,7 @@ export class CountLaws {
     return null;
   }
 
-  /** Writes a count as the law of a total, over the number of those who share it. */
+  /** Writes a count as the law of a total, over the number of nodes that share it. */
   private asShare(
     samples: readonly Sample[],
     wish: Wish,
@@ -173,7 +173,7 @@ export class CountLaws {
     return !namesIn(term).some((name) => this.names.isListed(name));
   }
 
-  /** Returns the plainest term that is higher at all shapes that have something than at all that lack it. */
+  /** Returns the plainest term that is higher at every shape of `having` than at any of `lacking`. */
   threshold(having: readonly Shape[], lacking: readonly Shape[]): Threshold | null {
     for (const term of this.terms) {
       const least = Math.max(...lacking.map(term.at)) + 1;
@@ -182,7 +182,7 @@ export class CountLaws {
     return null;
   }
 
-  /** Returns a name for 1 at the shapes that have something, and 0 at those that lack it. */
+  /** Returns a name for a count that is 1 at the shapes of `having`, and 0 at those of `lacking`. */
   gate(having: readonly Shape[], lacking: readonly Shape[], wish: Wish): Term {
     const found = this.threshold(having, lacking);
     const samples = [...having, ...lacking].map((shape) => ({

@@ -1,9 +1,9 @@
-/** Finds the law `factor * term + offset` of one count. It never fits: a law is exact, or there is none. */
+/** Finds the law `factor * term + offset` of one count. A count without an exact law gets none. */
 import type { Measured } from "../counts.ts";
 import type { Shape } from "../subject.ts";
 import type { LawTerm } from "./law-terms.ts";
 
-/** A count at one shape. Its error is 0 unless the count is a mean over requests that differ by chance. */
+/** A count at one shape. Its error is 0 unless the count is a mean over requests that differ at random. */
 export interface Sample extends Measured {
   readonly shape: Shape;
 }
@@ -32,10 +32,11 @@ export const lawAt = ({ term, factor, offset }: Law, shape: Shape): number =>
 /** With fewer different values, a term could match by accident. */
 const LEAST_VALUES = 4;
 export const ROUNDING = 1e-3;
-/** A mean may miss its law by this many standard errors, and all means together by that many in the root mean square. */
+/** The standard errors by which one mean may miss its law. */
 const WORST_MISS = 4;
+/** The same for the root mean square over all means. */
 const TYPICAL_MISS = 1.6;
-/** With unequal groups, this share of the shapes must be off by at most one, or by that fraction. */
+/** With unequal groups, this fraction of the shapes must be off by at most one, or by `RELATIVE_SLACK`. */
 const CLOSE_SHARE = 0.75;
 const RELATIVE_SLACK = 0.2;
 
@@ -65,7 +66,7 @@ function weightedMean(samples: readonly Sample[], of: (sample: Sample) => number
   return total / weights;
 }
 
-/** Returns the plain number that every value has. A mean that is left to chance must be a whole or a half one. */
+/** Returns the plain number that every value has. A noisy mean must be a multiple of 1/2. */
 function constantLaw(samples: readonly Sample[]): Law | null {
   const value = weightedMean(samples, (one) => one.value);
   const isKnown = samples.some(({ error }) => error <= ROUNDING);

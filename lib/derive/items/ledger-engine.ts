@@ -24,7 +24,7 @@ interface Flight {
 
 export type LedgerEngine = TimedEngine & { readonly booked: readonly Booked[]; longestTimer: number };
 
-/** Keeps the books, and knows what the current handler does. */
+/** Records the uses of CPUs, each with the previous use of its handler as the cause. */
 const withBooks = (Base: Engine) =>
   class extends Base {
     protected override readonly fastSend = false;
@@ -103,7 +103,7 @@ type Books = ReturnType<typeof withBooks>;
 /** Follows messages over the links, and requests from their start to their reply. */
 const withFlights = (Base: Books) =>
   class extends Base {
-    /** By the event's slot. */
+    /** The messages between nodes, by the slot of their event. */
     readonly flights = new Map<number, Flight>();
     /** The requests and the replies. */
     readonly trips = new Map<object, Flight>();
@@ -114,7 +114,7 @@ const withFlights = (Base: Books) =>
       return { from, to, kind, bytes, offered, cause, propagation: 0 };
     }
 
-    /** Books the way of a message that has arrived, and returns its last use. */
+    /** Books the links and the delay of a message that has arrived, and returns its last use. */
     land(flight: Flight, arrived: number, passed: number): Use | null {
       const { from, to, kind, bytes, offered, propagation = arrived - offered } = flight;
       let { cause } = flight;
@@ -211,7 +211,7 @@ type Reply = [
   commit: number,
 ];
 
-/** Finds what each job of a CPU waited for. */
+/** Finds the cause of each job of a CPU: a message, a timer, or a disk write. */
 const withJobs = (Base: ReturnType<typeof withFlights>) =>
   class extends Base {
     /** The timers that are set, by their node and their deadline. */

@@ -1,7 +1,7 @@
 /** The uses of CPUs, links, and disks that requests cause, and the chain of them for which a reply waits. */
 import { groupBy } from "../../core/collections/records.ts";
 
-/** What a node does. `out` and `in` are its links, `delay` is the network, and `work` is a worker beside the CPU. */
+/** The kinds of use. `out` and `in` are its links, `delay` is the network, and `work` is a worker beside the CPU. */
 export type Activity =
   | "request"
   | "receive"
@@ -26,7 +26,7 @@ export interface Use {
   readonly kind: string;
   readonly bytes: number;
   readonly seconds: number;
-  /** When it could have begun, had its resource been free. */
+  /** The time at which the use could have begun if its resource had been free. */
   readonly ready: number;
   readonly end: number;
   readonly cause: Use | null;

@@ -47,7 +47,7 @@ function copyOf({ kind, from, items }: Step, roles: readonly RoleItems[]): strin
   return `, the copy that the reply needs${counts.some(isMean) ? ", at its mean position in the broadcast" : ""}`;
 }
 
-/** Lists what a node does before the message of a step leaves. */
+/** Lists a node's actions before the message of a step leaves. */
 function actionsOf({ items, kind }: Step): string[] {
   const [hops] = items.flatMap(({ activity, count }) => (activity === "delay" ? textOf(count) : []));
   const actions = items.flatMap((item) => {

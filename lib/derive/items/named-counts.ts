@@ -12,7 +12,7 @@ export interface NamedCount {
   readonly definition: { readonly law: Term } | { readonly listed: Listed };
 }
 
-/** The name that a count would like to have, as in `k_vote`. */
+/** The preferred name of a count, as in `k_vote`. A name that is taken gets a number. */
 export interface Wish {
   readonly letter: string;
   readonly index: string;

@@ -48,7 +48,7 @@ export interface ItemPath {
   readonly toClient: Form;
   /** The probed shapes at which the path has these steps. */
   readonly shapes: readonly Shape[];
-  /** What tells those from the other probed shapes, if there are any and one term does. */
+  /** The threshold that separates those shapes from the other probed ones. Null if there is no other, or no such term. */
   readonly condition: Threshold | null;
 }
 
@@ -132,7 +132,7 @@ function atShape(regime: Point, shape: Shape): Point {
   return { ...regime, shape, costs };
 }
 
-/** Adds the steps of all classes, as those of the first and the shares of what the others have more. */
+/** Returns the mean over all classes: the first one's steps, plus each other's fraction times its extra steps. */
 function meanForm(subject: Subject, classes: readonly RequestClass[], isOfClient: boolean): Form {
   const [first, ...others] = classes.map(({ steps }) =>
     atomsIn(
@@ -154,7 +154,7 @@ function meanForm(subject: Subject, classes: readonly RequestClass[], isOfClient
   return formFrom(subject, Object.fromEntries(atoms.map((atom) => [atom, total(atom)])));
 }
 
-/** What is known while the laws of one path are sought. */
+/** The state of the search for the laws of one path. */
 interface Search {
   readonly shapes: Shapes;
   readonly laws: CountLaws;
@@ -236,8 +236,8 @@ function shareOf(
 }
 
 /**
- * Returns the path that is critical at the tiny costs of `regime`, or null if replies wait for something that their
- * requests did not cause.
+ * Returns the path that is critical at the tiny costs of `regime`, or null if replies wait for a round or a timer that
+ * their requests did not start.
  *
  * @param point the user's costs for which the path is sought
  */

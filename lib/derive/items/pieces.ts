@@ -1,8 +1,8 @@
-/** Writes each booked use in the costs of a formula: how many of which cost, and how many payloads and fixed bytes. */
+/** Converts each booked use to counts of a formula's costs, with its payloads and its fixed bytes. */
 import type { Point, Subject } from "../subject.ts";
 import type { Activity, Booked, Use } from "./ledger.ts";
 
-/** What makes the uses of one item alike. */
+/** The properties that all uses of one item have in common. */
 export interface Label {
   readonly activity: Activity;
   readonly kind: string;

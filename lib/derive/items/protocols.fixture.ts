@@ -81,7 +81,7 @@ export const withLearners = defineProtocol({
   },
 });
 
-/** What a leader that collects acknowledgments does with a value of its one setting. */
+/** The counts of a write at one value of the setting `knob`. */
 interface Collecting {
   /** The followers that get a write. Defaults to all. */
   readonly sent?: number;

@@ -1,4 +1,4 @@
-/** Traces requests that meet no other, and books what each of them causes. */
+/** Traces requests that meet no other, and books the uses that each of them causes. */
 
 import { Memo } from "../../core/collections/memo.ts";
 import { sum } from "../../core/math/sum.ts";
@@ -10,18 +10,22 @@ import { type Booked, byCodePoint, chainOf, type Use } from "./ledger.ts";
 import { rolesAt } from "./roles.ts";
 
 const WARM_UP = 2;
-/** The requests that are traced at each shape if they differ by chance, and if some work is rare. */
+/** Requests traced at each shape if they differ at random. */
 const VARYING_REQUESTS = 160;
+/** The same if some work is rare. */
 const RARE_REQUESTS = 1000;
-/** The requests from which to learn whether they differ, and the size of a cluster that hides no choice. */
+/** Requests that show whether they differ. */
 const FIRST_REQUESTS = 24;
+/** Requests traced at each shape if only their latencies differ. */
 const FEW_REQUESTS = 8;
+/** A cluster of this size hides no random choice, as one with two followers can. */
 const LARGER_CLUSTER = 9;
-/** A trace of requests that differ by chance ends after about this many uses, if it has some turns by then. */
+/** A trace of requests that differ at random ends after about this many uses, if it has some turns by then. */
 const MAX_USES = 15_000;
 
-/** The gap between many requests is at least this multiple of the time that two of them took, and at most so much shorter. */
-const ROOM = 6;
+/** The gap between many requests is at least this multiple of the time that one takes. */
+const GAP_FACTOR = 6;
+/** Most times that the quiet gap is halved for them. */
 const MAX_HALVINGS = 8;
 /** Few heartbeats fall into this many seconds. */
 const SHORT_TRACE = 0.1;
@@ -43,13 +47,13 @@ export class Traces {
   /** Whether one turn of requests can take longer than the next, and whether it can cause more work in all. */
   readonly varies: boolean;
   readonly loadVaries: boolean;
-  /** The roles whose nodes take turns, or are chosen by chance. */
+  /** The roles whose nodes take turns, or are chosen at random. */
   readonly rotating: ReadonlySet<string>;
   /** The uses that one request causes at a cluster size, as far as traces have shown them. */
   private readonly usesAt = new Map<number, number>();
   private readonly known = new Memo<Booked[]>(64);
 
-  /** @param reads 1 to trace reads, 0 for writes, or the share of reads if they are no separate kind */
+  /** @param reads 1 to trace reads, 0 for writes, or the fraction of reads if they are no separate kind */
   constructor(screened: Screened, reads: number) {
     this.screened = screened;
     this.reads = reads;
@@ -118,7 +122,7 @@ export class Traces {
     const spans = this.trace(point, 2, quiet).map(({ start, uses }) =>
       uses.reduce((last, { end }) => Math.max(last, end - start.end), 0),
     );
-    const halvings = Math.floor(Math.log2(quiet / Math.max(...spans) / ROOM));
+    const halvings = Math.floor(Math.log2(quiet / Math.max(...spans) / GAP_FACTOR));
     return this.trace(point, count, quiet / 2 ** Math.min(MAX_HALVINGS, Math.max(0, halvings)));
   }
 
@@ -163,7 +167,7 @@ const secondsOf = (uses: readonly Use[]): string => sum(uses.map(({ seconds }) =
 const loadOf = (turn: readonly Booked[]): string => secondsOf(turn.flatMap(({ uses }) => uses));
 const latencyOf = (turn: readonly Booked[]): string => secondsOf(turn.flatMap((one) => chainOf(one).uses));
 
-/** Describes what one node does in a turn. */
+/** Describes the work of one node in a turn. */
 const workOf = (turn: readonly Booked[], node: number): string =>
   turn
     .flatMap(({ uses }) =>

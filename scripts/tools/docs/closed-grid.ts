@@ -1,5 +1,15 @@
 /** The grid on which the closed forms of every system are judged, and the table of their results in the manual. */
-import { DEFAULT_TOLERANCE } from "../../../lib/measure/comparison/comparison.ts";
+import { MAX_EQUATIONS } from "../../../lib/analyses/derive/closed/written-form.ts";
+import { isRejection } from "../../../lib/core/errors.ts";
+import { neededFor } from "../../../lib/derive/definition.ts";
+import type { AnyModel } from "../../../lib/formula/model-types.ts";
+import { DEFAULT_TOLERANCE, predict } from "../../../lib/measure/comparison/comparison.ts";
+import { referenceText } from "../../../lib/measure/metrics/metrics.ts";
+import type { RunOptions } from "../../../lib/measure/planning/options.ts";
+import type { StudyRow } from "../../../lib/results/row.ts";
+import { defaultModels } from "../../../lib/scenario/default-models.ts";
+import { scenario } from "../../../lib/scenario/scenario.ts";
+import { study } from "../../../lib/study/study.ts";
 import { type Cells, readCells } from "./cells.ts";
 import { table } from "./markdown.ts";
 import { GRID_FILE } from "./model-grid.ts";
@@ -32,6 +42,81 @@ export function closedGrid(): Map<string, Record<string, (string | number)[]>> {
 export function axesOnLan(axes: Record<string, (string | number)[]>): Record<string, (string | number)[]> {
   const [[size, values]] = Object.entries(axes);
   return { [size]: values, load: LOADS };
+}
+
+/** Returns the equations on which an output depends. */
+function equationsFor({ equations }: AnyModel, output: string): string[] {
+  const rights = Object.fromEntries(equations.map((text) => text.split(/ = (.*)/s)));
+  return [...neededFor(rights, [output])].flatMap((name) => rights[name] ?? []);
+}
+
+/** Returns the default model's prediction. For a latency, the model must have few equations and no routine. */
+function defaultAt(row: StudyRow, metric: string): string {
+  for (const spec of defaultModels([row], [metric])) {
+    const output = spec.map.find(({ reference }) => referenceText(reference) === metric)?.output;
+    if (output === undefined) continue;
+    const model = spec.model as AnyModel;
+    const own = equationsFor(model, output);
+    const callsRoutine = Object.keys(model.functions ?? {}).some((name) =>
+      own.some((text) => text.includes(`${name}(`)),
+    );
+    if (metric !== "utilization" && (callsRoutine || own.length > MAX_EQUATIONS)) return "";
+    return predict(spec, row).outputs?.[output]?.toPrecision(5) ?? "";
+  }
+  return "";
+}
+
+/** Long enough to tell an error of 10%. */
+const RUNS: Partial<RunOptions> = { precision: 0.03, maxRuns: 10 };
+/** Enough if only the formulas are wanted, which depend on no run of the sweep. */
+export const TOKEN_RUNS = { runs: 2, operations: 50, warmUp: 0 };
+
+/** Derives the closed forms of a system, and returns the cells of each point and metric. */
+export async function judged(
+  system: string,
+  testbed: string,
+  axes: Record<string, (string | number)[]>,
+  runs = RUNS,
+): Promise<Cells[]> {
+  const plain = study(
+    scenario(system, {
+      ...(system === "station" && { serviceTime: "1 ms" }),
+      ...(testbed !== "none" && { testbed }),
+    }),
+  ).sweep(axes);
+  const options = { progress: false, workers: 1, histories: false, ...runs, seed: 1 };
+  const result = await plain
+    .compareWith("derived")
+    .run(options)
+    .catch((error: unknown) => {
+      if (!isRejection(error)) throw error;
+      return plain.run({ ...options, measure: ["commitLatency", "utilization"] });
+    });
+  return result.facts.measures.flatMap(({ measure: metric }) =>
+    result.rows.map((row) => {
+      const derived = row.comparisons.find(
+        (one) => one.measure === metric && one.model.startsWith("derived") && one.prediction,
+      );
+      const model = result.study.compared.find((spec) => spec.model.id === derived?.model)?.model;
+      const { mean, low, high } = row.measures[metric] ?? {};
+      const [simulated, ...bounds] = [mean, low, high].map((value) => value?.toPrecision(5) ?? "");
+      return {
+        system,
+        testbed,
+        point: Object.entries(row.point)
+          .map((pair) => pair.join("="))
+          .join(" "),
+        metric,
+        state: row.state,
+        simulated,
+        low: bounds[0],
+        high: bounds[1],
+        default: defaultAt(row, metric),
+        derived: derived?.prediction?.toPrecision(5) ?? "",
+        equations: model ? String(equationsFor(model as AnyModel, metric).length) : "",
+      };
+    }),
+  );
 }
 
 /** Returns the largest error of a column's predictions, which is NaN if a point lacks a value. */
