@@ -16,5 +16,8 @@ export const RICH_DISPLAY: unique symbol = Symbol.for("Jupyter.display");
 /** The MIME type of Plotly figures, supported by JupyterLab, VS Code, and Protolab's reports. */
 export const PLOTLY_MIME = "application/vnd.plotly.v1+json";
 
+/** The MIME type of a chart's second layout, `{ svg }`, for phones and thumbnails. Other viewers ignore it. */
+export const NARROW_MIME = "application/vnd.protolab.narrow+json";
+
 /** The MIME type of the figure behind the first image of an HTML output. Under Plotly's, a viewer would drop the HTML. */
 export const INNER_CHART_MIME = "application/vnd.protolab.chart+json";

@@ -7,6 +7,8 @@ import { joinLines, plainLines, textWidth, wrap } from "./text.ts";
 
 /** Minimum figure width, in pixels, for a legend beside the plot. */
 const MIN_WIDTH_FOR_SIDE_LEGEND = 560;
+/** Width of a chart on a phone or in a list of notebooks, in pixels. Its text is also legible in a printed column. */
+export const NARROW_WIDTH = 400;
 /** Left and right padding of a figure, in pixels. */
 export const EDGE = 16;
 const TEXT_SIZE = 12;

@@ -128,3 +128,9 @@ test("a quantity of the wrong kind does not compile, but plain numbers and strin
   assert.deepEqual(networks.lan({ nodes: 3, rtt: ms(1), bandwidth: Gbps(1) }), plain);
   assert.deepEqual(networks.lan({ nodes: 3, rtt: "1 ms", bandwidth: "1 Gbit/s" }), plain);
 });
+
+test("a comma within a number is corrected, without advice for a shell", () => {
+  assert.throws(() => parseQuantity("rtt", "2,5 ms", "time"), /got "2,5 ms"; did you mean "2.5 ms"\?$/);
+  assert.throws(() => parseQuantity("rate", "1,500/s", "rate"), /did you mean "1500\/s"\?$/);
+  assert.throws(() => parseQuantity("rtt", "1ms,2ms", "time"), /must be one value, got "1ms,2ms"$/);
+});

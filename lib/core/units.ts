@@ -214,14 +214,23 @@ function exampleOf(dimension: Dimension): string {
 
 const RATE_EXAMPLES = ["/s", "/min", "/h", "k/s", "req/s", "rps"];
 
+/** Thrown if a list or a range stands where one value belongs. */
+export class SeveralValuesError extends UsageError {}
+
+/** Describes a text with a comma or a range, and corrects a comma within one number. */
+function severalValuesText(text: string): string {
+  const isGrouped = /^\s*[1-9]\d{0,2}(?:,\d{3})+(?![\d,])[^,]*$/.test(text);
+  const isDecimal = /^\s*(?:\d+,\d\d?|0,\d+)(?![\d.])[^,]*$/.test(text);
+  const corrected = isGrouped ? text.replaceAll(",", "") : text.replace(",", ".");
+  return `must be one value, got ${show(text)}${isGrouped || isDecimal ? `; did you mean ${show(corrected)}?` : ""}`;
+}
+
 function unitError(where: string, value: unknown, unit: string, dimension: Dimension): UsageError {
   const known = dimension === "rate" ? RATE_EXAMPLES : Object.keys(UNITS[dimension]).filter((u) => u !== "");
   if (unit === "")
     return new UsageError(`${where} needs a unit (${known.slice(0, 6).join(", ")}), got ${show(value)}`);
   if (/(?:,|^\.+)\d/.test(unit))
-    return new UsageError(
-      `${where} must be one value, got ${show(value)}; to sweep it, give it its own --over`,
-    );
+    return new SeveralValuesError(`${where} ${severalValuesText(String(value))}`);
   const other = (Object.keys(UNITS) as Dimension[]).find(
     (d) => d !== dimension && (d === "rate" ? rateFactor(unit) !== undefined : Object.hasOwn(UNITS[d], unit)),
   );

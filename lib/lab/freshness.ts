@@ -52,6 +52,8 @@ export class Freshness {
   readonly #kernelVariables = new Map<string, readonly number[]>();
   /** The same by statement, and only with the mutations that are certain. */
   readonly #kernelValues = new Map<string, readonly number[]>();
+  /** The names that cells have declared in the kernel. */
+  readonly #declared = new Set<string>();
   /** For each cell that the kernel has run, whether it has ever succeeded there. */
   readonly #inKernel = new Map<string, boolean>();
 
@@ -140,7 +142,9 @@ export class Freshness {
     this.#inKernel.set(id, ok || this.#inKernel.get(id) === true);
     this.#inputs.set(id, Object.keys(files));
     for (const [path, state] of Object.entries(files)) this.#files.set(path, state);
-    recordWrites(this.#kernelVariables, joinedNames(ran.parts), ran.version);
+    const names = joinedNames(ran.parts);
+    recordWrites(this.#kernelVariables, names, ran.version);
+    for (const name of names.defines) this.#declared.add(name);
   }
 
   /** Returns the state that the queued cells will leave if they all succeed. */
@@ -213,6 +217,7 @@ export class Freshness {
     this.#kernelVariables.clear();
     this.#kernelValues.clear();
     this.#inKernel.clear();
+    this.#declared.clear();
   }
 
   /**
@@ -238,6 +243,13 @@ export class Freshness {
       }
     }
     return new Map([...reasons].sort(([a], [b]) => a - b).map(([at, name]) => [cells[at].id, name]));
+  }
+
+  /** Returns the variables that the wanted cells read and the kernel still has, although no cell defines them anymore. */
+  orphans(cells: readonly WrittenCode[], wanted: readonly WrittenCode[] = cells): string[] {
+    const defined = new Set(cells.flatMap(({ source }) => [...this.#analyze(source).names.defines]));
+    const read = new Set(wanted.flatMap(({ source }) => [...this.#analyze(source).names.reads]));
+    return [...read].filter((name) => !defined.has(name) && this.#declared.has(name));
   }
 
   /** Returns the ids of the cells that are out of date. */

@@ -38,6 +38,10 @@ export interface Motion {
   /** For each node, its snapshots in time order. Empty for systems that are too large to draw in detail. */
   readonly nodes: readonly (readonly NodeSnapshot[])[];
   readonly faults: readonly AnimationFault[];
+  /** The times at which operations succeeded, in ascending order. */
+  readonly served: readonly number[];
+  /** Present if the system does not recover from the faults: the seconds for which its operations were seen to fail. */
+  readonly failsFor?: number;
   /** The typical latency of a request, in seconds. It sets the pace if messages take no time. */
   readonly latency: number;
 }
@@ -76,6 +80,8 @@ export interface ExploredStudy {
   readonly state: string;
   /** The rates that the page simulated, in operations per second. */
   readonly rates: readonly number[];
+  /** The same for each further line of the chart. */
+  readonly others?: readonly (readonly number[])[];
   /** The parameters of the simulated run with a crash, or null if the page shows no such run. */
   readonly crash: CrashRun | null;
 }
@@ -176,10 +182,23 @@ export type Question =
       readonly width: number;
     };
 
+/** The points that will be simulated. */
+export interface PlannedPoints {
+  /** The rates or node counts of each line. */
+  readonly steps: readonly (readonly number[])[];
+  /** Whether a line ends at its first overloaded rate, so that its rates are known only afterward. */
+  readonly isSearch: boolean;
+}
+
 export type Answer =
-  /** The rates or node counts that will be simulated for the current values, and the number of all points. */
-  | { readonly is: "rates"; readonly id: number; readonly rates: readonly number[]; readonly count: number }
-  /** `noModel` explains why the current values have no curve. It is null if they have one. */
+  | ({ readonly is: "rates"; readonly id: number } & PlannedPoints)
+  /** The first and the last position of each slider that the other settings allow, by the slider's name. */
+  | {
+      readonly is: "ranges";
+      readonly id: number;
+      readonly ranges: Readonly<Record<string, readonly [number, number]>>;
+    }
+  /** `noModel` explains why the current values have no curve. It is null if any line has one. */
   | { readonly is: "curve"; readonly id: number; readonly svg: string; readonly noModel: string | null }
   /** The chart of the sizing section. It is sent before the search and again after it. */
   | { readonly is: "sizeChart"; readonly id: number; readonly svg: string }
@@ -217,7 +236,8 @@ export type CellRequest =
 
 export type CellReply =
   | { readonly cell: string; readonly html: string }
-  | { readonly cell: string; readonly ended: boolean };
+  /** The cell has ended. `error` is the message of its failure. */
+  | { readonly cell: string; readonly ended: boolean; readonly error?: string };
 
 /** A notebook in the list on the Home page. */
 export interface ListedNotebook {
@@ -410,6 +430,8 @@ export interface ManualSection {
   readonly page: string;
   readonly title: string;
   readonly text: string;
+  /** The words with which the manual's index describes the page. Only a page's first section has them. */
+  readonly keywords?: string;
 }
 
 /** The heading of the introductory notebooks. */

@@ -1,19 +1,18 @@
 /** Converts values to Jupyter MIME bundles for rich notebook output. */
 
 import { withFootnote } from "../charts/caption.ts";
-import { PLOTLY_MIME, RICH_DISPLAY } from "../charts/display-symbols.ts";
+import { NARROW_MIME, PLOTLY_MIME, RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { isAsBuilt, REDRAW } from "../charts/drawing.ts";
 import { figureBundle as chartBundle } from "../charts/export/mime.ts";
 import type { Figure } from "../charts/figure.ts";
 import { laidOut } from "../charts/figures/plain-plotly.ts";
-import { isNarrow } from "../charts/narrow.ts";
+import { isNarrow, NARROW_WIDTH } from "../charts/narrow.ts";
 import { staticSvg } from "../charts/svg/svg.ts";
 import { orElse, REJECTIONS } from "../core/errors.ts";
 import { escapeHtml } from "../core/html-text.ts";
 import { isRows, type Row } from "../views/rows/columns.ts";
 import { rowTable } from "../views/rows/row-table.ts";
 import { derivativeBundle, isModel, modelBundle } from "./model-text.ts";
-import { NARROW_MIME } from "./summary-outputs.ts";
 
 /** One output in several formats, keyed by MIME type. A viewer shows the richest format that it supports. */
 export type MimeBundle = Readonly<Record<string, unknown>>;
@@ -150,9 +149,7 @@ function redrawOf(chart: PlotlyFigure): ((text: { title?: string; width?: number
   return REDRAW in chart && isAsBuilt(chart as unknown as Figure) ? (chart[REDRAW] as never) : undefined;
 }
 
-/** Width of a chart on a phone or in a list of notebooks, in pixels. Its text is also legible in a printed column. */
-const NARROW_WIDTH = 400;
-/** Length of the largest SVG whose chart is drawn a second time in case it is a key chart. */
+/** Length of the largest SVG whose chart is drawn a second time. */
 const MAX_REDRAWN = 200_000;
 
 /** Redraws a chart for phones and thumbnails. Returns undefined if only Plotly can draw the chart. */
@@ -165,8 +162,7 @@ export function narrowSvg(chart: PlotlyFigure): string | undefined {
 }
 
 /**
- * Adds the narrow layout to the bundle of a wide chart. A stored chart cannot be laid out again, and the kernel does not
- * know which cell has the key chart.
+ * Adds the narrow layout to the bundle of a wide chart. A stored chart cannot be laid out again.
  */
 export function withNarrowLayout(chart: PlotlyFigure, bundle: MimeBundle): MimeBundle {
   const wide = bundle["image/svg+xml"];

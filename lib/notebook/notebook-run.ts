@@ -188,8 +188,10 @@ export async function runNotebook(path: string, options: RunOptions = {}): Promi
             },
           },
         };
-  if (output !== undefined && resolve(output) === resolve(path)) saveDocument(path, notebookText(copy), read);
-  else if (output !== undefined) saveFile(output, notebookText(copy), undefined, { source });
+  if (output !== undefined && resolve(output) === resolve(path))
+    saveDocument(path, notebookText(withoutSpareLayouts(copy)), read);
+  else if (output !== undefined)
+    saveFile(output, notebookText(withoutSpareLayouts(copy)), undefined, { source });
   if (options.output !== undefined && failed === undefined) removeIfUnedited(failedFile(options.output));
   return {
     notebook: copy,
@@ -325,7 +327,7 @@ class Run {
       const outputs = this.#done.get(cell.id)?.outputs.outputs ?? [];
       const execution_count = this.#counts.get(cell.id) ?? null;
       const ran = withFiles(withMark(cell, false), this.#files.get(cell.id));
-      return { ...ran, outputs: withoutSpareLayouts(cell, withoutProgress(outputs)), execution_count };
+      return { ...ran, outputs: withoutProgress(outputs), execution_count };
     });
     const { metadata } = this.#notebook;
     const own = { ...(metadata["protolab"] as object | undefined), format: FILE_FORMATS.notebook };

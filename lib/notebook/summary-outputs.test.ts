@@ -1,18 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { NARROW_MIME } from "../charts/display-symbols.ts";
 import { cdfFigure } from "../charts/figures/cdf.ts";
 import { formula } from "../scenario/formula.ts";
 import { slow } from "../slow.fixture.ts";
 import { asMimeBundle, type MimeBundle } from "./mime.ts";
 import type { Cell, Notebook, Output } from "./notebook-file.ts";
 import { notebookReport } from "./report/report.ts";
-import {
-  findingsOf,
-  keyChartOf,
-  liftedSummary,
-  NARROW_MIME,
-  withoutSpareLayouts,
-} from "./summary-outputs.ts";
+import { findingsOf, keyChartOf, liftedSummary, withoutSpareLayouts } from "./summary-outputs.ts";
 
 const shown = (data: MimeBundle): Output => ({ output_type: "display_data", metadata: {}, data });
 const chart = (name: string): Output => shown({ "image/svg+xml": `<svg id="${name}"/>`, "text/plain": name });
@@ -78,6 +73,6 @@ test("a key chart keeps its width under its cell, and has a narrow layout for li
   assert.match(keyChartOf({ ...notebookWith([]), cells: [key] }) ?? "", /^<svg [^>]*width="400"/);
   assert.ok(!(NARROW_MIME in narrow));
   const { [NARROW_MIME]: _, ...others } = bundle;
-  assert.deepEqual(withoutSpareLayouts(key, outputs), outputs);
-  assert.deepEqual(withoutSpareLayouts(code([]), outputs), [shown(others)]);
+  const { cells } = withoutSpareLayouts({ ...notebookWith([]), cells: [key, code(outputs)] });
+  assert.deepEqual(cells, [key, code([shown(others)])]);
 });

@@ -1,16 +1,14 @@
 /** Reads a notebook's summary from its stored outputs: those that are marked as its parts, or those of a tagged cell. */
 
+import { INNER_CHART_MIME, NARROW_MIME, PLOTLY_MIME } from "../charts/display-symbols.ts";
 import { escapeHtml } from "../core/html-text.ts";
-import { type Cell, joined, type MultilineText, type Notebook, type Output } from "./notebook-file.ts";
+import { joined, type MultilineText, type Notebook, type Output } from "./notebook-file.ts";
 
 /** The MIME type that marks an output as part of the summary. Other viewers ignore it. */
 export const SUMMARY_MIME = "application/vnd.protolab.summary+json";
 
 /** The MIME type that marks an output as a typeset formula. */
 export const FORMULA_MIME = "application/vnd.protolab.formula+json";
-
-/** The MIME type of a chart's second layout, `{ svg }`, for phones and thumbnails. Other viewers ignore it. */
-export const NARROW_MIME = "application/vnd.protolab.narrow+json";
 
 /** The tag of the cell whose chart a report lifts to its first screen. */
 export const KEY_CHART_TAG = "key-chart";
@@ -71,25 +69,31 @@ function lastEquationOf(cells: Notebook["cells"]): Readonly<Record<string, strin
   return equation === undefined ? undefined : { "text/markdown": equation, "text/plain": equation };
 }
 
+/** Whether an output is a sweep's overview, which has its own findings and formulas beside its chart. */
+export const isOverview = (output: Output): boolean => "data" in output && INNER_CHART_MIME in output.data;
+
 /**
- * Returns the summary of a notebook that has a tagged cell: that cell's last chart, the notebook's claims, and the
- * last formula that a cell shows up to there, or else the last equation of the prose. The list is empty if no tagged
- * cell has a chart.
+ * Returns the summary of a notebook: the last chart of the tagged cell, the notebook's claims, and the last formula that
+ * a cell shows up to there, or else the last equation of the prose. Without a tag, the first cell with an overview counts
+ * as tagged. The list is empty if that cell has no chart.
  */
 export function liftedSummary({ cells }: Pick<Notebook, "cells">): Output[] {
-  const at = cells.findIndex(({ metadata }) => metadata.tags?.includes(KEY_CHART_TAG));
+  const tagged = cells.findIndex(({ metadata }) => metadata.tags?.includes(KEY_CHART_TAG));
+  const at = tagged >= 0 ? tagged : cells.findIndex((cell) => outputsOf([cell]).some(isOverview));
   const last = (from: number, ...types: string[]): Readonly<Record<string, unknown>> | undefined =>
     outputsOf(cells.slice(from, at + 1))
       .flatMap((one) => ("data" in one && types.some((type) => type in one.data) ? [one.data] : []))
       .at(-1);
-  const chart = at < 0 ? undefined : last(at, "image/svg+xml", "image/png", "application/vnd.plotly.v1+json");
+  const chart = at < 0 ? undefined : last(at, "image/svg+xml", "image/png", PLOTLY_MIME, INNER_CHART_MIME);
   if (chart === undefined) return [];
   const findings = claimsOf(cells);
   const { svg: narrow } = (chart[NARROW_MIME] ?? {}) as { readonly svg?: unknown };
+  const equation =
+    INNER_CHART_MIME in chart ? undefined : (last(0, FORMULA_MIME) ?? lastEquationOf(cells.slice(0, at)));
   const parts: [SummaryPart, Readonly<Record<string, unknown>> | undefined][] = [
     [{ part: "chart", ...(typeof narrow === "string" && { narrow }) }, chart],
     [{ part: "findings", findings }, findings.length > 0 ? findingsBundle(findings) : undefined],
-    [{ part: "equation" }, last(0, FORMULA_MIME) ?? lastEquationOf(cells.slice(0, at))],
+    [{ part: "equation" }, equation],
   ];
   return parts.flatMap(([part, data]) =>
     data
@@ -98,14 +102,18 @@ export function liftedSummary({ cells }: Pick<Notebook, "cells">): Output[] {
   );
 }
 
-/** Returns a cell's outputs without the narrow layouts of its charts, unless it has the key chart. */
-export function withoutSpareLayouts({ metadata }: Pick<Cell, "metadata">, outputs: Output[]): Output[] {
-  if (metadata.tags?.includes(KEY_CHART_TAG)) return outputs;
-  return outputs.map((output) => {
-    if (!("data" in output)) return output;
-    const { [NARROW_MIME]: _, ...data } = output.data;
-    return { ...output, data };
+/** Returns a notebook with the narrow layout of only its key chart and its overviews, to keep its file small. */
+export function withoutSpareLayouts(notebook: Notebook): Notebook {
+  const cells = notebook.cells.map((cell) => {
+    if (cell.cell_type !== "code" || cell.metadata.tags?.includes(KEY_CHART_TAG)) return cell;
+    const outputs = cell.outputs.map((output) => {
+      if (!("data" in output) || isOverview(output)) return output;
+      const { [NARROW_MIME]: _, ...data } = output.data;
+      return { ...output, data };
+    });
+    return { ...cell, outputs };
   });
+  return { ...notebook, cells };
 }
 
 const outputOf = (notebook: Notebook, part: SummaryPart["part"]): Output | undefined =>

@@ -62,7 +62,7 @@ test("the report opens on the outputs that are marked as a summary, without prog
   const opening = /<header class="opening">([\s\S]*?)<\/header>/.exec(html)?.[1] ?? "";
   assert.match(
     opening,
-    /Why\?[\s\S]*class="plot[\s\S]*<li><code>a<\/code> &lt; b\.<\/li>[\s\S]*katex[\s\S]*: load/,
+    /Why\?[\s\S]*class="chart[\s\S]*<li><code>a<\/code> &lt; b\.<\/li>[\s\S]*katex[\s\S]*: load/,
   );
   assert.doesNotMatch(html, /4 of 4 points/);
 });

@@ -227,7 +227,7 @@ test("exported CSV and JSON contain the same numbers as the rows", async () => {
   assert.deepEqual([provenance.seed, provenance.node, provenance.complete], [1, process.version, true]);
   const report = readFileSync(join(into, "report.html"), "utf8");
   assert.ok(
-    report.includes("<h1>Raft on a LAN: mean commit latency by ") && report.includes("Plotly.newPlot"),
+    report.includes("<h1>Raft on a LAN: mean commit latency by ") && report.includes('id="figure-1-data"'),
   );
   const page = report.replace(/<script>[\s\S]*?<\/script>/g, "");
   assert.ok(!/(?:src|href)="https?:/.test(page), "the report loads nothing from a network");

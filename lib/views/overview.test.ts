@@ -36,10 +36,10 @@ test("a cell shows the figure and the typeset formula", () => {
   assert.match(String(view), /Twice:\n {2}commitLatency = 6 ms/);
 });
 
-test("a utilization is in percent for people, and a fraction in CSV", () => {
+test("a utilization is in percent, on the screen and in CSV", () => {
   const table = result.table({ measures: ["utilization"] });
   assert.match(String(table), /utilization \[%\].*\n.*\n +100 +20\.\d+ ± /);
-  assert.match(table.csv(), /\n100,0\.20/);
+  assert.match(table.csv(), /utilization \[%\].*\n100,20\./s);
   assert.match(String(result.record({ rate: 100 }, "utilization")), /^20(\.\d+)?%$/);
   assert.match(table.html(), /white-space:nowrap">20\.\d+ ± /);
 });

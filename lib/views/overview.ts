@@ -1,10 +1,11 @@
 /** The first view of a sweep: its figure of latency and load, its formulas, and a few lines that judge them. */
 import type { Chart } from "../charts/chart.ts";
-import { INNER_CHART_MIME, inspect, RICH_DISPLAY } from "../charts/display-symbols.ts";
+import { INNER_CHART_MIME, inspect, NARROW_MIME, RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { captionHtml, figureTitle, svgImage } from "../charts/export/html.ts";
+import { NARROW_WIDTH } from "../charts/narrow.ts";
 import { staticSvg } from "../charts/svg/svg.ts";
 import { groupBy } from "../core/collections/records.ts";
-import { isRejection } from "../core/errors.ts";
+import { isRejection, orElse, REJECTIONS } from "../core/errors.ts";
 import { escapeHtml } from "../core/html-text.ts";
 import { counted } from "../core/words.ts";
 import type { Comparison } from "../measure/comparison/comparison.ts";
@@ -112,6 +113,10 @@ export function overviewHtml(
 /** The width at which the figure is laid out beside the formulas, in pixels. */
 export const OVERVIEW_WIDTH = 700;
 
+/** Draws a chart for a phone. Returns undefined if its panels do not fit. */
+export const phoneSvg = (chart: Chart): string | undefined =>
+  orElse(REJECTIONS, undefined, () => staticSvg(chart.withLayout({ width: NARROW_WIDTH })));
+
 /** Marks math for the workbench and for reports, which typeset it. Other viewers show its text. */
 const marked: Typeset = (latex, isDisplay, text) =>
   `<span class="tex${isDisplay ? "" : " inline"}" title="${escapeHtml(latex)}">${escapeHtml(text)}</span>`;
@@ -146,7 +151,9 @@ export function overview(result: ResultData, options: LoadPlotOptions = {}): Ove
   const rich = (): object => {
     const sized = options.width === undefined ? figure.withLayout({ width: OVERVIEW_WIDTH }) : figure;
     const image = svgImage(staticSvg(sized), figureTitle(sized)) + captionHtml(sized, "p");
+    const svg = phoneSvg(figure);
     return {
+      ...(svg && { [NARROW_MIME]: { svg } }),
       "text/html": overviewHtml(result, image, findings, marked),
       "text/plain": text(),
       [INNER_CHART_MIME]: { data: sized.data, layout: sized.layout, config: sized.config },

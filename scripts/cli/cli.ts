@@ -6,6 +6,7 @@
  */
 import { Command, CommanderError, Help, type Option } from "commander";
 import { DataError } from "../../lib/core/errors.ts";
+import { SeveralValuesError } from "../../lib/core/units.ts";
 import type { FileSource } from "../../lib/files/file-source.ts";
 import { useKillable } from "../../lib/runs/killable.ts";
 import type { ModelQuery } from "../../lib/scenario/model-query.ts";
@@ -99,6 +100,9 @@ const ALL_OR_NOTHING =
 const mayBlock = ([command, ...words]: readonly string[]): boolean =>
   ALL_OR_NOTHING.includes(command) && words.some((word) => /\.[cm]?[jt]s\b/.test(word));
 
+const isAboutList = (error: unknown): boolean =>
+  error instanceof SeveralValuesError || (error instanceof Error && isAboutList(error.cause));
+
 /** Prints an error on one line and returns the exit code. */
 function report(error: unknown, terminal: Terminal): number {
   if (terminal.signal.aborted) {
@@ -110,7 +114,8 @@ function report(error: unknown, terminal: Terminal): number {
   // Commander has already printed the help or version. It exits nonzero if a subcommand is missing.
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
   const { message, code } = describeError(error);
-  terminal.err(`protolab: ${message.trim().replace(/\s*\n\s*/g, "; ")}\n`);
+  const advice = isAboutList(error) ? " (to sweep it, give it its own --over)" : "";
+  terminal.err(`protolab: ${message.trim().replace(/\s*\n\s*/g, "; ")}${advice}\n`);
   if (terminal.debug && error instanceof Error) terminal.err(`${error.stack ?? ""}\n`);
   return code;
 }

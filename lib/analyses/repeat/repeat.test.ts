@@ -146,5 +146,5 @@ test("a clipped interval shows both ends, and CSV has only numbers", async () =>
     result.table().cells.map((row) => row[1]),
     ["10 (0 to 34.9)", "none seen; at most 57%"],
   );
-  assert.deepEqual(result.table().csv().split("\r\n").slice(1, 3), ["0.1,10,0,34.9", "0,0,0,56.2"]);
+  assert.deepEqual(result.table().csv().split("\r\n").slice(1, 3), ["0.1,10,0,34.9", "0,0,0,57"]);
 });

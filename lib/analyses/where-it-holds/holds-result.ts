@@ -202,16 +202,9 @@ export class ValidityResult extends SearchResult implements Result<ValidityRow> 
       { heading: "runs" },
     ];
     const work = `${this.operations.toLocaleString("en-US")} operations simulated. Intervals have ${percent(this.level)} confidence.`;
-    const table: TextTable = new TextTable(
-      columns,
-      cellsWith(CELL_VERDICTS),
-      rows,
-      [work, ...notesOf(this)],
-      {
-        forPrint: (names) => (names === "ids" ? new TextTable(columns, cellsWith({}), rows) : table),
-      },
-    );
-    return table;
+    return new TextTable(columns, cellsWith(CELL_VERDICTS), rows, [work, ...notesOf(this)], {
+      forCsv: () => new TextTable(columns, cellsWith({}), rows),
+    });
   }
 
   /**

@@ -41,9 +41,10 @@ export function captionHtml(
 }
 
 /** Encodes text as base64 UTF-8. `btoa` expects one character per byte. */
-function base64(text: string): string {
-  const letters = Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte));
-  return btoa(letters.join(""));
+export function base64(text: string): string {
+  const bytesOf = (signs: string): string =>
+    Array.from(new TextEncoder().encode(signs), (byte) => String.fromCharCode(byte)).join("");
+  return btoa(text.replace(/\P{ASCII}+/gu, bytesOf));
 }
 
 /**
@@ -52,6 +53,13 @@ function base64(text: string): string {
  */
 export function svgImage(svg: string, title: string): string {
   return `<img alt="${escapeHtml(title)}" style="max-width:100%" src="data:image/svg+xml;base64,${base64(svg)}">`;
+}
+
+/** Lets a narrow screen show another SVG in place of the first image in some HTML. */
+export function withNarrowSource(html: string, svg: string | undefined): string {
+  if (svg === undefined) return html;
+  const source = `<source media="screen and (max-width: 36rem)" srcset="data:image/svg+xml;base64,${base64(svg)}">`;
+  return html.replace(/<img [^>]*>/, (image) => `<picture>${source}${image}</picture>`);
 }
 
 /** Returns the minimum width at which the figure's text is not clipped. Narrower pages scroll. */

@@ -12,7 +12,7 @@ import { messageOf } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 
 /**
- * Typesets a TeX formula. Invalid TeX is shown verbatim and marked as an error.
+ * Typesets a TeX formula. Invalid TeX is shown verbatim, with the reason.
  *
  * @param output use `mathml` to extract plain text, such as for the table of contents
  */
@@ -30,8 +30,10 @@ export function typeset(
       strict: "ignore",
     });
   } catch (error) {
-    const why = messageOf(error);
-    return `<code class="formula-error" title="${escapeHtml(why)}">${escapeHtml(tex)}</code>`;
+    const why = error instanceof katex.ParseError ? error.rawMessage : messageOf(error);
+    const note =
+      output === "mathml" ? "" : ` <small class="formula-error">(LaTeX: ${escapeHtml(why)})</small>`;
+    return `<code class="formula-error">${escapeHtml(tex)}</code>${note}`;
   }
 }
 

@@ -58,9 +58,21 @@ function seriesKeys(lines: readonly SeriesLine[], styling: Styling): Data[] {
       : modeled === undefined && own.some((one) => one.measured.length > 0)
         ? { mode: "markers", marker: measuredMarker(styling, style) }
         : { mode: "lines", line };
-    if (styling.legendTitle !== "") return key(name, name, parts);
+    // A series that is named after a model also stands for that model's lines in the other series.
+    const isOnlyModel = styling.shared.length === 1 && styling.shared[0] === name;
+    const ofModel = lines.filter(
+      (one) =>
+        hasPrediction(one) &&
+        !own.includes(one) &&
+        (one.modelName === ""
+          ? isOnlyModel && !styling.extraDashes.has(one.measure)
+          : one.modelName === name),
+    );
+    const dashes = [...new Set(ofModel.map((one) => modelStroke(one, styling).dash))];
+    const entry = { ...parts, ...(dashes.length > 0 && { customdata: dashes }) };
+    if (styling.legendTitle !== "") return key(name, name, entry);
     const label = labelOf(name, styling);
-    return key(label, name, parts, i === 0 && label === name ? title : undefined);
+    return key(label, name, entry, i === 0 && label === name ? title : undefined);
   });
 }
 

@@ -8,14 +8,13 @@ import { resolve } from "node:path";
 import { jsonInScript } from "../../charts/export/html.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { fileState } from "../../notebook/kernel/read-files.ts";
-import { joined, type Notebook, type Output } from "../../notebook/notebook-file.ts";
+import { joined, type Notebook } from "../../notebook/notebook-file.ts";
 import { filesOf, hasWritten, isOutOfDate } from "../../notebook/out-of-date.ts";
 import { projectRoot } from "../../notebook/project-root.ts";
 import { highlight } from "../../notebook/report/code.ts";
 import { MarkdownRenderer } from "../../notebook/report/markdown.ts";
-import { OutputRenderer } from "../../notebook/report/outputs.ts";
 import type { AppCell, AppData } from "../messages.ts";
-import { figureHtml } from "./figure-html.ts";
+import { cellHtml } from "./cell-html.ts";
 import { hindrancesOf } from "./skipped-cells.ts";
 
 export interface AppOptions {
@@ -59,12 +58,6 @@ const NOTES = {
     `<p class="old-note">This result does not follow the sliders, because <code>${escapeHtml(name)}</code> depends on a cell that writes files. In the notebook, move the line that writes them to a separate cell.</p>`,
 };
 
-function outputsHtml(outputs: readonly Output[], renderer: OutputRenderer): string {
-  return outputs
-    .map((output) => ("data" in output ? figureHtml(output.data) : null) ?? renderer.render(output))
-    .join("");
-}
-
 /**
  * Renders the body of an app page, without the navigation bar.
  *
@@ -72,7 +65,6 @@ function outputsHtml(outputs: readonly Output[], renderer: OutputRenderer): stri
  */
 export function appBody(notebook: Notebook, folder: string, { command, after = "" }: AppOptions): string {
   const markdown = new MarkdownRenderer(folder, "text");
-  const outputs = new OutputRenderer(markdown, "still");
   const hindrances = hindrancesOf(allCodeCells(notebook));
   const sections = notebook.cells.map((cell) => {
     if (cell.cell_type === "markdown") return `<section class="text">${markdown.render(cell)}</section>`;
@@ -81,11 +73,11 @@ export function appBody(notebook: Notebook, folder: string, { command, after = "
     const why = hindrances.get(cell.id);
     if (why?.is === "writes") return NOTES.writes;
     if (why?.is === "needs")
-      return `<section class="result old" data-skipped>${NOTES.needs(why.name)}<div class="outputs">${outputsHtml(cell.outputs, outputs)}</div></section>`;
+      return `<section class="result old" data-skipped>${NOTES.needs(why.name)}<div class="outputs">${cellHtml(cell.outputs)}</div></section>`;
     return `${why ? NOTES.lags : ""}<section class="result" data-cell="${escapeHtml(cell.id)}">
 <pre class="code" hidden><code>${highlight(source)}</code></pre>
 <p class="old-note" hidden></p>
-<div class="outputs">${outputsHtml(cell.outputs, outputs)}</div>
+<div class="outputs">${cellHtml(cell.outputs)}</div>
 </section>`;
   });
   const cells = codeCells(notebook);

@@ -1,27 +1,13 @@
-/** Renders the outputs of a cell that runs in the browser as HTML: charts, tables, text, and errors. */
+/** Renders the outputs of a cell in an app. The server and a page's worker use the same code. */
 
-import { escapeHtml } from "../../core/html-text.ts";
-import type { MimeBundle } from "../../notebook/mime.ts";
-import { joined, type Output } from "../../notebook/notebook-file.ts";
-import { sanitizeHtml } from "../../notebook/report/sanitize-html.ts";
+import type { Output } from "../../notebook/notebook-file.ts";
+import { MarkdownRenderer } from "../../notebook/report/markdown.ts";
+import { OutputRenderer } from "../../notebook/report/outputs.ts";
 import { figureHtml } from "./figure-html.ts";
 
-const block = (kind: string, text: string): string =>
-  text.trim() === "" ? "" : `<pre class="${kind}">${escapeHtml(text.trimEnd())}</pre>\n`;
-
-function bundleHtml(data: MimeBundle): string {
-  const figure = figureHtml(data);
-  if (figure !== null) return figure;
-  const html = data["text/html"];
-  if (typeof html === "string") return `<div class="html">${sanitizeHtml(html)}</div>\n`;
-  return block("result", String(data["text/latex"] ?? data["text/plain"] ?? ""));
-}
-
-export const cellHtml = (outputs: readonly Output[]): string =>
-  outputs
-    .map((output) => {
-      if (output.output_type === "stream") return block(output.name, joined(output.text));
-      if (output.output_type === "error") return block("error", `${output.ename}: ${output.evalue}`);
-      return bundleHtml(output.data);
-    })
+export function cellHtml(outputs: readonly Output[]): string {
+  const renderer = new OutputRenderer(new MarkdownRenderer(undefined, "text"), "still");
+  return outputs
+    .map((output) => ("data" in output ? figureHtml(output.data) : null) ?? renderer.render(output))
     .join("");
+}

@@ -4,6 +4,7 @@
  * It provides the same hooks as the kernel: a function that displays outputs, and a signal that aborts a
  * study.
  */
+import { messageOf } from "../../core/errors.ts";
 import { bytes, Gbps, KiB, kB, MB, Mbps, MiB, ms, perSecond, seconds, us } from "../../core/units.ts";
 import { CellOutputs, withoutProgress } from "../../notebook/cell-outputs.ts";
 import { shareVariables } from "../../notebook/compiler/variables.ts";
@@ -109,7 +110,7 @@ class CellRun {
 
   fail(thrown: unknown): void {
     const { name: ename, message: evalue } = thrown instanceof Error ? thrown : new Error(String(thrown));
-    this.#outputs.add({ output_type: "error", ename, evalue, traceback: [] });
+    this.#outputs.add({ output_type: "error", ename, evalue, traceback: [`${ename}: ${evalue}`] });
   }
 
   async end(): Promise<void> {
@@ -165,16 +166,16 @@ export function startCells(
     const current = new CellRun(cell);
     running = current;
     scope.running = { id: cell };
-    let ended = true;
+    let error: string | undefined;
     try {
       await cells[cell](scope.exports, require);
       await current.end();
-    } catch (error) {
-      ended = false;
-      current.fail(error);
+    } catch (thrown) {
+      error = messageOf(thrown);
+      current.fail(thrown);
     }
     current.draw();
-    self.postMessage({ cell, ended });
+    self.postMessage(error === undefined ? { cell, ended: true } : { cell, ended: false, error });
   };
   self.onmessage = ({ data }) => {
     if ("stop" in data) {

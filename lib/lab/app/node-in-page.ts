@@ -73,6 +73,8 @@ const STUBS: Readonly<Record<string, object>> = {
     extname: (path: string) => /\.[^./]*$/.exec(path)?.[0] ?? "",
     sep: "/",
   },
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: a color code starts with an escape character
+  util: { stripVTControlCharacters: (text: string) => text.replace(/\x1b\[[\d;]*[A-Za-z]/g, "") },
   url: { fileURLToPath: String },
   crypto: { randomUUID: () => `display-${displays++}` },
   module: {

@@ -19,7 +19,15 @@ import { readSystem } from "../../scenario/systems.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import { productKnobs, protocolKnobs, sharedKnobs, usersKnob } from "./derived-knobs.ts";
 import type { ListedSystem } from "./knobs.ts";
-import { capitalized, choiceKnob, type ExploredModel, type ExploredSystem, type Knob } from "./knobs.ts";
+import {
+  capitalized,
+  choiceKnob,
+  type ExploredModel,
+  type ExploredSystem,
+  headingOf,
+  type Knob,
+  PRODUCT_TOPIC,
+} from "./knobs.ts";
 import { PRESETS, type Preset } from "./presets.ts";
 
 /** Names that Explore uses in its URL. A setting with such a name gets no slider. */
@@ -134,13 +142,14 @@ export function describeSystem(id: string, modelFor: typeof defaultModel = defau
     ...own.map((knob, i): Knob => (i < MAX_UNFOLDED ? knob : { ...knob, folded: true })),
   ];
   const title = product?.title ?? protocol.title.replace(/:.*/, "");
+  const topic = product === undefined ? "Protocols and systems" : PRODUCT_TOPIC;
   const measure = metricTitle("commitLatency", [protocol.name]);
   const { main: _, hasMore: __, ...stated } = preset ?? {};
   return {
     id,
     title,
-    topic: product === undefined ? "Protocols and systems" : "Products",
-    question: `${capitalized(title)}: ${axis === "rate" ? `how does ${main ? metricTitle(main, [protocol.name]) : measure} grow with the load?` : `what changes with ${axis === "nodes" ? "the number of nodes" : axis}?`}`,
+    topic,
+    question: `${headingOf({ title, topic })}: ${axis === "rate" ? `how does ${main ? metricTitle(main, [protocol.name]) : measure} grow with the load?` : `what changes with ${axis === "nodes" ? "the number of nodes" : axis}?`}`,
     scenario,
     fixed: {},
     knobs: preset === undefined ? derived : withPreset(derived, preset),

@@ -2,7 +2,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { transformSync } from "esbuild";
 import { few } from "../../cases.fixture.ts";
+import type { Figure } from "../../charts/figure.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import * as library from "../../index.ts";
 import { mmc } from "../../models/queueing/mmc.ts";
@@ -264,13 +266,48 @@ function runCells(code: string): Promise<{ readonly rows: unknown }> {
   return run(...Object.values(library)) as Promise<{ readonly rows: unknown }>;
 }
 
+/** Runs all cells of a notebook but its imports, and returns the value of the last one. */
+async function lastValueOf({ cells }: ReturnType<typeof exploredNotebook>): Promise<Figure> {
+  const [, ...code] = cells.flatMap(({ cell_type, source }) => (cell_type === "code" ? joined(source) : []));
+  const body = code.join(";\n").replace(/\n(.*)$/, "\nconst rows_ = $1");
+  const quiet = body.replace(/(run\(\{|, )(?= ?seed\b)/g, "$1 workers: 1, progress: false, ");
+  return (await runCells(`${transformSync(quiet, { loader: "ts" }).code}\nreturn { rows: rows_ };`))
+    .rows as Figure;
+}
+
+test("the generated notebook has each line of a comparison, with that line's settings", async () => {
+  const state = readState("system=mmc&servers=1&serviceTime=10ms&vs=servers:4");
+  const { data } = await lastValueOf(exploredNotebook(state, [10, 50], null, [[40, 200]]));
+  const lines = (data as { name: string; x: number[]; y: number[] }[]).filter(({ name }) =>
+    /simulated$/.test(name),
+  );
+  assert.deepEqual(
+    lines.map(({ name, x }) => [name.split(" · ")[0], x]),
+    [
+      ["Servers: 1", [10, 50]],
+      ["Servers: 4", [40, 200]],
+    ],
+  );
+  // By Erlang C, half of the capacity gives 20 ms with one server, and 10.9 ms with four.
+  for (const [i, ms] of [20, 10.9].entries()) assert.ok(Math.abs(lines[i].y[1] / ms - 1) < 0.06);
+  const { cells } = exploredNotebook(readState("system=chain&vs=system:raft"), [10], null, [[10]]);
+  assert.match(JSON.stringify(cells), /scenario\(\\"raft/);
+});
+
+test("the generated notebook repeats the sizing, and draws its target", async () => {
+  const state = readState("system=mmc&serviceTime=10ms&need=mean,12ms,150/s");
+  const figure = JSON.stringify(await lastValueOf(exploredNotebook(state, [10, 20])));
+  assert.match(figure, /target: 12 ms/);
+  assert.match(figure, /servers/);
+});
+
 test("the sizing target round-trips through the URL, and an invalid one is rejected", () => {
   const asked = "system=balancer&need=p99,60ms,900/s,1";
   const { need } = readState(asked);
   assert.deepEqual(need, { rate: 900, limit: "60 ms", isTail: true, survives: true });
   assert.deepEqual(readState(stateText(readState(asked))), readState(asked));
   assert.throws(() => readState("need=p98,60ms,900/s"), /unknown statistic "p98"/);
-  assert.throws(() => readState("need=p99,60,900/s"), /need needs a unit/);
+  assert.throws(() => readState("need=p99,60,900/s"), /latency limit needs a unit/);
 });
 
 test("sizing an M/M/c queue gives the same server count as Erlang C", async () => {

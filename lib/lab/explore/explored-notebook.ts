@@ -3,16 +3,28 @@
 import type { Cell, Notebook } from "../../notebook/notebook-file.ts";
 import type { CrashRun } from "../messages.ts";
 import { axisName, sliderPoint } from "./axis.ts";
-import { type Knob, placement, TOLERANCE } from "./knobs.ts";
+import { type Knob, LOCATIONS, placement, TOLERANCE, type Values } from "./knobs.ts";
 import { settingsOf } from "./settings.ts";
+import { targetOf } from "./sizing.ts";
+import { sizesOf } from "./sizing-figure.ts";
 import { stormRun } from "./storm.ts";
 import { Explored } from "./study.ts";
 import { outputMap } from "./systems.ts";
-import { crashedNodes, type ExploreState, healthChecks, measureOf, metricOf, statedKnobs } from "./table.ts";
+import {
+  crashedNodes,
+  type ExploreState,
+  healthChecks,
+  measureOf,
+  metricOf,
+  sizeKnob,
+  statedKnobs,
+  type Variant,
+  variantsOf,
+} from "./table.ts";
 
 /** Names that a slider's variable must avoid, because the generated cells or JavaScript use them. */
 const TAKEN =
-  /^(?:described|system|result|study|scenario|models?|protocol|fault|faults|workload|history|options|clients|crashes|slowest|pauses|own|rate|default|new|in|for|do|case|class|delete|switch|static|public|interface)$/;
+  /^(?:described|system|result|study|scenario|models?|protocol|fault|faults|workload|history|options|clients|crashes|slowest|pauses|own|rate|rows|plot|sizing|default|new|in|for|do|case|class|delete|switch|static|public|interface)$/;
 
 /** Returns the name of a slider's variable, such as `heartbeatInterval` for `heartbeat-interval`. */
 function variableOf(name: string): string {
@@ -47,12 +59,17 @@ function parameters({ system, values, seed, crash }: ExploreState): string {
   return [...lines, ...(crash === null ? [] : [`let crash = ${JSON.stringify(crash)};`])].join("\n");
 }
 
-/** Generates an object literal of the settings, with the notebook's parameters in place of slider values. */
-function settingsCode({ system, values }: ExploreState): string {
+/**
+ * Generates an object literal of the settings, with the notebook's parameters in place of slider values.
+ *
+ * @param code the expressions for some settings
+ */
+function settingsCode({ system, values }: ExploreState, code: Values = {}): string {
   // A parameter that feeds the model must also reach the simulation, even if its slider was not moved.
   const inputs = Object.values(system.model?.inputs ?? {});
   const settings = settingsOf(system, values, (name) => `<${variableOf(name)}>`, inputs);
-  const fields = Object.entries(settings).map(([key, value]) => {
+  const fields = Object.entries({ ...settings, ...code }).map(([key, value]) => {
+    if (key in code) return field(key, code[key]);
     const text = String(value);
     const [, name] = /^<(\w+)>$/.exec(text) ?? [];
     const template = `\`${text.replace(/<(\w+)>/, (_, slider) => `\${${slider}}`)}\``;
@@ -62,7 +79,7 @@ function settingsCode({ system, values }: ExploreState): string {
 }
 
 /** Generates the call of `compareWith`, or nothing if no model applies. */
-function comparisonCode(state: ExploreState): string {
+function comparisonCode(state: ExploreState, suffix = ""): string {
   const { system, values } = state;
   if (system.model === null || !new Explored(state).hasModel) return "";
   const input = ([key, name]: readonly [string, string]): string => {
@@ -81,28 +98,104 @@ function comparisonCode(state: ExploreState): string {
   ];
   const literal =
     options.length === 1 ? `{ ${options[0]} }` : `{\n${options.map((one) => `    ${one},\n`).join("")}  }`;
-  return `\n  .compareWith(${system.file?.model == null ? `models.${system.model.id}` : "model"}, ${literal})`;
+  return `\n  .compareWith(${system.file?.model == null ? `models.${system.model.id}` : `model${suffix}`}, ${literal})`;
+}
+
+/**
+ * Generates the call of `scenario`.
+ *
+ * @param suffix completes the names under which a user's protocol and model are imported
+ */
+function scenarioCode(state: ExploreState, suffix = "", code: Values = {}): string {
+  const { file, scenario, faults } = state.system;
+  const injected = faults === undefined ? "" : `, ${JSON.stringify(faults)}`;
+  return `scenario(${file === undefined ? `"${scenario}"` : `protocol${suffix}`}, ${settingsCode(state, code)}${injected})`;
+}
+
+/** Generates the calls that sweep a study, compare it, and run it. */
+function runCode(state: ExploreState, steps: readonly number[], suffix = ""): string {
+  const measure = metricOf(state.values);
+  const precise = measure === "commitLatency" ? "" : `, measure: "${measure}"`;
+  return `
+  .sweep({ ${state.system.axis}: [${steps.join(", ")}] })${comparisonCode(state, suffix)}
+  .run({ seed, precision: ${TOLERANCE / 2}${precise} })`;
 }
 
 /** Generates the cell that runs the study. A test checks that it gives the same numbers as the page. */
 export function studyCode(state: ExploreState, steps: readonly number[]): string {
-  const { question, axis, file, scenario, faults } = state.system;
-  const injected = faults === undefined ? "" : `, ${JSON.stringify(faults)}`;
-  const measure = metricOf(state.values);
-  const precise = measure === "commitLatency" ? "" : `, measure: "${measure}"`;
-  return `const described = scenario(${file === undefined ? `"${scenario}"` : "protocol"}, ${settingsCode(state)}${injected});
+  const { question, axis } = state.system;
+  return `const described = ${scenarioCode(state)};
 const system = study(described).systemAt({${axis === "rate" ? "" : ` ${axis}: ${sliderPoint(state.system, state.values)[axis]} `}});
-const result = await study({ ...described, title: ${JSON.stringify(question)} })
-  .sweep({ ${axis}: [${steps.join(", ")}] })${comparisonCode(state)}
-  .run({ seed, precision: ${TOLERANCE / 2}${precise} });
-result.table({ measures: ["${measure}"] })`;
+const result = await study({ ...described, title: ${JSON.stringify(question)} })${runCode(state, steps)};
+result.table({ measures: ["${metricOf(state.values)}"] })`;
 }
 
 /** Generates the import of a user's protocol and model, or nothing for a shipped system. */
-function fileImport({ system: { file } }: ExploreState): string {
+function fileImport({ system: { file } }: ExploreState, suffix: string): string {
   if (file === undefined) return "";
-  const names = [`${file.protocol} as protocol`, ...(file.model === null ? [] : [`${file.model} as model`])];
-  return `\nimport { ${names.join(", ")} } from ${JSON.stringify(file.path)};`;
+  const model = file.model === null ? [] : [`${file.model} as model${suffix}`];
+  return `\nimport { ${[`${file.protocol} as protocol${suffix}`, ...model].join(", ")} } from ${JSON.stringify(file.path)};`;
+}
+
+/** Returns the suffix of the variables of a line of the chart. The first line has none. */
+const suffixOf = (line: number): string => (line === 0 ? "" : String(line + 1));
+
+/** Generates the cell of a further line. It shares the notebook's parameters, except those in which it differs. */
+function variantCode(state: ExploreState, line: number, steps: readonly number[]): string {
+  const { label, state: variant } = variantsOf(state)[line];
+  const shared = parameters(state).split("\n");
+  const own = parameters(variant)
+    .split("\n")
+    .filter((declaration) => !shared.includes(declaration));
+  const suffix = suffixOf(line);
+  const body = [...own, `return study(${scenarioCode(variant, suffix)})${runCode(variant, steps, suffix)};`];
+  return `// ${label}
+function simulate${suffix}() {
+${body.join("\n").replace(/^/gm, "  ")}
+}
+const result${suffix} = await simulate${suffix}();
+result${suffix}.table({ measures: ["${metricOf(variant.values)}"] })`;
+}
+
+const pictureTitle = (state: ExploreState): string =>
+  JSON.stringify(`The ${measureOf(state)} at each ${axisName(state.system)}`);
+
+/** Generates the cell that draws several lines in one chart. */
+function linesCode(state: ExploreState, count: number): string {
+  const lines = variantsOf(state)
+    .slice(0, count)
+    .map(
+      ({ label }, i) =>
+        `  ...result${suffixOf(i)}.records().map((row) => ({ ...row, line: ${JSON.stringify(label)} })),\n`,
+    );
+  return `const rows = [\n${lines.join("")}];
+plot(rows, { x: "${state.system.axis}", series: "line", title: ${pictureTitle(state)} })`;
+}
+
+/** Generates the cells that find the smallest size that meets a target, and chart it. */
+function sizingCells(state: ExploreState): Cell[] {
+  const { need, system, values } = state;
+  const knob = sizeKnob(system);
+  if (need === null || knob === undefined) return [];
+  const { name } = knob;
+  const { regions = [] } = LOCATIONS[values["place"] as keyof typeof LOCATIONS] ?? {};
+  const count = `Math.ceil((nodes - i) / ${regions.length})`;
+  const place = `${JSON.stringify(regions)}.slice(0, nodes).map((site, i) => site + "=" + ${count}).join()`;
+  const sized = scenarioCode(state, "", regions.length > 0 ? { place } : { [name]: name });
+  const options = Object.entries(targetOf(state, need)).map(([key, text]) =>
+    field(key, JSON.stringify(text)),
+  );
+  const search = `const sizing = await study({
+  system: ({ ${name} }: { ${name}: number }) => study(${sized.replaceAll("\n", "\n  ")}).systemAt({}),
+  workload: study(described).workloadAt({ rate: ${need.rate} }),
+})${system.model?.inputs === null ? comparisonCode(state) : ""}
+  .size({ ${name}: [${sizesOf(knob).join(", ")}] }, { ${options.join(", ")}, seed });
+sizing`;
+  return [
+    text("how-many", "## How many machines do I need?"),
+    code("sizing", search),
+    code("sizes", "sizing.plot()"),
+  ];
 }
 
 function pictureCode(state: ExploreState): string {
@@ -114,8 +207,7 @@ function pictureCode(state: ExploreState): string {
       : metric === "commitLatency"
         ? ""
         : ` y: "${metric}",`;
-  const title = `The ${measureOf(state)} at each ${axisName(state.system)}`;
-  return `result.plot({ x: "${axis}",${shown} title: ${JSON.stringify(title)} })`;
+  return `result.plot({ x: "${axis}",${shown} title: ${pictureTitle(state)} })`;
 }
 
 /** The number of time buckets in the crash chart. Each shows its slowest operation. */
@@ -183,6 +275,8 @@ const code = (id: string, source: string, tags?: readonly string[]): Cell => ({
   outputs: [],
 });
 
+const text = (id: string, source: string): Cell => ({ cell_type: "markdown", id, metadata: {}, source });
+
 const FIRST_SWEEP = `import { scenario, study } from "protolab";
 
 // Describe the system once. "npx protolab protocols raft" lists its settings.
@@ -213,16 +307,21 @@ export const emptyNotebook = (): Notebook =>
  *
  * @param rates the request rates or node counts that the page simulated
  * @param crash the parameters of the crash timeline, if the page shows one
+ * @param others the rates of each further line of the chart
  */
 export function exploredNotebook(
   state: ExploreState,
   rates: readonly number[],
   crash: CrashRun | null = null,
+  others: readonly (readonly number[])[] = [],
 ): Notebook {
   const { question } = state.system;
-  const text = (id: string, source: string): Cell => ({ cell_type: "markdown", id, metadata: {}, source });
+  const lines = variantsOf(state).slice(0, 1 + others.length);
+  const isShipped = ({ state: line }: Variant): boolean =>
+    line.system.file?.model == null && comparisonCode(line) !== "";
   const names = [
-    ...(studyCode(state, rates).includes("models.") ? ["models"] : []),
+    ...(lines.some(isShipped) ? ["models"] : []),
+    ...(lines.length > 1 ? ["plot"] : []),
     "scenario",
     "study",
     ...(crash === null && state.storm === null ? [] : RUN_NAMES),
@@ -243,10 +342,15 @@ export function exploredNotebook(
       "question",
       `# ${question}\n\n**Answer.** Run all cells. The table shows the simulated results. If the system has a model, it also shows the predictions and whether they agree.`,
     ),
-    code("import", `import { ${names.join(", ")} } from "protolab";${fileImport(state)}`),
+    code(
+      "import",
+      `import { ${names.join(", ")} } from "protolab";${lines.map((line, i) => fileImport(line.state, suffixOf(i))).join("")}`,
+    ),
     code("parameters", parameters(crash === null ? { ...state, crash } : state), ["parameters"]),
     code("study", studyCode(state, rates)),
-    code("picture", pictureCode(state)),
+    ...lines.slice(1).map((_, i) => code(`study${suffixOf(i + 1)}`, variantCode(state, i + 1, others[i]))),
+    code("picture", lines.length > 1 ? linesCode(state, lines.length) : pictureCode(state)),
+    ...sizingCells(state),
     ...crashed,
     ...stormed,
   ]);

@@ -1,4 +1,5 @@
 /** Draws Explore's main chart: the predicted and simulated metric against the request rate or node count. */
+import type { Figure } from "../../charts/figure.ts";
 import { seriesFigure } from "../../charts/figures/series.ts";
 import { svgWithTips } from "../../charts/svg/svg.ts";
 import { mergeWarnings, warningMessages } from "../../measure/diagnosis/warning-text.ts";
@@ -38,6 +39,14 @@ function captionsOf({ system, values, seed }: ExploreState, points: readonly Exp
   };
 }
 
+/** Marks the points as provisional. */
+function withHollowMarkers({ data, ...figure }: Figure): Figure {
+  const hollow = data.map((trace) =>
+    "marker" in trace ? { ...trace, marker: { ...trace.marker, symbol: "circle-open" } } : trace,
+  );
+  return { ...figure, data: hollow as Figure["data"] };
+}
+
 /** Draws the model's curves and the simulated points as SVG. Returns "" if there is nothing to draw yet. */
 export function exploreFigure(
   { state, curves }: StateWithCurves,
@@ -48,10 +57,10 @@ export function exploreFigure(
   const series = variants
     .map(({ label }, i) => ({
       name: label,
-      simulated: points.flatMap(({ variant, x, simulated }) =>
+      simulated: points.flatMap(({ variant, x, simulated, isPreview }) =>
         variant !== i || simulated === null
           ? []
-          : [{ x, y: simulated.mean, low: simulated.low, high: simulated.high }],
+          : [{ x, y: simulated.mean, ...(!isPreview && { low: simulated.low, high: simulated.high }) }],
       ),
       model: curves[i].points.map(({ rate: x, latency: y, reason }) =>
         y === null ? { x, unstable: reason } : { x, y },
@@ -65,23 +74,22 @@ export function exploreFigure(
   const isWide = variants.length > 1 && lowest > 0 && highest > LOG_RATIO * lowest;
   const limits = new Set(curves.map(({ limit }) => Number(limit.toPrecision(3))));
   const { axis } = state.system;
-  return svgWithTips(
-    seriesFigure({
-      ...(titled ? captionsOf(state, points) : { title: false }),
-      // Without a predicted limit, the simulated rates grow geometrically.
-      x:
-        axis !== "rate"
-          ? { name: axis, dimension: axisKnob(state.system)?.dimension ?? "one" }
-          : { name: axis, dimension: "rate", scale: limits.has(Number.POSITIVE_INFINITY) ? "log" : "linear" },
-      y: {
-        name: measureOf(state),
-        dimension: points[0]?.dimension ?? "time",
-        scale: isWide ? "log" : "linear",
-      },
-      series,
-      knees: [...limits].filter(Number.isFinite).map((x) => ({ x, label: "limit" })),
-      width,
-      height,
-    }),
-  );
+  const figure = seriesFigure({
+    ...(titled ? captionsOf(state, points) : { title: false }),
+    // Without a predicted limit, the simulated rates grow geometrically.
+    x:
+      axis !== "rate"
+        ? { name: axis, dimension: axisKnob(state.system)?.dimension ?? "one" }
+        : { name: axis, dimension: "rate", scale: limits.has(Number.POSITIVE_INFINITY) ? "log" : "linear" },
+    y: {
+      name: measureOf(state),
+      dimension: points[0]?.dimension ?? "time",
+      scale: isWide ? "log" : "linear",
+    },
+    series,
+    knees: [...limits].filter(Number.isFinite).map((x) => ({ x, label: "limit" })),
+    width,
+    height,
+  });
+  return svgWithTips(points.some(({ isPreview }) => isPreview) ? withHollowMarkers(figure) : figure);
 }

@@ -141,6 +141,23 @@ export const choiceKnob = (name: string, label: string, start: string, choices: 
 
 export const capitalized = (text: string): string => text[0].toUpperCase() + text.slice(1);
 
+/** The heading under which real software is listed. */
+export const PRODUCT_TOPIC = "Products";
+
+/** Returns a system's title for the start of a line. A product keeps its own spelling, such as `etcd`. */
+export const headingOf = ({ title, topic }: Pick<ListedSystem, "title" | "topic">): string =>
+  topic === PRODUCT_TOPIC ? title : capitalized(title);
+
+/** Removes the commas of a number that is written as the page writes it, such as `1,500/s`. */
+const ungrouped = (text: string): string =>
+  text.trim().replace(/^[1-9]\d{0,2}(?:,\d{3})+(?![\d,])/, (digits) => digits.replaceAll(",", ""));
+
+/** Reads the text of a field. A rate without a unit is per second. */
+export function typedValue(text: string, dimension: Dimension): string {
+  const value = ungrouped(text);
+  return dimension === "rate" && /^[\d.]+(?:e\d+| ?[kM])?$/.test(value) ? `${value}/s` : value;
+}
+
 /**
  * Parses and validates a slider value, and returns it in SI units.
  *
@@ -211,6 +228,10 @@ export const SLIDER_STEPS = 200;
 /** Whether each slider position is one integer. */
 export const countsInOnes = ({ whole, min, max }: Knob): boolean =>
   whole === true && max - min <= SLIDER_STEPS;
+
+/** Returns the first and the last position of a slider. */
+export const endsOf = (knob: Knob): [number, number] =>
+  countsInOnes(knob) ? [knob.min, knob.max] : [0, SLIDER_STEPS];
 
 /** Returns the value at a slider position, with two significant digits and a unit. */
 export function textAt(knob: Knob, position: number): string {

@@ -10,19 +10,19 @@ export const isSame = (a: FaultTarget, b: FaultTarget): boolean => String(a) ===
 
 /**
  * Returns the updated list of faults after the user clicks a node or link at time `now`. The click fails a
- * healthy target or restores a failed target. Faults and recoveries scheduled after `now` are discarded.
+ * healthy target or restores a failed target. Whatever is scheduled for other targets stays. A failure lasts for good, or
+ * until the end of the target's next fault.
  */
 export function toggleFault(
   faults: readonly AnimationFault[],
   target: FaultTarget,
   now: number,
 ): AnimationFault[] {
-  const past = faults
-    .filter(({ at }) => at < now)
-    .map((fault) => (fault.until !== null && fault.until >= now ? { ...fault, until: null } : fault));
-  const isOpen = (fault: AnimationFault): boolean => fault.until === null && isSame(fault.what, target);
-  if (past.some(isOpen)) return past.map((fault) => (isOpen(fault) ? { ...fault, until: now } : fault));
+  const [next] = faults
+    .filter(({ what, until }) => isSame(what, target) && (until === null || until > now))
+    .sort((a, b) => a.at - b.at);
+  if (next === undefined) return [...faults, { what: target, at: now, until: null }];
   // A second click at the same instant undoes the first.
-  const isUndo = faults.some(({ at, what: other }) => at === now && isSame(other, target));
-  return isUndo ? past : [...past, { what: target, at: now, until: null }];
+  const changed = next.at === now ? [] : next.at > now ? { ...next, at: now } : { ...next, until: now };
+  return faults.flatMap((fault) => (fault === next ? changed : fault));
 }

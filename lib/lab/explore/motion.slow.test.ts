@@ -1,6 +1,9 @@
 /** Tests the runs behind the message animation, with crashes and cut links. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Pace } from "../pages/motion/pace.ts";
+import { Scene } from "../pages/motion/scene.ts";
+import { messagesAt } from "./message-diagram.ts";
 import { motion as recorded } from "./motion.ts";
 import { linkOf, toggleFault } from "./motion-faults.ts";
 import { factsOf } from "./node-snapshots.ts";
@@ -83,7 +86,7 @@ test("a cut link drops all messages until a second click restores it", () => {
     [[at, until]],
   );
   assert.deepEqual(toggleFault(mended, 1, 0.25), [
-    { what: [0, 2], at, until: null },
+    { what: [0, 2], at, until },
     { what: 1, at: 0.25, until: null },
   ]);
 });
@@ -94,4 +97,34 @@ test("animations work for different systems, and last longer with long round tri
     assert.ok(messages.length > 50 && messages.length < 20_000 && to >= 1, `${id}: ${messages.length}`);
   }
   assert.ok(motion(readState("system=raft&place=world"), []).to > 3);
+});
+
+test("a click before a scheduled crash moves that crash forward, and keeps its restart", () => {
+  assert.deepEqual(toggleFault([{ what: 0, at: 3, until: 5 }], 0, 2), [{ what: 0, at: 2, until: 5 }]);
+});
+
+for (const id of ["raft", "kafka&default.replication.factor=3", "zookeeper", "nats", "redis-sentinel"])
+  test(`${id}: after its leader fails, the animation reaches a new one within half a minute, and ends with it`, () => {
+    const run = recorded(readState(`system=${id}`), [{ what: 0, at: 0.1, until: null }]);
+    const scene = new Scene(run);
+    const pace = new Pace(scene, run);
+    const statesAt = (time: number): string[] => run.trace.processes.map((_, i) => scene.stateAt(i, time));
+    const [first, ...others] = statesAt(run.trace.to);
+    assert.deepEqual([first, others.filter((state) => state === "leads").length], ["down", 1]);
+    let seconds = 0;
+    for (let time = 0.1; !statesAt(time).includes("leads"); time = pace.advance(time, 0.02, 1))
+      seconds += 0.02;
+    assert.ok(seconds > 0.5 && seconds < 30, `${seconds} s`);
+    assert.ok(Number(run.served.at(-1)) > run.trace.to - 0.5);
+  });
+
+test("a run says so if its settings do not survive the fault", () => {
+  const crash = [{ what: 0, at: 0.1, until: null }];
+  assert.equal(recorded(readState("system=kafka&default.replication.factor=1"), crash).failsFor, 96);
+  assert.equal(recorded(readState("system=raft"), crash).failsFor, undefined);
+});
+
+test("the diagram of a low rate has the messages of a request", () => {
+  const svg = messagesAt(readState("system=raft&bandwidth=100Mbit/s"), 3, 800);
+  assert.match(svg, /append/i);
 });

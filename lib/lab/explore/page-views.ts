@@ -18,6 +18,7 @@ export {
   unavailable as panelLabels,
   unavailable as releasedSettings,
   unavailable as shownClosedForms,
+  unavailable as studyTable,
   unavailable as sweepPlot,
   unavailable as wordsOf,
 };

@@ -7,7 +7,7 @@ import { Explored } from "./study.ts";
 import { type ExploreState, variantsOf } from "./table.ts";
 import { forExplore } from "./warnings.ts";
 
-/** Options for a quick preview at the lowest rate. Its result is shown until the full runs finish. */
+/** Options for a quick preview at the lowest rate. Its result is shown as provisional until the full runs finish. */
 const PREVIEW_OPTIONS = {
   operations: 200,
   warmUp: { rule: "fixed", operations: 40 },
@@ -38,8 +38,8 @@ async function pointAt(
     dimension: metricInfo(name, [explored.system.protocol]).dimension,
     simulated: hasValue ? { mean: value.mean, low: value.low, high: value.high } : null,
     model: prediction,
-    error,
-    verdict,
+    error: isPreview ? null : error,
+    verdict: isPreview ? null : verdict,
     warnings: isPreview ? [] : row.warnings.map(forExplore),
   };
 }
@@ -67,8 +67,8 @@ export async function simulatePoints(
     report({
       is: "rates",
       id,
-      rates: [...lines[0].steps],
-      count: lines.flatMap(({ steps }) => steps).length,
+      steps: lines.map(({ steps }) => [...steps]),
+      isSearch: lines.some(({ isSearch }) => isSearch),
     });
   reportSteps();
   const [first] = lines;

@@ -8,7 +8,20 @@ import { mainTimeOf } from "../../simulation/profile.ts";
 import { study } from "../../study/study.ts";
 import { sizesOf } from "./sizing-figure.ts";
 import { type ModeledSystem, modeledSystem } from "./systems.ts";
-import { type ExploreState, sizeKnob } from "./table.ts";
+import { type ExploreState, type SizingTarget, sizeKnob } from "./table.ts";
+
+/** Returns the target as the options of `size`. */
+export function targetOf(
+  { system, values }: ExploreState,
+  { isTail, limit, survives }: SizingTarget,
+): { readonly meet: string; readonly survive?: string } {
+  const metric = (values["shows"] !== "mean" && mainTimeOf(findProtocol(system.scenario))) || "responseTime";
+  const component = system.crashes?.what;
+  return {
+    meet: `${metric}${isTail ? ".p99" : ""} <= ${limit}`,
+    ...(survives && component !== undefined && { survive: `1 ${component}` }),
+  };
+}
 
 /** Finds the smallest number of servers or nodes that meets the target in `state.need`. */
 export function findSmallestSize(state: ExploreState, signal: AbortSignal): Promise<SizingAnswer> {
@@ -32,14 +45,12 @@ export function findSmallestSize(state: ExploreState, signal: AbortSignal): Prom
             (at(point).comparison?.options.inputs?.({ ...point, rate: need.rate }, spec, load) ??
               comparison.model.fromSystem?.(spec, load)) as object,
         });
-  const component = system.crashes?.what;
   return findSmallest(
     "explore",
     sizingStudy as never,
     { [name]: sizesOf(knob) },
     {
-      meet: `${(values["shows"] !== "mean" && mainTimeOf(findProtocol(system.scenario))) || "responseTime"}${need.isTail ? ".p99" : ""} <= ${need.limit}`,
-      ...(need.survives && component !== undefined ? { survive: `1 ${component}` } : {}),
+      ...targetOf(state, need),
       seed,
       signal,
       progress: false,

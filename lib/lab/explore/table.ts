@@ -9,13 +9,14 @@ import { parseQuantity } from "../../core/units.ts";
 import { upgradeLink } from "../../upgrade/explore-link.ts";
 import { systemNamed } from "./catalog.ts";
 import {
-  capitalized,
   choiceKnob,
   type ExploredSystem,
+  headingOf,
   type Knob,
   readValue,
   spaced,
   testbedOf,
+  typedValue,
   type Values,
   valueLabel,
 } from "./knobs.ts";
@@ -121,19 +122,25 @@ export interface SizingTarget {
 }
 
 /**
- * Parses a sizing target such as `p99,100ms,900/s,1`. A final 1 means that the system must survive one crash.
+ * Reads a sizing target from the fields of the form.
  *
- * @throws DomainError or UsageError if a field is invalid
+ * @throws DomainError or UsageError that names the invalid field
  */
-export function parseTarget(text: string): SizingTarget {
-  const [statistic, limit = "", rate = "", survives = "0"] = text.split(",").map(spaced);
-  checkNames("address", "statistic", [statistic], ["mean", "p99"]);
-  const above = { above: 0, meaning: "target" } as const;
-  const time = parseQuantity("address: need", limit, "time");
-  checkNumber("address", "limit", time, { dimension: "time", ...above });
-  const perSecond = parseQuantity("address: need", rate, "rate");
-  checkNumber("address", "rate", perSecond, { dimension: "rate", ...above });
-  return { rate: perSecond, limit, isTail: statistic === "p99", survives: survives === "1" };
+export function readTarget(statistic: string, limit: string, rate: string, survives: boolean): SizingTarget {
+  checkNames("need", "statistic", [statistic], ["mean", "p99"]);
+  const read = (name: string, text: string, dimension: "time" | "rate"): number => {
+    const value = parseQuantity(`need: ${name}`, typedValue(text, dimension), dimension);
+    return checkNumber("need", name, value, { dimension, above: 0 });
+  };
+  const perSecond = read("Requests per second", rate, "rate");
+  read("The latency limit", limit, "time");
+  return { rate: perSecond, limit: spaced(typedValue(limit, "time")), isTail: statistic === "p99", survives };
+}
+
+/** Parses a sizing target such as `p99,100ms,900/s,1`. A final 1 means that the system must survive one crash. */
+function parseTarget(text: string): SizingTarget {
+  const [statistic, limit = "", rate = "", survives] = text.split(",");
+  return readTarget(statistic, limit, rate, survives === "1");
 }
 
 /** Splits the parameter `vs`, such as `policy:random,round-robin`. */
@@ -267,7 +274,7 @@ export function variantsOf(state: ExploreState): Variant[] {
       };
     const other = systemNamed(value);
     return {
-      label: capitalized(other.title),
+      label: headingOf(other),
       state: other === system ? state : onSameMachines(state, other),
     };
   });

@@ -31,8 +31,8 @@ async function size(
 export async function handleTool(request: Question, reply: (answer: Answer) => void): Promise<void> {
   const { id } = request;
   if (request.ask === "notebook") {
-    const { state, rates, crash } = request.study;
-    const text = `${JSON.stringify(exploredNotebook(readState(state), rates, crash), null, 1)}\n`;
+    const { state, rates, crash, others } = request.study;
+    const text = `${JSON.stringify(exploredNotebook(readState(state), rates, crash, others), null, 1)}\n`;
     reply({ is: "notebook", id, text });
   } else if (request.ask === "size") await size(id, readState(request.state), request.width, reply);
   else if (request.ask === "storm")

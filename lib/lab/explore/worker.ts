@@ -8,6 +8,7 @@ import { yieldToEventLoop } from "../../runs/yielding.ts";
 import type { Answer, ExploredPoint, Question } from "../messages.ts";
 import { exploreFigure, type StateWithCurves } from "./figure.ts";
 import { simulatePoints } from "./points.ts";
+import { rangeOf, type SliderRange } from "./slider-ranges.ts";
 import { type Curve, curveOf, Explored, sketchOf } from "./study.ts";
 import { type ExploreState, readState, variantsOf } from "./table.ts";
 import { handleTool } from "./tools.ts";
@@ -30,6 +31,7 @@ const renderChart = (points: readonly ExploredPoint[], width: number, titled: bo
 
 async function drawCurve(id: number, state: ExploreState, width: number, sketch: boolean): Promise<void> {
   latest = id;
+  shown = undefined;
   const all = variantsOf(state).map((variant) => new Explored(variant.state));
   const curves: Curve[] = sketch ? all.map(sketchOf) : [];
   for (const explored of sketch ? [] : all) {
@@ -42,12 +44,25 @@ async function drawCurve(id: number, state: ExploreState, width: number, sketch:
     curves.push(step.value);
   }
   shown = { state, curves };
-  const [{ hasModel, inapplicable }] = all;
+  const [{ inapplicable }] = all;
   const why =
     inapplicable === null
       ? "Explore has no model of this system."
       : `The model does not apply (${inapplicable}).`;
-  reply({ is: "curve", id, svg: renderChart([], width, false), noModel: hasModel ? null : why });
+  const noModel = all.some(({ hasModel }) => hasModel) ? null : why;
+  reply({ is: "curve", id, svg: renderChart([], width, false), noModel });
+  if (!sketch) await reportRanges(id, state);
+}
+
+/** Sends the sliders' ranges, unless a slider moves first. */
+async function reportRanges(id: number, state: ExploreState): Promise<void> {
+  const ranges: Record<string, SliderRange> = {};
+  for (const knob of state.system.knobs.filter(({ choices }) => choices === undefined)) {
+    await yieldToEventLoop();
+    if (latest !== id) return;
+    ranges[knob.name] = rangeOf(state, knob);
+  }
+  reply({ is: "ranges", id, ranges });
 }
 
 async function handleRequest(request: Question): Promise<void> {

@@ -12,7 +12,7 @@ import { OutputRenderer } from "../../notebook/report/outputs.ts";
 import { findingsOf, summaryPartOf } from "../../notebook/summary-outputs.ts";
 import type { ManualSection } from "../messages.ts";
 import { summarize } from "../server/notebook-list.ts";
-import { PACKAGE_ROOT, pagePath, readSource } from "./sources.ts";
+import { INDEX, manualSources, PACKAGE_ROOT, pagePath, readSource } from "./sources.ts";
 
 const ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'" };
 
@@ -65,21 +65,16 @@ function notebookHtml(source: string): string {
   return `${cells.join("\n")}\n<h2>Run it yourself</h2>\n<pre><code>${escapeHtml(command)}</code></pre>`;
 }
 
-const isNotebook = (source: string): boolean => source.endsWith(".ipynb");
+export const isNotebook = (source: string): boolean => source.endsWith(".ipynb");
 
 /** Returns the content of a page, with its links still relative to the source file. */
 export const articleHtml = (source: string): string =>
   isNotebook(source) ? notebookHtml(source) : markdownHtml(source);
 
-/** Returns a page's searchable sections: one per heading, or the title and findings of a notebook. */
-export function sectionsOf(source: string): ManualSection[] {
+/** Splits HTML at its headings. The first section stands for the page. */
+function splitSections(html: string, source: string): ManualSection[] {
   const path = pagePath(source);
-  if (isNotebook(source)) {
-    const notebook = readNotebook(join(PACKAGE_ROOT, source));
-    const { title } = summarize(notebook, source);
-    return [{ path, page: "Notebook", title, text: findingsOf(notebook).join(" ") }];
-  }
-  const parts = [...markdownHtml(source).matchAll(/<h\d id="([^"]*)">(.*?)<\/h\d>(.*?)(?=<h\d id=|$)/gs)];
+  const parts = [...html.matchAll(/<h\d id="([^"]*)">(.*?)<\/h\d>(.*?)(?=<h\d id=|$)/gs)];
   const page = textOf(parts[0]?.[2] ?? source);
   return parts.map(([, id, title, body], i) => ({
     path: i === 0 ? path : `${path}#${id}`,
@@ -87,4 +82,40 @@ export function sectionsOf(source: string): ManualSection[] {
     title: textOf(title),
     text: textOf(body),
   }));
+}
+
+/** Returns the sections of a notebook's prose. The first one also has its findings. */
+function notebookSections(source: string): ManualSection[] {
+  const notebook = readNotebook(join(PACKAGE_ROOT, source));
+  const markdown = new MarkdownRenderer();
+  const prose = notebook.cells.map((cell) =>
+    // Nobody searches for a formula, and typesetting takes long.
+    cell.cell_type === "markdown"
+      ? markdown.renderText(joined(cell.source).replace(/^\$\$[^$]+\$\$/gm, ""))
+      : "",
+  );
+  const html = prose.join("").replace(/<span class="katex-mathml">.*?<\/math>/gs, "");
+  const [first, ...others] = splitSections(html, source);
+  const { title } = summarize(notebook, source);
+  const text = [first?.text ?? "", ...findingsOf(notebook)].join(" ").trim();
+  return [{ path: pagePath(source), page: "Notebook", title, text }, ...others];
+}
+
+/** Returns the words with which the index describes each page, by the page's path. */
+function keywordsByPage(): Map<string, string> {
+  const items = markdownHtml(INDEX).matchAll(/<li><a href="([^"]*)">(.*?)<\/li>/gs);
+  return new Map([...items].map(([, href, words]) => [href.replace(".md", ".html"), textOf(words)]));
+}
+
+/** Returns the searchable sections of all pages, one per heading. */
+export function allSections(): ManualSection[] {
+  const keywords = keywordsByPage();
+  return manualSources()
+    .flatMap((source) =>
+      isNotebook(source) ? notebookSections(source) : splitSections(markdownHtml(source), source),
+    )
+    .map((section) => {
+      const words = keywords.get(section.path);
+      return words === undefined ? section : { ...section, keywords: words };
+    });
 }

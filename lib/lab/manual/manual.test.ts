@@ -43,7 +43,8 @@ test("the navigation lists every hand-written page", () => {
 slow("the search index has every page, and its anchors exist", () => {
   const script = files.get("sections.js")?.() ?? "";
   const sections = JSON.parse(script.slice(script.indexOf("["), -1)) as ManualSection[];
-  for (const { path } of sections) assertExists("index.html", path);
+  for (const { path } of sections)
+    assertExists("index.html", pages.has(path.split("#")[0]) ? path : path.split("#")[0]);
   assert.equal(sections.filter(({ path }) => !path.includes("#")).length, manualSources().length);
   assert.ok(sections.some(({ title, text }) => title === "raft" && text.includes("electionTimeout")));
 });

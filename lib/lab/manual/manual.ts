@@ -6,13 +6,15 @@
 import { escapeHtml } from "../../core/html-text.ts";
 import { formulasStyle } from "../server/notebook-view.ts";
 import type { Pages } from "../site/pages.ts";
-import { articleHtml, sectionsOf, textOf } from "./articles.ts";
+import { allSections, articleHtml, isNotebook, textOf } from "./articles.ts";
 import { INDEX, manualSources, pagePath, rootFrom, withLinks } from "./sources.ts";
 
 /** The addresses of the other main pages, relative to the folder above the manual. */
 export interface MainPages {
   readonly home: string;
   readonly explore: string;
+  /** True if the home page can open a notebook. */
+  readonly isWorkbench?: true;
 }
 
 const POLICY = [
@@ -34,7 +36,7 @@ export function manualFiles(pages: Pages, main: MainPages): ReadonlyMap<string, 
     ["formulas.css", formulasStyle],
     ["manual.js", () => pages["manual.js"]],
     // This is a script instead of JSON, because a page that is opened from disk cannot fetch files.
-    ["sections.js", () => `globalThis.manualSections = ${JSON.stringify(sources.flatMap(sectionsOf))};`],
+    ["sections.js", () => `globalThis.manualSections = ${JSON.stringify(allSections())};`],
     ...sources.map((source): [string, () => string] => [
       pagePath(source),
       () => pageHtml(source, sources, contents, main),
@@ -63,6 +65,10 @@ function pageHtml(source: string, sources: readonly string[], contents: string, 
   const formulas = article.includes('class="katex"')
     ? `<link rel="stylesheet" href="${root}formulas.css">`
     : "";
+  const open =
+    main.isWorkbench && isNotebook(source)
+      ? `<p><a class="button main" href="${root}../${main.home}?open=${encodeURIComponent(source)}">Open in the workbench</a></p>`
+      : "";
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -80,7 +86,7 @@ function pageHtml(source: string, sources: readonly string[], contents: string, 
 <input id="search" type="search" aria-label="Search the manual" placeholder="Search the manual" data-root="${root}"></header>
 <div class="manual">
 <main><section id="results" aria-label="Search results" hidden></section><article>
-${article}
+${open}${article}
 </article></main>
 <nav class="contents" aria-label="Manual">
 ${navigation}

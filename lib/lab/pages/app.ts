@@ -9,13 +9,14 @@ import { Freshness } from "../freshness.ts";
 import type { AppCell, AppData, RanCode } from "../messages.ts";
 import { EXAMPLE_PARAMETER } from "./cell-roles.ts";
 import { kernelRunner, type RunnerListener, workerRunner } from "./cell-runners.ts";
-import { offerDownloads } from "./chart-downloads.ts";
+import { ControlProblem } from "./control-problem.ts";
 import { DebouncedTask } from "./debounced-task.ts";
 import { element, keyboardScrollable } from "./dom.ts";
 import { isPublished } from "./hosting.ts";
 import { notebookPath, urlOf } from "./notebook-path.ts";
+import { offerOutputs } from "./outputs/page-files.ts";
+import { drawPlotlyFigures } from "./outputs/plotly.ts";
 import { parameterRows } from "./parameter-rows.ts";
-import { drawPlotlyFigures } from "./plotly.ts";
 import { mayRun } from "./trust.ts";
 
 /** How long a slider must be still before cells are rerun, in milliseconds. */
@@ -39,6 +40,10 @@ const status = element("p", { role: "status", class: "verdict" });
 const notice = element("div", { class: "notice", role: "alert", hidden: true });
 const writtenFor = element("p", { class: "written-for", hidden: true });
 const rows = element("div", { class: "rows" });
+const atControl = new ControlProblem();
+atControl.watch(form);
+/** Whether the notice reports that cells cannot run. */
+let isLost = false;
 
 const codeOf = (): string => cells.find(({ isParameters }) => isParameters)?.source ?? "";
 const sectionOf = (id: string): HTMLElement | null =>
@@ -75,7 +80,10 @@ const listener: RunnerListener = {
     const link = element("a", { href: urlOf("/notebook") }, `Edit ${notebookPath()}`);
     document.querySelector("header nav")?.replaceChildren(link);
   },
-  lost: complain,
+  lost(why) {
+    if (why !== "" || isLost) complain(why);
+    isLost = why !== "";
+  },
 };
 const runner = isPublished ? workerRunner(changedValues, listener) : kernelRunner(listener);
 
@@ -99,7 +107,14 @@ function refresh(): void {
   if (unrun.size > 0 || freshness.outOfDate(cells).size > 0) recompute.schedule();
 }
 
-function showRun(ran: RanCode): void {
+/** Draws the figures that have no image, and adds the buttons that save outputs. */
+function finish(outputs: Element): void {
+  offerOutputs(outputs);
+  if (!isPublished) void drawPlotlyFigures(outputs).then(() => offerOutputs(outputs));
+}
+
+/** @param error the message of the cell's failure, which replaces its stack trace */
+function showRun(ran: RanCode, error: string | undefined): void {
   const code = sectionOf(ran.id)?.querySelector("pre.code code");
   if (code && code.textContent !== ran.source) code.textContent = ran.source;
   unrun.delete(ran.id);
@@ -107,9 +122,9 @@ function showRun(ran: RanCode): void {
   const outputs = sectionOf(ran.id)?.querySelector(".outputs");
   if (outputs != null) {
     outputs.innerHTML = latest.get(ran.id) ?? "";
-    if (!isPublished) void drawPlotlyFigures(outputs);
+    if (error !== undefined) outputs.querySelector("pre.error")?.replaceChildren(error);
+    finish(outputs);
   }
-  offerDownloads(article, complain);
   markOutOfDate();
 }
 
@@ -131,9 +146,10 @@ async function run(cell: AppCell): Promise<boolean> {
     freshness.interrupted(cell.id, cell.source);
     return false;
   }
-  showRun(ran);
+  showRun(ran, ran.error);
   if (ran.ok !== false) return true;
-  status.textContent = "Stopped because a cell failed.";
+  status.textContent = `Stopped because a cell failed${ran.error === undefined ? "." : `: ${ran.error}`}`;
+  if (ran.error !== undefined && atControl.show(ran.error)) return false;
   if (isPublished)
     complain(
       `This notebook may need features that browsers lack. Run this in a project that has Protolab installed: ${data.command}`,
@@ -145,11 +161,19 @@ async function run(cell: AppCell): Promise<boolean> {
 async function compute(): Promise<void> {
   complain("");
   if (!isPublished && !(await mayRun(notice))) return;
-  const ids = freshness.toRun(cells, new Set([...freshness.outOfDate(cells), ...unrun]));
-  for (const id of ids) {
-    status.textContent = "Computing…";
-    const cell = cells.find((one) => one.id === id);
-    if (cell !== undefined && !(await run(cell))) return;
+  const given = cells;
+  // A cell that runs can outdate further ones, for example by reading other files than its saved outputs did.
+  const tried = new Set<string>();
+  for (;;) {
+    const wanted = new Set([...freshness.outOfDate(cells), ...unrun]);
+    if ([...wanted].every((id) => tried.has(id))) break;
+    for (const id of freshness.toRun(cells, wanted)) {
+      status.textContent = "Computing…";
+      tried.add(id);
+      const cell = cells.find((one) => one.id === id);
+      // After another change, the next call starts over.
+      if (cells !== given || (cell !== undefined && !(await run(cell)))) return;
+    }
   }
   status.textContent = verdict();
 }
@@ -171,6 +195,7 @@ function showChangedValues(): void {
 
 function change(code: string): void {
   cells = cells.map((cell) => (cell.isParameters ? { ...cell, source: code } : cell));
+  atControl.clear();
   markOutOfDate();
   showChangedValues();
   runner.stop();
@@ -219,5 +244,4 @@ for (const container of document.querySelectorAll<HTMLElement>(".outputs, pre.co
 if (parametersFromUrl() !== original) change(parametersFromUrl());
 else refresh();
 fill();
-offerDownloads(article, complain);
-if (!isPublished) void drawPlotlyFigures(article);
+for (const outputs of article.querySelectorAll(".outputs")) finish(outputs);

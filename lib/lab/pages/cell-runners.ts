@@ -2,12 +2,14 @@
 import type {
   CellReply,
   CellRequest,
+  CellResult,
   FileStates,
   NotebookEvent,
   RanCode,
   RunOutcome,
   WrittenCode,
 } from "../messages.ts";
+import { errorIn } from "../output-charts.ts";
 import { Connection } from "./connection.ts";
 import { newWorker } from "./hosting.ts";
 
@@ -20,12 +22,16 @@ export interface RunnerListener {
   /** Returns the files that the outputs depend on. */
   readonly inputs: () => readonly string[];
   renamed(): void;
+  /** Called with the reason why cells cannot run, and with an empty string once they can again. */
   lost(why: string): void;
 }
 
+/** A cell that has run. `error` is the message of its failure. */
+type EndedRun = RanCode & { readonly error?: string | undefined };
+
 export interface CellRunner {
   /** Runs one cell. Returns a record of the execution, or null if it was interrupted. */
-  run(cell: WrittenCode): Promise<RanCode | null>;
+  run(cell: WrittenCode): Promise<EndedRun | null>;
   /** Interrupts the running cell. */
   stop(): void;
 }
@@ -41,13 +47,17 @@ const STOP_TIMEOUT_MS = 700;
 export function workerRunner(changed: () => Record<string, string>, listener: RunnerListener): CellRunner {
   let worker: Worker | undefined;
   let isStopped = false;
+  let error: string | undefined;
   let end: (ok: boolean | null) => void = () => {};
   const begin = (): Worker => {
     const made = newWorker();
     made.onmessage = ({ data }: MessageEvent<CellReply>) => {
       if ("html" in data) {
         if (!isStopped) listener.shown(data.cell, data.html);
-      } else end(isStopped ? null : data.ended);
+      } else {
+        ({ error } = data);
+        end(isStopped ? null : data.ended);
+      }
     };
     made.onerror = (event) => {
       listener.lost(event.message || "the worker failed to load");
@@ -66,7 +76,7 @@ export function workerRunner(changed: () => Record<string, string>, listener: Ru
       const ok = await new Promise<boolean | null>((resolve) => {
         end = resolve;
       });
-      return ok === null ? null : { id, source, ok };
+      return ok === null ? null : { id, source, ok, error };
     },
     stop: () => {
       if (worker === undefined || isStopped) return;
@@ -89,16 +99,19 @@ export function workerRunner(changed: () => Record<string, string>, listener: Ru
 export function kernelRunner(listener: RunnerListener): CellRunner {
   let isStopped = false;
   let ran: RanCode | undefined;
+  let result: CellResult | undefined;
   const handleEvent = (event: NotebookEvent): void => {
     if ("kernel" in event) {
       if (event.kernel !== "ready") listener.restarted();
-      if (event.kernel === "ended" && event.why !== undefined)
-        listener.lost(`Kernel not running: ${event.why}`);
+      if (event.kernel !== "ended") listener.lost("");
+      else if (event.why !== undefined) listener.lost(`Kernel not running: ${event.why}`);
     } else if ("files" in event) listener.filesChanged(event.files);
     else if ("renamed" in event) listener.renamed();
     else if (!("cell" in event)) return;
-    else if (event.is === "shown") listener.shown(event.cell, event.html);
-    else if (event.is === "finished") ({ ran } = event);
+    else if (event.is === "shown") {
+      ({ result } = event);
+      listener.shown(event.cell, event.html);
+    } else if (event.is === "finished") ({ ran } = event);
   };
   const connection = new Connection("/api/live-app", handleEvent, () =>
     listener.lost("The workbench is not responding."),
@@ -109,7 +122,8 @@ export function kernelRunner(listener: RunnerListener): CellRunner {
       isStopped = false;
       ran = undefined;
       const outcome = await connection.request<RunOutcome>({ ask: "run", cells: [{ id, source }] });
-      return isStopped ? null : (ran ?? { id, source, ok: outcome.is === "done" });
+      const ended: RanCode = ran ?? { id, source, ok: outcome.is === "done" };
+      return isStopped ? null : { ...ended, error: ended.ok ? undefined : errorIn(result)?.evalue };
     },
     stop: () => {
       if (isStopped) return;

@@ -1,7 +1,7 @@
 /** The page's WebSocket connection to its notebook's kernel. */
 
 import type { NotebookEvent } from "../messages.ts";
-import { ServerError } from "./dom.ts";
+import { NoReply, ServerError } from "./dom.ts";
 import { followRename, urlOf } from "./notebook-path.ts";
 
 interface PendingRequest {
@@ -78,7 +78,7 @@ export class Connection {
     socket.onclose = () => {
       this.#onDisconnect();
       this.#unsent = [];
-      for (const { reject } of this.#waiting.values()) reject(new Error("the workbench is not responding"));
+      for (const { reject } of this.#waiting.values()) reject(new NoReply());
       this.#waiting.clear();
       setTimeout(() => this.#open(), RECONNECT_DELAY_MS);
     };

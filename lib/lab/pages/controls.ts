@@ -1,7 +1,7 @@
 /** The control panel of the Explore page: the system selector, the sliders, the comparison, and the seed. */
 
 import { messageOf } from "../../core/errors.ts";
-import { capitalized, type Knob, type ListedSystem, numberOf, testbedOf } from "../explore/knobs.ts";
+import { headingOf, type Knob, type ListedSystem, numberOf, testbedOf } from "../explore/knobs.ts";
 import { type ExploreState, readState, stateText, variantsOf } from "../explore/table.ts";
 import { element } from "./dom.ts";
 import { exploreUrl } from "./hosting.ts";
@@ -14,6 +14,8 @@ export interface ControlOwner {
   state(): ExploreState;
   /** Called with the new state after each edit. */
   change(next: ExploreState): void;
+  /** Opens a state as a new page. */
+  open(next: ExploreState): void;
   complain(text: string): void;
 }
 
@@ -28,9 +30,7 @@ function systemList(
     const options = systems
       .filter(({ topic }) => topic === label)
       .sort((a, b) => a.title.localeCompare(b.title, "en"))
-      .map((one) =>
-        element("option", { value: one.id, selected: one.id === chosen }, capitalized(one.title)),
-      );
+      .map((one) => element("option", { value: one.id, selected: one.id === chosen }, headingOf(one)));
     return element("optgroup", { label }, ...options);
   });
   const select = element("select", { id, autocomplete: "off" }, ...groups);
@@ -90,7 +90,7 @@ export function controlPanel(systems: readonly ListedSystem[], owner: ControlOwn
       }
       // A testbed changes other sliders and the metric, so open it as a new page.
       sessionStorage.setItem(FOCUSED, document.activeElement?.id ?? "");
-      location.assign(exploreUrl(stateText(next)));
+      owner.open(next);
     };
     return (knob.choices === undefined ? knobRow : choiceRow)(knob, values[knob.name], onChange);
   };

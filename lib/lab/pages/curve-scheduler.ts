@@ -37,6 +37,11 @@ export class CurveScheduler {
     else this.#begin(kind);
   }
 
+  /** Whether a slider has moved since the current computation began. */
+  get isBehind(): boolean {
+    return this.#wanted !== null;
+  }
+
   #begin(kind: CurveKind): void {
     this.#computing = kind;
     this.#wanted = null;
@@ -53,7 +58,11 @@ export class CurveScheduler {
     return false;
   }
 
-  failed(): void {
+  /** Records that a curve could not be computed. Returns true if it was for the latest state. */
+  failed(): boolean {
     this.#computing = null;
+    if (this.#wanted === null) return true;
+    this.#begin(this.#wanted);
+    return false;
   }
 }

@@ -27,6 +27,14 @@ export function element<Tag extends keyof HTMLElementTagNameMap>(
   return made;
 }
 
+/** Creates a button whose action a double click must not repeat. */
+export const actionButton = (text: string, act: () => unknown, kind?: string): HTMLButtonElement =>
+  element(
+    "button",
+    { type: "button", class: kind, on: { click: ({ detail }) => detail < 2 && act() } },
+    text,
+  );
+
 /**
  * Makes an element focusable while its content overflows horizontally, so that it can be scrolled by
  * keyboard.
@@ -60,12 +68,23 @@ export async function fetchJson<Reply>(method: string, address: string, body?: u
   try {
     reply = await fetch(address, { method, ...(body === undefined ? {} : { body: JSON.stringify(body) }) });
   } catch {
-    throw new Error("the workbench is not responding; restart it with npx protolab lab");
+    throw new NoReply();
   }
   const value = (await reply.json()) as Reply & { readonly error?: string };
   if (!reply.ok) throw new ServerError(reply.status, value.error ?? reply.statusText);
   return value;
 }
+
+/** Thrown if the server cannot be reached. */
+export class NoReply extends Error {
+  constructor() {
+    super("the workbench is not responding; restart it with npx protolab lab");
+  }
+}
+
+/** Whether an error ends once the page is connected again. A restarted server denies access until the user has logged in. */
+export const isOutage = (error: unknown): boolean =>
+  error instanceof NoReply || (error instanceof ServerError && error.status === 401);
 
 /** An error reply from the server, with its HTTP status. */
 export class ServerError extends Error {

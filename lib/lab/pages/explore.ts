@@ -21,15 +21,19 @@ import {
   systemsIn,
   variantsOf,
 } from "../explore/table.ts";
-import type { Answer, ExploredPoint, Question } from "../messages.ts";
+import type { Answer, ExploredPoint, PlannedPoints, Question } from "../messages.ts";
 import { actions } from "./actions.ts";
+import { ControlProblem } from "./control-problem.ts";
 import { controlPanel, restoreFocus } from "./controls.ts";
 import { CurveScheduler } from "./curve-scheduler.ts";
 import { element, keyboardScrollable, showDrawing, widthOf, withScrollAnchor } from "./dom.ts";
 import { exploreUrl, navigationBar, storeInUrl, urlState } from "./hosting.ts";
+import { limitSlider } from "./knob.ts";
 import { MotionView } from "./motion/motion.ts";
-import { pointTable, rateText, verdictLine } from "./points.ts";
-import { download } from "./save-figure.ts";
+import { chartButtons, tableButtons } from "./outputs/downloads.ts";
+import { exploredName, figureButtons, pdfOf } from "./outputs/page-files.ts";
+import { download } from "./outputs/save-figure.ts";
+import { pointTable, rateText, savedTable, verdictLine } from "./points.ts";
 import { sizingForm } from "./sizing-form.ts";
 import { StormView } from "./storm.ts";
 import { storyText } from "./story.ts";
@@ -70,10 +74,14 @@ const [systems, initial] = await stateIn(given.toString()).catch((error) => {
 const { system } = initial;
 let state = initial;
 let points: ExploredPoint[] = [];
-/** The rates or node counts that are simulated for the current values, and the number of all points. */
-let planned: { readonly rates: readonly number[]; readonly count: number } = { rates: [], count: 0 };
+const UNPLANNED: PlannedPoints = { steps: [], isSearch: false };
+let planned = UNPLANNED;
+/** The reason why the current values have no result, or null while they may have one. */
+let failure: string | null = null;
 let noModel: string | null = null;
 let simulator: ReturnType<typeof startWorker> | undefined;
+/** The id of the simulation of the current values, or null if it has not started. */
+let simulated: number | null = null;
 let isTimeLinePending = false;
 let isTimeLineStale = false;
 /** The state and width of the latest request for the timeline, or "" if its result has been discarded. */
@@ -84,16 +92,40 @@ const figure = element("div", { class: "figure" });
 const table = keyboardScrollable(element("div", { class: "points" }));
 const messageTitle = element("h2");
 const messages = keyboardScrollable(element("div", { class: "figure wide" }));
-const messagePart = element("section", { hidden: true }, messageTitle, messages);
+const messagePart = element(
+  "section",
+  { hidden: true },
+  messageTitle,
+  messages,
+  figureButtons(messages, "messages"),
+);
+const atControl = new ControlProblem();
+
+/** Returns the page's address for a state, which keeps the story. */
+const queryFor = (shown: ExploreState): string =>
+  [stateText(shown), ...(story ? [`story=${story.id}`] : []), ...(isEmbedded ? ["embed"] : [])].join("&");
 
 function update(changed: Partial<ExploreState>): void {
   state = { ...state, ...changed };
-  const words = [
-    stateText(state),
-    ...(story === undefined ? [] : [`story=${story.id}`]),
-    ...(isEmbedded ? ["embed"] : []),
-  ];
-  storeInUrl(words.join("&"));
+  storeInUrl(queryFor(state));
+}
+
+/** Says why the current values have no result, at the control that was changed and above the chart. */
+function fail(message: string): void {
+  failure = message;
+  if (!atControl.show(message)) complain(message);
+  updateResults();
+}
+
+/** Removes the charts of the former values, after the current ones have turned out to be invalid. */
+function reject(message: string): void {
+  figure.style.minHeight = `${figure.clientHeight}px`;
+  figure.replaceChildren();
+  figure.ariaBusy = "false";
+  timeLine.clear("");
+  storm.clear();
+  sizingView.answer("", []);
+  fail(message);
 }
 
 const timeLine = new TimeLineView(
@@ -101,7 +133,11 @@ const timeLine = new TimeLineView(
   (down) => changeCrash({ down }),
 );
 
+/** Whether the last change was one of the crash. The timeline then follows it with some delay. */
+let isCrashMoving = false;
+
 function changeCrash(changed: Partial<ExploreState>): void {
+  isCrashMoving = true;
   update(changed);
   stopAnimation();
   requestTimeLine();
@@ -135,16 +171,21 @@ const faultPart = element("div", { class: "faults" }, timeLine.box, animation.bo
 
 const sizingView = sizingForm((need) => {
   update({ need });
+  sizing++;
   requestSizing();
 });
 
+/** The callbacks that wait for the chart with its title. */
+const titledWanted: ((svg: string) => void)[] = [];
+
 const draw = startWorker((answer) => {
-  if (answer.is === "wrong") {
-    curve.failed();
-    complain(answer.message);
-  } else if (answer.is === "curve" && answer.id === curve.id) handleCurve(answer);
-  else if (answer.is === "drawn" && answer.titled) save.saveChart(answer.svg);
-  else if (answer.is === "drawn" && answer.id === curve.id) showDrawing(figure, answer.svg, chartLabel());
+  if (answer.is === "drawn" && answer.titled) titledWanted.shift()?.(answer.svg);
+  else if (answer.id !== curve.id && answer.id >= 0) return;
+  else if (answer.is === "wrong" && curve.failed()) reject(answer.message);
+  else if (answer.is === "curve") handleCurve(answer);
+  else if (answer.is === "drawn" && answer.svg !== "") showDrawing(figure, answer.svg, chartLabel());
+  else if (answer.is === "ranges")
+    for (const [name, range] of Object.entries(answer.ranges)) limitSlider(name, range);
 });
 
 /** The worker for timelines, diagrams, and notebooks. It starts on first use. */
@@ -153,8 +194,11 @@ let toolWorker: ReturnType<typeof startWorker> | undefined;
 function useTool(request: Question): void {
   toolWorker ??= startWorker((answer) => {
     if (answer.is === "wrong") {
+      if (isTimeLinePending) timeLine.clear(answer.message);
+      else complain(answer.message);
       isTimeLinePending = false;
-      complain(answer.message);
+      if (isTimeLineStale && failure === null) requestTimeLine();
+      isTimeLineStale = false;
     } else if (answer.is === "timeLine") handleTimeLine(answer);
     else if (answer.is === "motion" && answer.id === animationId) animation.show(answer.motion);
     else if (answer.is === "notebook") download(new Blob([answer.text]), `${system.id}.ipynb`);
@@ -191,14 +235,13 @@ const curve = new CurveScheduler((kind, id) => {
   // Start the simulation worker only now, so that loading it does not delay the first drawing of the model's
   // curve.
   simulator ??= startWorker(handleSimulatorReply);
+  simulated = id;
   simulator({ ask: "simulate", id, state: stateText(state) });
 });
 
 function handleSimulatorReply(answer: Answer): void {
-  if (answer.is === "wrong" && (answer.id === curve.id || answer.id < 0)) {
-    complain(answer.message);
-    status.textContent = "The simulation has stopped.";
-  } else if (answer.id !== curve.id) return;
+  if (answer.id !== simulated && answer.id >= 0) return;
+  if (answer.is === "wrong") fail(answer.message);
   else if (answer.is === "rates") planned = answer;
   else if (answer.is === "point") addPoint(answer.point);
 }
@@ -217,17 +260,26 @@ const drawPoints = (): void =>
 const hasCrash = (): boolean => state.crash !== null && system.crashes !== null;
 
 const save = actions({
-  requestChart: () => draw({ ask: "draw", id: curve.id, points, width: 860, titled: true }),
-  name: () => `${system.id}-${measureOf(state).replaceAll(" ", "-")}`,
   study: () => {
-    // Without a model, the rates are known only once the simulation has found the overload.
-    const hasRates = planned.count > 0 && (noModel === null || points.length >= planned.count);
+    const [rates, ...others] = planned.steps;
+    const hasRates =
+      rates !== undefined && (!planned.isSearch || points.length >= planned.steps.flat().length);
     const isReady = hasRates && (!hasCrash() || timeLine.run !== null);
-    return isReady ? { state: stateText(state), rates: planned.rates, crash: timeLine.run } : null;
+    return isReady ? { state: stateText(state), rates, others, crash: timeLine.run } : null;
   },
+  isComputing: () => failure === null,
   notebook: (study) => useTool({ ask: "notebook", id: curve.id, study }),
   complain,
 });
+
+const fileName = (): string => exploredName(measureOf(state));
+
+/** Draws the chart with its title and its settings, which the page shows around it. */
+const titledChart = (): Promise<string> =>
+  new Promise((resolve) => {
+    titledWanted.push(resolve);
+    draw({ ask: "draw", id: curve.id, points, width: 860, titled: true });
+  });
 
 const subject = story === undefined ? "curve" : subjectOf(state);
 
@@ -242,7 +294,13 @@ function change(next: ExploreState): void {
   sizingView.show(state);
   complain("");
   points = [];
-  planned = { rates: [], count: 0 };
+  planned = UNPLANNED;
+  isCrashMoving = false;
+  failure = null;
+  simulated = null;
+  atControl.clear();
+  figure.ariaBusy = "true";
+  timeLine.clear("Simulating…");
   simulator?.({ ask: "simulate", id: 0, state: null });
   messagePart.hidden = true;
   stopAnimation();
@@ -255,6 +313,8 @@ function handleCurve(answer: Extract<Answer, { is: "curve" }>): void {
   updateResults();
   if (points.length > 0) drawPoints();
   else showDrawing(figure, answer.svg, chartLabel());
+  figure.style.minHeight = "";
+  figure.ariaBusy = String(curve.isBehind);
   if (!curve.drawn()) return;
   requestTimeLine();
   storm.follow(state);
@@ -277,9 +337,11 @@ function requestTimeLine(): void {
 
 function handleTimeLine({ line }: Extract<Answer, { is: "timeLine" }>): void {
   isTimeLinePending = false;
-  if (hasCrash()) timeLine.show(line);
-  if (isTimeLineStale) requestTimeLine();
-  else if (hasCrash() && animationId === 0) animation.restart();
+  // A slider may have moved since the request.
+  const isCurrent = hasCrash() && timeLineKey !== "";
+  if (isCurrent || (hasCrash() && isCrashMoving)) timeLine.show(line);
+  if (isTimeLineStale && failure === null) requestTimeLine();
+  else if (isCurrent && animationId === 0) animation.restart();
   isTimeLineStale = false;
 }
 
@@ -299,7 +361,10 @@ function updateResults(): void {
   // The table gains a row with each simulated point, which pushes later sections down. Keep the section under
   // the mouse pointer from moving.
   withScrollAnchor(document.querySelector(".points ~ :hover"), () => {
-    status.textContent = verdictLine(state, points, planned.count, noModel);
+    status.textContent =
+      failure === null
+        ? verdictLine(state, points, planned.steps.flat().length, noModel)
+        : `${figure.hasChildNodes() ? "The simulation has stopped" : "These values have no result"}: ${failure}`;
     const canDraw = hasMessages && system.axis === "rate" && "nodes" in state.values;
     table.replaceChildren(pointTable(state, points, canDraw ? showMessages : undefined));
   });
@@ -321,7 +386,13 @@ const note = element(
 
 /** Lays out the page. The section that a story is about goes first, and the others follow. */
 function layOut(): void {
-  const curvePart = element("div", { class: "curve" }, status, figure);
+  const curvePart = element(
+    "div",
+    { class: "curve" },
+    status,
+    figure,
+    chartButtons(titledChart, fileName, pdfOf),
+  );
   const key = { curve: curvePart, crash: faultPart, storm: storm.box, size: sizingView.box }[subject];
   const heading = element("h1", {}, story?.question ?? system.question);
   const answer = element("div", { class: "answer" }, heading, storyText(story), problem, key);
@@ -333,9 +404,22 @@ function layOut(): void {
     return;
   }
   if (key !== curvePart) curvePart.prepend(element("h2", {}, system.question));
-  const sections = [curvePart, save.bar, table, sizingView.box, messagePart, storm.box, faultPart, note];
+  const saveTable = tableButtons(() => savedTable(state, points), fileName);
+  const sections = [
+    curvePart,
+    save,
+    table,
+    saveTable,
+    sizingView.box,
+    messagePart,
+    storm.box,
+    faultPart,
+    note,
+  ];
   const more = element("div", { class: "more" }, ...sections.filter((section) => section !== key));
-  const controls = controlPanel(systems, { state: () => state, change, complain });
+  const open = (next: ExploreState): void => location.assign(exploreUrl(queryFor(next)));
+  const controls = controlPanel(systems, { state: () => state, change, open, complain });
+  atControl.watch(controls);
   document.body.append(
     navigationBar("explore"),
     element("main", { class: "explore" }, answer, controls, more),
@@ -361,6 +445,7 @@ curve.request("curve");
 sizingView.show(state);
 addEventListener("resize", () => {
   drawPoints();
+  if (failure !== null) return;
   requestTimeLine();
   storm.follow(state);
 });

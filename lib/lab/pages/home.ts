@@ -1,11 +1,12 @@
 /** The Home page: three ways in, a searchable list of notebooks, the stories, and the systems. */
 
 import { messageOf } from "../../core/errors.ts";
-import { capitalized } from "../explore/knobs.ts";
+import { headingOf } from "../explore/knobs.ts";
 import { FIRST_TOPIC, type ListedNotebook, OWN_TOPIC, type StoryCard } from "../messages.ts";
 import { element, fetchJson } from "./dom.ts";
 import { navigationBar } from "./hosting.ts";
-import { fetchNotebooks, notebookUrl, openCreated } from "./open-notebook.ts";
+import { keepSearch } from "./kept-search.ts";
+import { fetchNotebooks, followLink, notebookUrl, openCreated } from "./open-notebook.ts";
 import { loadSystems } from "./workers.ts";
 
 const questions = element("div", { class: "questions" });
@@ -109,8 +110,8 @@ function list(): void {
 function systemList(isOwn: boolean): HTMLElement {
   const items = systems
     .filter(({ topic }) => (topic === OWN_TOPIC) === isOwn)
-    .map(({ id, title }) =>
-      element("li", {}, element("a", { href: `/explore?system=${id}` }, capitalized(title))),
+    .map((system) =>
+      element("li", {}, element("a", { href: `/explore?system=${system.id}` }, headingOf(system))),
     );
   return element("ul", { class: "systems" }, ...items);
 }
@@ -155,5 +156,10 @@ document.body.append(
     systemList(false),
   ),
 );
-filter.addEventListener("input", list);
-list();
+keepSearch(filter, list);
+// The manual's page of a shipped notebook links here.
+const wanted = new URLSearchParams(location.search).get("open");
+if (wanted !== null) {
+  history.replaceState(null, "", "/");
+  followLink("", encodeURI(wanted)).catch(complain);
+}

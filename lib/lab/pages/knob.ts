@@ -2,8 +2,16 @@
 
 import { problemOf } from "../../core/errors.ts";
 import { parseQuantity } from "../../core/units.ts";
-import { countsInOnes, type Knob, positionOf, SLIDER_STEPS, textAt } from "../explore/knobs.ts";
+import { endsOf, type Knob, positionOf, SLIDER_STEPS, textAt, typedValue } from "../explore/knobs.ts";
 import { element } from "./dom.ts";
+
+const limiters = new WeakMap<Element, (range: readonly [number, number]) => void>();
+
+/** Sets the first and the last position of the slider of this name. */
+export function limitSlider(name: string, range: readonly [number, number]): void {
+  const slider = document.getElementById(name)?.nextElementSibling;
+  if (slider) limiters.get(slider)?.(range);
+}
 
 /**
  * Creates a slider and its text field.
@@ -14,9 +22,8 @@ export function knobRow(knob: Knob, text: string, onChange: (text: string) => vo
   const { name, label, whole, min, max, dimension, meaning } = knob;
   const position = (value: string): string =>
     String(positionOf(knob, value === knob.off ? 0 : parseQuantity(name, value, dimension)));
-  const ends = countsInOnes(knob)
-    ? { min: String(min), max: String(max) }
-    : { min: "0", max: String(SLIDER_STEPS) };
+  const [first, last] = endsOf(knob);
+  const ends = { min: String(first), max: String(last) };
   const field = element("input", {
     type: "text",
     id: name,
@@ -40,13 +47,20 @@ export function knobRow(knob: Knob, text: string, onChange: (text: string) => vo
       field.setAttribute("aria-invalid", "true");
     }
   };
+  limiters.set(slider, (range) => {
+    [slider.min, slider.max] = range.map(String);
+    // The former range may have kept the slider from its value.
+    if (slider !== document.activeElement)
+      slider.value = position(slider.getAttribute("aria-valuetext") ?? text);
+  });
   slider.addEventListener("input", () => {
     field.value = textAt(knob, Number(slider.value));
     commit(field.value);
   });
   field.addEventListener("change", () => {
-    commit(field.value.trim());
-    if (errorText.textContent === "") slider.value = position(field.value);
+    const value = typedValue(field.value, dimension);
+    commit(value);
+    if (errorText.textContent === "") slider.value = position(value);
   });
   return element(
     "div",

@@ -10,7 +10,7 @@ import type { CellView, NotebookEvent, OpenedNotebook, RunOutcome, WrittenCode }
 import { roleButtons } from "./cell-roles.ts";
 import { Connection } from "./connection.ts";
 import { DebouncedTask } from "./debounced-task.ts";
-import { element, fetchJson } from "./dom.ts";
+import { actionButton, element, fetchJson } from "./dom.ts";
 import { Cell, type CellOwner } from "./editing/cell.ts";
 import { cellCommands, listenForKeys } from "./editing/cell-commands.ts";
 import { CellList } from "./editing/cell-list.ts";
@@ -150,8 +150,8 @@ function handleKernelEvent(event: Extract<NotebookEvent, { readonly kernel: stri
   }
   freshness.kernelStarted();
   freshness.caughtUp(codeWith(event.ran ?? []), event.ran ?? [], (id) => shown.has(id));
-  // The server may have missed edits while it was down.
-  void notebook.keep();
+  notice.reconnected();
+  notebook.reconnected();
   markCells();
 }
 
@@ -218,6 +218,7 @@ async function runCells(
     const code = codeOf(list.cells);
     const { ids, needs = [], during = "", ...planned } = plan(code, freshness.after(codeWith(queue), queue));
     const cells = list.cells.filter(({ id }) => ids.includes(id)).map(({ id, source }) => ({ id, source }));
+    const orphans = freshness.orphans(codeWith(queue), cells);
     if (notice.box.firstChild?.textContent === NEEDS_FAILED) notice.close();
     status.textContent = during;
     // The server adds the outputs to the recovery copy, which needs the cells for that.
@@ -229,6 +230,7 @@ async function runCells(
     let done = outcome.is === "done" && outcome.skipped ? "" : (planned.done ?? "");
     // A cell may have written a file that another one reads.
     if (done === UP_TO_DATE && !update.hidden) done = "";
+    if (orphans.length > 0) done = `Ran with ${listed(orphans)}, which no cell defines anymore`;
     status.textContent = { done, stopped: "Stopped", failed: "Stopped at a cell that failed" }[outcome.is];
     return list.cells.find(({ id }) => outcome.is === "failed" && id === outcome.cell);
   } catch (error) {
@@ -273,7 +275,10 @@ async function run(cell: Cell): Promise<void> {
   ]);
 }
 
-function runAll(): Promise<Cell | undefined> {
+/** Runs all cells. If they read a variable of deleted code, only a new kernel shows what the notebook does. */
+async function runAll(): Promise<Cell | undefined> {
+  if (queue.length === 0 && freshness.orphans(codeOf(list.cells)).length > 0)
+    await connection.request({ ask: "restart" }).catch(complain);
   return runCells((code) => ({ ids: [...code.map(({ id }) => id), ...emptied()], done: "All cells ran" }));
 }
 
@@ -296,7 +301,7 @@ isAutomatic.addEventListener("change", () => {
   autoRun.schedule();
 });
 
-const complain = (error: unknown): void => notice.show(messageOf(error));
+const complain = (error: unknown): void => notice.fail(error);
 
 /**
  * Saves the notebook and opens a related page in a new tab. The tab is opened before saving, because popup
@@ -322,9 +327,12 @@ async function report(): Promise<string> {
     "POST",
     urlOf("/api/report"),
   );
-  status.textContent = `Report saved to ${page}`;
+  const href = `/report?path=${encodeURIComponent(page)}`;
+  const link = element("a", { href, download: page.replace(/^.*\//, ""), title: "Download it again" }, page);
+  status.replaceChildren("Report saved to ", link);
+  link.click();
   if (backup !== undefined) notice.show(`The previous ${page} is now ${backup}.`);
-  return `/report?path=${encodeURIComponent(page)}`;
+  return href;
 }
 
 async function stop(): Promise<void> {
@@ -358,7 +366,7 @@ const button = (name: string, act: () => void, kind = ""): HTMLElement =>
   element("button", { type: "button", class: kind, on: { click: act } }, name);
 
 const roles = element("div", { class: "roles" });
-const update = button("Run out-of-date cells", () => void runOutOfDate().then(reveal));
+const update = actionButton("Run out-of-date cells", () => void runOutOfDate().then(reveal));
 const menu = element(
   "div",
   { id: "menu", class: "menu", popover: true },
@@ -381,7 +389,7 @@ more.setAttribute("popovertarget", "menu");
 const bar = element(
   "div",
   { class: "bar", role: "toolbar", "aria-label": "Notebook" },
-  button("Run all", () => void runAll().then(reveal), "main"),
+  actionButton("Run all", () => void runAll().then(reveal), "main"),
   button("Stop", () => void stop().catch(complain)),
   button("Save", save),
   more,

@@ -8,11 +8,22 @@ export const notebookUrl = (path: string): string => `/notebook?path=${encodeURI
 export const fetchNotebooks = async (): Promise<readonly ListedNotebook[]> =>
   (await fetchJson<{ notebooks: readonly ListedNotebook[] }>("GET", "/api/notebooks")).notebooks;
 
-/** Sends a request that creates a notebook in the user's folder, and opens that notebook as trusted. */
+let isOpening = false;
+
+/** Sends a request that creates a notebook in the user's folder, and opens that notebook as trusted. A repeated click creates none. */
 export async function openCreated(endpoint: "copy" | "new" | "explored", body: object): Promise<void> {
-  const { path } = await fetchJson<{ path: string }>("POST", `/api/${endpoint}`, body);
+  if (isOpening) return;
+  isOpening = true;
+  const { path } = await fetchJson<{ path: string }>("POST", `/api/${endpoint}`, body).catch((error) => {
+    isOpening = false;
+    throw error;
+  });
   trust(path);
   location.assign(notebookUrl(path));
+  // The user may come back, or refuse to leave a page with unsaved work.
+  setTimeout(() => {
+    isOpening = false;
+  }, 2000);
 }
 
 /**
@@ -22,7 +33,8 @@ export async function openCreated(endpoint: "copy" | "new" | "explored", body: o
  * @param from the path of the notebook that has the link
  */
 export async function followLink(from: string, href: string): Promise<void> {
-  const wanted = decodeURIComponent(new URL(href, new URL(encodeURI(from), location.origin)).pathname);
+  const base = new URL(from.split("/").map(encodeURIComponent).join("/"), location.origin);
+  const wanted = decodeURIComponent(new URL(href, base).pathname);
   const notebooks = await fetchNotebooks();
   const found =
     notebooks.find(({ path, shipped }) => !shipped && `/${path}` === wanted) ??

@@ -1,8 +1,9 @@
 /** The sizing form, which finds the fewest servers or nodes that meet a latency target at a given rate. */
 
-import { messageOf } from "../../core/errors.ts";
-import { type ExploreState, parseTarget, type SizingTarget } from "../explore/table.ts";
+import { problemOf } from "../../core/errors.ts";
+import { type ExploreState, readTarget, type SizingTarget } from "../explore/table.ts";
 import { element, showDrawing } from "./dom.ts";
+import { figureButtons } from "./outputs/page-files.ts";
 
 export interface SizingForm {
   readonly box: HTMLElement;
@@ -27,10 +28,10 @@ const statisticList = (): HTMLSelectElement =>
 /**
  * Creates the sizing form.
  *
- * @param onSubmit called with the target when the user submits the form
+ * @param onSubmit called with the target when the user submits the form, or with null if it is invalid
  */
-export function sizingForm(onSubmit: (need: SizingTarget) => void): SizingForm {
-  const rate = field("need-rate", "900 1/s");
+export function sizingForm(onSubmit: (need: SizingTarget | null) => void): SizingForm {
+  const rate = field("need-rate", "900");
   const limit = field("need-limit", "100 ms");
   const statistic = statisticList();
   const survives = element("input", { type: "checkbox", id: "need-survives" });
@@ -42,16 +43,18 @@ export function sizingForm(onSubmit: (need: SizingTarget) => void): SizingForm {
   const submit = (event: Event): void => {
     event.preventDefault();
     errorText.hidden = true;
+    // The former answer is not the one to these fields.
+    answer.textContent = "";
+    reasons.replaceChildren();
+    figure.hidden = true;
     try {
-      const need = parseTarget(
-        [statistic.value, limit.value, rate.value, survives.checked ? "1" : "0"].join(","),
-      );
+      const need = readTarget(statistic.value, limit.value, rate.value, survives.checked);
       answer.textContent = "Simulating candidate sizes…";
-      reasons.replaceChildren();
       onSubmit(need);
     } catch (error) {
-      errorText.textContent = messageOf(error);
+      errorText.textContent = problemOf(error);
       errorText.hidden = false;
+      onSubmit(null);
     }
   };
   const box = element(
@@ -72,11 +75,13 @@ export function sizingForm(onSubmit: (need: SizingTarget) => void): SizingForm {
     errorText,
     answer,
     figure,
+    figureButtons(figure, "sizing"),
     reasons,
   );
   return {
     box,
     show({ system, need }) {
+      errorText.hidden = true;
       answer.textContent = need === null ? "" : "Simulating candidate sizes…";
       figure.hidden = true;
       reasons.replaceChildren();
@@ -84,7 +89,7 @@ export function sizingForm(onSubmit: (need: SizingTarget) => void): SizingForm {
       survivesLabel.textContent = what === undefined ? "" : ` even with one ${what} down`;
       survives.hidden = what === undefined;
       if (need === null) return;
-      rate.value = `${need.rate} 1/s`;
+      rate.value = String(need.rate);
       limit.value = need.limit;
       statistic.value = need.isTail ? "p99" : "mean";
       survives.checked = need.survives;

@@ -8,6 +8,7 @@ import { canStorm, type ExploreState, STORM, stateText } from "../explore/table.
 import type { Answer, Storm } from "../messages.ts";
 import { element, showDrawing, widthOf } from "./dom.ts";
 import { choiceRow, knobRow } from "./knob.ts";
+import { figureButtons } from "./outputs/page-files.ts";
 import { startWorker } from "./workers.ts";
 
 const DEFAULTS: Values = Object.fromEntries(STORM.map(({ name, start }) => [name, start]));
@@ -19,7 +20,14 @@ export class StormView {
   readonly #knobs = element("div", { class: "storm-knobs" });
   readonly #status = element("p", { role: "status" });
   readonly #figure = element("div", { class: "figure" });
-  readonly #shown = element("div", {}, this.#knobs, this.#status, this.#figure);
+  readonly #shown = element(
+    "div",
+    {},
+    this.#knobs,
+    this.#status,
+    this.#figure,
+    figureButtons(this.#figure, "retries"),
+  );
   #values: Values | null = null;
   /**
    * Sends requests to a dedicated worker, so that simulating a large retry storm does not delay the latency
@@ -60,6 +68,12 @@ export class StormView {
   markOutOfDate(): void {
     this.#status.textContent = "Simulating…";
     this.#figure.style.opacity = "0.3";
+  }
+
+  /** Removes the result, because the sliders describe no valid system. */
+  clear(): void {
+    this.#status.textContent = "";
+    this.#figure.replaceChildren();
   }
 
   /** Simulates the state's retry storm, if it has one. */

@@ -6,6 +6,7 @@ import { formatQuantity } from "../../core/units.ts";
 import { crashSummary } from "../explore/crash-summary.ts";
 import type { CrashRun, TimeLine } from "../messages.ts";
 import { element, showDrawing } from "./dom.ts";
+import { figureButtons } from "./outputs/page-files.ts";
 
 /** The default time of the crash. */
 const DEFAULT_CRASH_TIME = "4 s";
@@ -30,6 +31,7 @@ export class TimeLineView {
     { hidden: true },
     this.#status,
     element("div", { class: "played" }, this.#figure, this.#playhead),
+    figureButtons(this.#figure, "crash"),
     this.#slider,
     element("p", { class: "need" }, this.#downLabel, this.#down),
   );
@@ -96,6 +98,13 @@ export class TimeLineView {
       this.#line === undefined ? `Crash the first ${this.#component}` : "Remove the crash";
   }
 
+  /** Removes the chart of other slider values, and says why. */
+  clear(reason: string): void {
+    this.#figure.style.minHeight = `${this.#figure.clientHeight}px`;
+    this.#figure.replaceChildren();
+    this.#status.textContent = reason;
+  }
+
   /** Shows a timeline, or hides the chart if `line` is undefined. */
   show(line: TimeLine | undefined): void {
     this.#line = line;
@@ -103,6 +112,7 @@ export class TimeLineView {
     this.#label();
     if (line === undefined) return;
     const { svg, at, run } = line;
+    this.#figure.style.minHeight = "";
     this.#slider.max = String(run.seconds);
     this.#slider.value = String(at);
     const summary = crashSummary(line);

@@ -144,6 +144,12 @@ function notebookIn(folder: Folder, path: string | null): string {
 
 type App = Hono<{ Bindings: HttpBindings }>;
 
+const HOW_TO_ENTER = `This link leads to a Protolab workbench, which admits only browsers on its own computer.
+
+If you started the workbench: open the address with "?token=" from its terminal in this browser once, and then open this link again.
+If someone sent you the link: run "npx protolab lab", open the address that it prints, and then add this link's part from "/explore" on.
+To share pages that anyone can open, run "npx protolab site FOLDER".`;
+
 /** Returns an app that logs users in, rejects all other strangers, and reports errors. */
 function guardedApp(guard: Guard, first: string): App {
   const app: App = new Hono();
@@ -164,9 +170,8 @@ function guardedApp(guard: Guard, first: string): App {
   app.notFound(() => reject(404, "no such page"));
   return app.onError((error, c) => {
     c.status(statusOf(error) as ContentfulStatusCode);
-    return c.req.header("accept")?.includes("text/html")
-      ? c.text(error.message)
-      : c.json({ error: error.message });
+    if (!c.req.header("accept")?.includes("text/html")) return c.json({ error: error.message });
+    return c.text(statusOf(error) === 401 ? `${error.message}\n\n${HOW_TO_ENTER}` : error.message);
   });
 }
 
@@ -260,7 +265,11 @@ class Routes {
     app.get("/formulas.css", (c) => asFile(c, c.req.path, formulasStyle()));
     app.get("/manual/*", async (c) => {
       const name = c.req.path.slice("/manual/".length) || "index.html";
-      const render = manualFiles(await this.#pages("manual.js"), { home: "", explore: "explore" }).get(name);
+      const render = manualFiles(await this.#pages("manual.js"), {
+        home: "",
+        explore: "explore",
+        isWorkbench: true,
+      }).get(name);
       return render === undefined || c.req.path === "/manual" ? c.notFound() : asFile(c, name, render());
     });
     app.get("*", async (c) => {
@@ -319,15 +328,18 @@ class Routes {
     // Import these lazily, because they load all protocols and models.
     const { readState } = await import("../explore/table.ts");
     const { exploredNotebook } = await import("../explore/explored-notebook.ts");
-    const { state, rates, crash = null } = body as ExploredStudy;
+    const { state, rates, crash = null, others = [] } = body as ExploredStudy;
     const explored = readState(state);
     const arePositive = (numbers: readonly unknown[]): boolean =>
       numbers.length > 0 && numbers.every((value) => Number.isFinite(value) && Number(value) > 0);
-    if (!Array.isArray(rates) || !arePositive(rates))
+    if (
+      !Array.isArray(others) ||
+      ![rates, ...others].every((line) => Array.isArray(line) && arePositive(line))
+    )
       throw new HttpError(400, "rates must be positive numbers");
     if (crash !== null && !arePositive([crash.seconds, crash.rate, crash.lasts, crash.retry ?? 1]))
       throw new HttpError(400, "crash times and rates must be positive numbers");
-    return { path: this.#folder.add(explored.system.id, exploredNotebook(explored, rates, crash)) };
+    return { path: this.#folder.add(explored.system.id, exploredNotebook(explored, rates, crash, others)) };
   }
 
   /** Creates a notebook with a first sweep, or a blank one. */

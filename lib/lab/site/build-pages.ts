@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { keepBundle } from "../../runs/code/worker-bundle.ts";
 import { listedSystem, SHIPPED, systemNamed } from "../explore/catalog.ts";
-import { buildWorker, REPLACED } from "./build-worker.ts";
+import { buildWorker, IN_PAGES } from "./build-worker.ts";
 import { bundleForPage, cannotBundle, libraryFile, ROOT } from "./page-bundler.ts";
 import { PAGES_FOLDER, PAGES_SOURCE, type Pages } from "./pages.ts";
 import { storyCards } from "./story-cards.ts";
@@ -31,7 +31,7 @@ interface Part {
 
 async function scriptOf(name: string): Promise<Part> {
   const entryPoints = [libraryFile(`lab/pages/${name}`)];
-  const { outputs, inputs } = await bundleForPage({ entryPoints }, { replaced: REPLACED }).catch(
+  const { outputs, inputs } = await bundleForPage({ entryPoints }, { replaced: IN_PAGES }).catch(
     cannotBundle,
   );
   return { pages: Object.fromEntries(outputs.map(({ name, code }) => [name, code])), inputs };

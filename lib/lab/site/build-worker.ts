@@ -59,16 +59,22 @@ const UNSHOWN = [
   "views/plots/sweep-plot",
   "views/tables/detail-tables",
   "views/tables/latex-layout",
+  "views/tables/study-table",
 ];
 
-/** The modules that Explore's page and worker replace. */
-export const REPLACED: Readonly<Record<string, string>> = {
+/** The modules that the scripts of the pages replace. */
+export const IN_PAGES: Readonly<Record<string, string>> = {
   "lab/explore/catalog": "lab/explore/page-catalog",
   "scenario/files": "lab/explore/page-files",
   "formula/mathjs": "lab/explore/page-mathjs",
   "products/config/configuration": "lab/explore/page-readers",
   "core/json-lines": "lab/explore/page-readers",
   ...Object.fromEntries(UNUSED.map((name) => [name, "lab/explore/page-analyses"])),
+};
+
+/** The modules that Explore's worker replaces. */
+const REPLACED: Readonly<Record<string, string>> = {
+  ...IN_PAGES,
   ...Object.fromEntries(UNSHOWN.map((name) => [name, "lab/explore/page-views"])),
 };
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { runInNewContext } from "node:vm";
-import { licenseNotices, withNotices } from "./license-notices.ts";
+import { licenseNotices, withNotices } from "../../files/license-notices.ts";
 import { bundleForPage, libraryFile } from "./page-bundler.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-notices-"));

@@ -4,10 +4,10 @@ import { builtinModules, createRequire } from "node:module";
 import { basename, join, relative, resolve } from "node:path";
 import type { BuildOptions, OnResolveResult, PluginBuild } from "esbuild";
 import { DataError } from "../../core/errors.ts";
+import { withNotices } from "../../files/license-notices.ts";
 import { packageFile } from "../../files/package-file.ts";
 import { codePath, modulePath } from "../../files/package-paths.ts";
 import { loadEsbuild } from "../../runs/code/esbuild.ts";
-import { withNotices } from "./license-notices.ts";
 
 export const ROOT = codePath();
 
@@ -18,7 +18,7 @@ export const importPath = (name: string): string => JSON.stringify(libraryFile(n
 
 /** Packages that require Node. `node-in-page.ts` replaces them and Node's own modules. */
 export const ONLY_IN_NODE =
-  /^(?:node:.*|esbuild|katex|marked|mathjs|piscina|playwright-core|tslab|tsx|typescript|write-file-atomic|ws|zeromq)(?:\/.*)?$/;
+  /^(?:node:.*|esbuild|mathjs|piscina|playwright-core|tslab|tsx|typescript|write-file-atomic|ws|zeromq)(?:\/.*)?$/;
 /** The modules that need files or threads. `browser-stubs.ts` replaces them. */
 const STUBBED = [
   "charts/export/plotly-file",

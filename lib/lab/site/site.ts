@@ -8,7 +8,6 @@
 
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
-import { formulaStyle } from "../../charts/export/typeset.ts";
 import { DataError, messageOf, UsageError } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { quoted } from "../../core/shell-word.ts";
@@ -28,6 +27,7 @@ import { readState } from "../explore/table.ts";
 import { manualFiles } from "../manual/manual.ts";
 import type { StoryCard } from "../messages.ts";
 import { summarize } from "../server/notebook-list.ts";
+import { formulasStyle } from "../server/notebook-view.ts";
 import type { Pages } from "./pages.ts";
 import { type Leftovers, putSite } from "./site-folder.ts";
 import { systemScripts, systemsOf } from "./system-scripts.ts";
@@ -126,7 +126,7 @@ async function reportOf(file: string, pages: Pages): Promise<Report> {
     const { bundleNotebook } = await import("../app/bundle-notebook.ts");
     const { script, ...contents } = await bundleNotebook(cells, parameters, resolve(file));
     const body = appBody(notebook, dirname(file), { command, after: provenanceSection(from) });
-    const style = `${formulaStyle(body)}${pages["lab.css"]}`;
+    const style = `${formulasStyle()}${pages["lab.css"]}`;
     const page = htmlDocument(
       about.title,
       style,

@@ -2,7 +2,7 @@
 
 import { Ambient } from "../../core/ambient.ts";
 import { mapValues } from "../../core/collections/records.ts";
-import { DomainError, orElse, UsageError } from "../../core/errors.ts";
+import { DomainError, nearest, orElse, UsageError, unknownName } from "../../core/errors.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import type { Dimension } from "../../core/units.ts";
 import {
@@ -18,7 +18,7 @@ import { readNodeSet } from "../metrics/node-sets.ts";
 import type { ComparableModel } from "./comparison.ts";
 import { functionNamed } from "./formula-functions.ts";
 import { calledModel } from "./model-call.ts";
-import { shippedModel } from "./protocol-formulas.ts";
+import { shippedModel, shippedModels } from "./protocol-formulas.ts";
 
 export const ONLY_RUN_DERIVES = `study: only a sweep's run derives closed forms; call compareWith("${DERIVED}") before run, and pass result.closedForms[0].text to other analyses`;
 
@@ -111,7 +111,8 @@ export function statedModel(
   const vocabulary = vocabularyWith(units);
   const called = calledModel(text, vocabulary);
   if (called !== undefined) return called;
-  return isEquation(text)
-    ? (namedEquations(text, vocabulary, taken, name) as ComparableModel)
-    : shippedModel(text);
+  if (isEquation(text)) return namedEquations(text, vocabulary, taken, name) as ComparableModel;
+  const known = [DERIVED, ...shippedModels().map(({ id }) => id)];
+  if (nearest(text, known) === DERIVED) throw unknownName("models", "model", text, known);
+  return shippedModel(text);
 }

@@ -45,7 +45,7 @@ writeFileSync(
         outputs: [
           shown({
             "application/vnd.plotly.v1+json": figure,
-            "image/svg+xml": '<svg xmlns="http://www.w3.org/2000/svg"/>',
+            "image/png": "iVBORw0KGgo=",
           }),
           shown({
             "application/vnd.plotly.v1+json": {

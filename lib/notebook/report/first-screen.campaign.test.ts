@@ -62,7 +62,7 @@ describe("the first screen of a report", { skip: found === undefined ? "no brows
       await page.goto(pathToFileURL(file).href);
       // Without this check, a notebook that has no summary fails only after the timeout.
       assert.ok((await page.locator(".key-chart").count()) > 0, "the summary is missing");
-      for (const part of [".key-chart .plot .main-svg", ".key-findings", ".key-equation"]) {
+      for (const part of [".key-chart :is(img, .plot .main-svg)", ".key-findings", ".key-equation"]) {
         const box = await page.locator(part).first().boundingBox();
         assert.ok(box !== null && box.height > 40, `${part} is missing`);
         assert.ok(box.y + box.height <= SCREEN.height, `${part} ends at ${box.y + box.height} px`);

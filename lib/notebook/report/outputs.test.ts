@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { NARROW_MIME } from "../../charts/display-symbols.ts";
 import { PLOTLY_MIME } from "../mime.ts";
-import { NARROW_MIME } from "../summary-outputs.ts";
 import { MarkdownRenderer } from "./markdown.ts";
 import { OutputRenderer } from "./outputs.ts";
 

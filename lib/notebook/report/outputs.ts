@@ -2,13 +2,16 @@
 
 import { stripVTControlCharacters } from "node:util";
 import { captionOf, methodHtml, withoutFootnote } from "../../charts/caption.ts";
-import { jsonInScript } from "../../charts/export/html.ts";
+import { INNER_CHART_MIME, NARROW_MIME } from "../../charts/display-symbols.ts";
+import { base64, withNarrowSource } from "../../charts/export/html.ts";
 import { typeset, withTypesetFormulas } from "../../charts/export/typeset.ts";
+import { plainLines } from "../../charts/text.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { ignoredAttributes } from "../../upgrade/figure.ts";
+import { figureData } from "../../views/export/report-parts.ts";
 import { isPlotlyFigure, type MimeBundle, PLOTLY_MIME, type PlotlyFigure } from "../mime.ts";
 import { joined, type MultilineText, type Output } from "../notebook-file.ts";
-import { FALSE_CLAIM, NARROW_MIME } from "../summary-outputs.ts";
+import { FALSE_CLAIM } from "../summary-outputs.ts";
 import { pageFigure } from "./figures.ts";
 import type { MarkdownRenderer } from "./markdown.ts";
 import { sanitizeHtml } from "./sanitize-html.ts";
@@ -16,7 +19,7 @@ import { sanitizeHtml } from "./sanitize-html.ts";
 const IMAGES = ["image/svg+xml", "image/png", "image/jpeg", "image/gif", "image/webp"] as const;
 const DEFAULT_HEIGHT = 450;
 
-/** Renders the outputs of one report and collects its figures, which Plotly draws at the end of the page. */
+/** Renders the outputs of one report and collects its figures, for which the page needs Plotly. */
 export class OutputRenderer {
   readonly figures: PlotlyFigure[] = [];
   readonly #markdown: MarkdownRenderer;
@@ -58,7 +61,7 @@ export class OutputRenderer {
       const clean = sanitizeHtml(html);
       // Script-generated HTML is empty after sanitizing. In that case, fall through to another MIME type.
       if (/<img/.test(clean) || clean.replace(/<[^>]*>/g, "").trim() !== "")
-        return `<div class="html">${withTypesetFormulas(clean)}</div>\n`;
+        return this.#html(withNarrowSource(withTypesetFormulas(clean), narrowOf(data)), data);
     }
     const image = imageOf(data);
     if (image !== undefined) return `<figure class="picture">${image}</figure>\n`;
@@ -73,8 +76,23 @@ export class OutputRenderer {
       : `<pre class="result">${escapeHtml(asPrinted(text))}</pre>\n`;
   }
 
+  /** Adds a figure to the page. Returns its ID, and the element that holds it. */
+  #add(figure: PlotlyFigure): readonly [id: string, script: string] {
+    const added = pageFigure(figure);
+    const id = `figure-${this.figures.push(added)}`;
+    return [id, figureData(id, added)];
+  }
+
+  #html(html: string, data: MimeBundle): string {
+    const figure = data[INNER_CHART_MIME];
+    if (this.#charts === "still" || !isPlotlyFigure(figure)) return `<div class="html">${html}</div>\n`;
+    const [id, script] = this.#add(figure);
+    return `<div class="html" data-figure="${id}">${html}${script}</div>\n`;
+  }
+
+  /** Renders a chart as its SVG, which responds once it is used. Plotly draws one without an SVG at once. */
   #figure(figure: PlotlyFigure, data: MimeBundle): string {
-    const id = `figure-${this.figures.push(pageFigure(figure))}`;
+    const [id, script] = this.#add(figure);
     const { width, height } = (figure.layout ?? {}) as { width?: unknown; height?: unknown };
     const pixels = typeof height === "number" ? height : DEFAULT_HEIGHT;
     // A figure with a width has a pixel-exact layout, so scale it down if necessary instead of reflowing it.
@@ -86,11 +104,13 @@ export class OutputRenderer {
       (attribute) =>
         `<p class="old-note">This chart is drawn by Plotly 3, which does not support ${escapeHtml(attribute)}.</p>`,
     );
+    const after = `${lost.join("")}${figcaption(figure)}</figure>\n`;
+    if (still !== undefined && "image/svg+xml" in data)
+      return `<figure class="chart" data-figure="${id}">${withNarrowSource(still, narrowOf(data))}${script}${after}`;
     const fallback = still ?? `<p>${label}: enable JavaScript to see this interactive chart.</p>`;
     return (
       `<figure class="chart"><div class="plot${fixed ? " fixed" : ""}" id="${id}" role="img" aria-label="${label}" style="${size}"></div>` +
-      `<script type="application/json" id="${id}-data">${jsonInScript(this.figures.at(-1))}</script>` +
-      `<noscript>${fallback}</noscript>${lost.join("")}${figcaption(figure)}</figure>\n`
+      `${script}<noscript>${fallback}</noscript>${after}`
     );
   }
 }
@@ -121,26 +141,22 @@ function stillFigure(figure: PlotlyFigure, data: MimeBundle): string {
   const title = escapeHtml(titleOf(figure) ?? "Figure");
   return still === undefined
     ? `<div class="html" data-plotly="${escapeHtml(JSON.stringify(pageFigure(figure)))}">${title}: open the report to see this interactive chart.</div>\n`
-    : `<figure class="picture">${withNarrowSource(still, data)}${figcaption(figure)}</figure>\n`;
+    : `<figure class="picture">${withNarrowSource(still, narrowOf(data))}${figcaption(figure)}</figure>\n`;
 }
 
-/** Lets a narrow window show the chart's narrow layout, if it has one. */
-function withNarrowSource(image: string, data: MimeBundle): string {
-  const { svg } = (data[NARROW_MIME] ?? {}) as { readonly svg?: unknown };
-  if (typeof svg !== "string") return image;
-  const url = `data:image/svg+xml;base64,${Buffer.from(svg).toString("base64")}`;
-  return `<picture><source media="(max-width: 36rem)" srcset="${url}">${image}</picture>`;
-}
+/** Returns the SVG of a chart's narrow layout, if it has one. */
+const narrowOf = (data: MimeBundle): string | undefined =>
+  textOf((data[NARROW_MIME] as { readonly svg?: unknown } | null | undefined)?.svg);
 
 function figcaption(figure: PlotlyFigure): string {
   const caption = escapeHtml(captionOf(figure)) + methodHtml(figure);
   return caption === "" ? "" : `<figcaption>${caption}</figcaption>`;
 }
 
-function titleOf(figure: PlotlyFigure): string | undefined {
+export function titleOf(figure: PlotlyFigure): string | undefined {
   const title = (figure.layout as { title?: unknown } | undefined)?.title;
   const text = typeof title === "string" ? title : (title as { text?: unknown } | undefined)?.text;
-  return typeof text === "string" ? text.replace(/<[^>]*>/g, "") : undefined;
+  return typeof text === "string" ? plainLines(text).join(" ") : undefined;
 }
 
 function textOf(value: unknown): string | undefined {
@@ -153,10 +169,9 @@ function imageOf(data: MimeBundle): string | undefined {
     const content = textOf(data[mime]);
     if (content === undefined) continue;
     // Use a data URL in an <img>, so that an SVG's scripts do not run and its IDs cannot collide.
-    const base64 =
-      mime === "image/svg+xml" ? Buffer.from(content).toString("base64") : content.replace(/\s/g, "");
+    const encoded = mime === "image/svg+xml" ? base64(content) : content.replace(/\s/g, "");
     const alt = escapeHtml(textOf(data["text/plain"]) ?? "picture");
-    return `<img src="data:${mime};base64,${base64}" alt="${alt}">`;
+    return `<img src="data:${mime};base64,${encoded}" alt="${alt}">`;
   }
   return undefined;
 }

@@ -91,7 +91,7 @@ test("embeds only the math fonts that the page uses", () => {
 test("invalid TeX is shown verbatim and marked as an error", () => {
   assert.match(
     main(report([text("$\\frac{1}$")])),
-    /<code class="formula-error" title="KaTeX parse error[^"]*">\\frac\{1\}<\/code>/,
+    /<code class="formula-error">\\frac\{1\}<\/code> <small class="formula-error">\(LaTeX: Unexpected end/,
   );
 });
 
@@ -357,7 +357,7 @@ test("shows text as a terminal would, and reports errors at the top of the page"
   assert.doesNotMatch(main(report([text("# T"), code("", outputs.slice(0, 3))])), /failed/);
 });
 
-test("embeds figure data, one copy of Plotly, and a static fallback image", () => {
+test("embeds figure data, one copy of Plotly, and a still image, and takes a missing title from the first chart", () => {
   const bundle = {
     "application/vnd.plotly.v1+json": FIGURE,
     "text/html": "<b>no</b>",
@@ -374,11 +374,12 @@ test("embeds figure data, one copy of Plotly, and a static fallback image", () =
       ["figure-2", FIGURE],
     ],
   );
+  assert.equal(html.match(/ data-figure="figure-\d"><img src="data:image\/svg\+xml;base64,/g)?.length, 2);
+  assert.match(html, /<title>T<\/title>/);
   assert.match(
-    html,
-    /<div class="plot fixed" id="figure-1" role="img" aria-label="A &amp; B" style="width:640px;height:300px;--width:640">/,
+    report([code("f", [shown({ "application/vnd.plotly.v1+json": FIGURE })])]),
+    /<h1>A &amp; B<\/h1>.*<div class="plot fixed" id="figure-1" role="img" aria-label="A &amp; B" style="width:640px;height:300px;--width:640">/s,
   );
-  assert.equal(html.match(/<noscript><img src="data:image\/svg\+xml;base64,/g)?.length, 2);
   assert.equal(html.match(/plotly\.js \(cartesian/g)?.length, 1);
   assert.ok(html.length < 2_000_000, `${html.length} characters`);
   assert.doesNotMatch(main(html), /<b>no<\/b>/);

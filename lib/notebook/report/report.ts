@@ -6,9 +6,12 @@
  */
 
 import { createHash } from "node:crypto";
+import { basename } from "node:path";
+import { INNER_CHART_MIME, NARROW_MIME } from "../../charts/display-symbols.ts";
 import { formulaStyle } from "../../charts/export/typeset.ts";
 import { checkKeys } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
+import { OUTPUT_STYLE, reportScript } from "../../views/export/report-parts.ts";
 import { withoutProgress } from "../cell-outputs.ts";
 import {
   type ChangedParameter,
@@ -21,16 +24,16 @@ import { SYMBOL_HEAD } from "../model-display.ts";
 import { type Cell, type CodeCell, joined, type Notebook, type Output } from "../notebook-file.ts";
 import { hasOldOutputs, isOutOfDate, withChangedFiles } from "../out-of-date.ts";
 import { projectRoot } from "../project-root.ts";
-import { liftedSummary, summaryPartOf } from "../summary-outputs.ts";
+import { isOverview, liftedSummary, summaryPartOf } from "../summary-outputs.ts";
 import { highlight } from "./code.ts";
 import { mapOutlines, plotlySource } from "./figures.ts";
 import { type Heading, MarkdownRenderer } from "./markdown.ts";
-import { OutputRenderer } from "./outputs.ts";
+import { OutputRenderer, titleOf } from "./outputs.ts";
 import type { Provenance } from "./provenance.ts";
 import { REPORT_STYLE } from "./style.ts";
 
 export interface ReportOptions {
-  /** The page title. Defaults to the first heading. */
+  /** The page title. Defaults to the first heading, or else to the title of the first chart or the name of the file. */
   readonly title?: string;
   /** Contents of the final "Provenance" section. See `provenance`. */
   readonly provenance?: Provenance;
@@ -54,11 +57,16 @@ export function notebookReport(given: Notebook, options: ReportOptions = {}): st
   const changed = changedParameters(notebook);
   const renderer = { markdown, outputs, changed, code: options.code ?? "folded" };
   const { opening, rest } = renderCells(notebook.cells, renderer);
-  const first = markdown.headings[0]?.text;
-  const title = options.title === undefined ? (first ?? "Notebook") : escapeHtml(options.title);
+  const top = markdown.headings.find(({ level }) => level === 1)?.text;
+  const name =
+    outputs.figures.map(titleOf).find(Boolean) ?? basename(options.provenance?.notebook ?? "", ".ipynb");
+  const fallback = top ?? (escapeHtml(name) || (markdown.headings[0]?.text ?? "Notebook"));
+  const title = options.title === undefined ? fallback : escapeHtml(options.title);
   const notices = failureNote(notebook) + (hasOldOutputs(notebook) ? STALE_PAGE_NOTICE : "");
+  const heading = top === undefined ? `<header class="title"><h1>${title}</h1></header>` : "";
   const body = [
     '<div class="page">',
+    heading,
     opening === "" ? "" : `<header class="opening">\n${notices}${opening}</header>`,
     contents(markdown.headings, options.provenance !== undefined),
     "<main>",
@@ -100,12 +108,22 @@ function renderCells(
   if (first?.cell_type !== "code" || summary.length === 0) return { opening: "", rest: cells.map(render) };
   const title = cells.slice(0, at).map(render);
   const parts = summary.map((output) => summaryHtml(output, renderer.outputs));
-  const others = { ...first, outputs: first.outputs.filter((output) => !summaryPartOf(output)) };
+  // An overview fills a screen, so its cell does not repeat it.
+  const lifted = summary.map(overviewChart).find(Boolean);
+  const isLifted = (output: Output): boolean =>
+    own.includes(output) || (lifted !== undefined && overviewChart(output) === lifted);
+  const rest = cells
+    .slice(at)
+    .map((cell) =>
+      cell.cell_type === "code" ? { ...cell, outputs: cell.outputs.filter((one) => !isLifted(one)) } : cell,
+    );
   return {
     opening: [...title, '<section class="summary" aria-label="Summary">', ...parts, "</section>"].join("\n"),
-    rest: [others, ...cells.slice(at + 1)].map(render),
+    rest: rest.map(render),
   };
 }
+
+const overviewChart = (output: Output): unknown => "data" in output && output.data[INNER_CHART_MIME];
 
 /** Matches the space between a number and its unit, at which a line must not break. */
 const BEFORE_UNIT = /(?<=\d) (?=(?:[mµun]?s|min|h|[KMG]i?B|[kMG]bit)\b)/g;
@@ -114,11 +132,9 @@ const BEFORE_UNIT = /(?<=\d) (?=(?:[mµun]?s|min|h|[KMG]i?B|[kMG]bit)\b)/g;
 function summaryHtml(output: Output, outputs: OutputRenderer): string {
   const { part, narrow } = summaryPartOf(output) ?? {};
   if (part === undefined || !("data" in output)) return "";
-  const data = { "image/svg+xml": narrow, "text/plain": output.data["text/plain"] };
-  const onPhone = narrow === undefined ? "" : outputs.render({ ...output, data });
-  const html = outputs.render(output);
+  const html = outputs.render({ ...output, data: { ...output.data, [NARROW_MIME]: { svg: narrow } } });
   const shown = part === "findings" ? html.replace(BEFORE_UNIT, "\u00a0") : html;
-  return `<div class="key-${escapeHtml(String(part))}">${onPhone}${shown}</div>`;
+  return `<div class="key-${isOverview(output) ? "overview" : escapeHtml(String(part))}">${shown}</div>`;
 }
 
 function renderCell(cell: Cell, { markdown, outputs, code, changed }: Renderer): string {
@@ -199,6 +215,8 @@ function failureNote(notebook: Notebook): string {
     const error = cell.outputs.find((output) => output.output_type === "error");
     if (error?.output_type !== "error") continue;
     const where = cell.execution_count === null ? "" : ` in cell [${cell.execution_count}]`;
+    if (error.ename === "Interrupted")
+      return `<p class="failed"><strong>This run was stopped${where}.</strong> The remaining cells were not run.</p>`;
     return `<p class="failed"><strong>This run failed${where}:</strong> ${escapeHtml(error.ename)}: ${escapeHtml(error.evalue)}<br>The remaining cells were not run.</p>`;
   }
   return "";
@@ -244,51 +262,12 @@ export function provenanceSection(from: Provenance): string {
   return `<section class="cell provenance">\n<h2 id="provenance">Provenance</h2>\n<table><tbody>\n${cells.join("\n")}\n</tbody></table>\n</section>`;
 }
 
-const DRAW_SCRIPT = `
-(function () {
-  var plots = Array.prototype.slice.call(document.querySelectorAll("div.plot"));
-  function fit() {
-    plots.forEach(function (div) {
-      if (!div.classList.contains("fixed")) return;
-      var scale = Math.min(1, div.parentNode.clientWidth / parseFloat(div.style.width));
-      div.style.transform = scale < 1 ? "scale(" + scale + ")" : "";
-      div.style.marginBottom = Math.ceil(parseFloat(div.style.height) * (scale - 1)) + "px";
-    });
-  }
-  fit();
-  function failed(div, error) {
-    var still = div.parentNode.querySelector("noscript").textContent;
-    var note = document.createElement("p");
-    note.className = "failed";
-    note.textContent = div.getAttribute("aria-label") + ": this chart cannot be drawn (" + (error && error.message || error) + ")";
-    div.parentNode.insertBefore(note, div);
-    if (still.indexOf("<img") === 0) note.insertAdjacentHTML("afterend", still);
-    div.classList.remove("fixed");
-    div.style.display = "none";
-  }
-  function draw(div) {
-    var figure = JSON.parse(document.getElementById(div.id + "-data").textContent);
-    var config = {
-      displaylogo: false,
-      responsive: !div.classList.contains("fixed"),
-      toImageButtonOptions: { format: "svg", filename: div.id }
-    };
-    return Plotly.newPlot(div, figure.data, figure.layout || {}, Object.assign(config, figure.config));
-  }
-  plots.forEach(function (div) {
-    // It may throw, and it may reject.
-    new Promise(function (done) { done(draw(div)); }).catch(function (error) { failed(div, error); });
-  });
-  window.addEventListener("resize", fit);
-})();
-`;
-
 function page(title: string, language: string, body: string, figures: readonly PlotlyFigure[]): string {
-  const outlines = mapOutlines(figures);
-  const scripts =
-    figures.length === 0
-      ? []
-      : [plotlySource(figures), ...(outlines === undefined ? [] : [outlines]), DRAW_SCRIPT];
+  const hasOutputs = /<(?:figure|img|table)\b|class="katex-display/.test(body);
+  const scripts = [
+    ...(figures.length === 0 ? [] : [plotlySource(figures), mapOutlines(figures) ?? []].flat()),
+    ...(hasOutputs ? [reportScript()] : []),
+  ];
   const hashes = scripts.map((script) => `'sha256-${createHash("sha256").update(script).digest("base64")}'`);
   const policy = [
     "default-src 'none'",
@@ -309,7 +288,7 @@ function page(title: string, language: string, body: string, figures: readonly P
 <meta name="color-scheme" content="light dark">
 <meta name="generator" content="Protolab">
 <title>${title}</title>
-<style>${formulaStyle(body)}${REPORT_STYLE}</style>
+<style>${formulaStyle(body)}${REPORT_STYLE}${OUTPUT_STYLE}</style>
 <noscript><style>.plot { display: none; }</style></noscript>
 </head>
 <body>

@@ -28,7 +28,6 @@ pre { margin: 0 0 1rem; font-size: 0.8rem; line-height: 1.45; overflow-x: auto; 
 pre code { padding: 0; background: none; font-size: inherit; overflow-wrap: normal; }
 .katex { font-size: 1.08em; }
 .katex-display { margin: 0; }
-.katex-display.fleqn > .katex { padding-left: 0; }
 .formula { overflow-x: auto; overflow-y: hidden; margin: 1.1rem 0; padding: 0.15rem 0; }
 .formula-error { color: var(--bad); }
 nav.contents { margin: 0 0 2rem; padding: 0.75rem 1rem; background: var(--shade); border-radius: 6px; font-size: 0.9rem; }
@@ -54,26 +53,24 @@ pre.stdout, pre.result { padding: 0.1rem 0 0.1rem 0.75rem; border-left: 3px soli
 pre.stderr { padding: 0.5rem 0.75rem; background: var(--note-shade); border-left: 3px solid #b58100; }
 pre.error { padding: 0.6rem 0.75rem; background: var(--bad-shade); border-left: 3px solid var(--bad); white-space: pre-wrap; }
 .html { overflow-x: auto; margin: 0 0 1rem; }
-/* A long table scrolls in its place, so that what follows it is near. */
-.html:has(tbody > tr:nth-child(16)) { max-height: 30rem; overflow-y: auto; }
-.html thead th { position: sticky; top: 0; background: var(--paper); }
-/* Tables of many columns reach into the margin on the right before they scroll. */
-.cell > .html { width: max-content; max-width: max(100%, min(72rem, 50vw + 24.5rem, 100vw - 2.5rem)); }
 table { border-collapse: collapse; font-size: 0.82rem; line-height: 1.4; margin: 0.5rem 0 1.25rem; font-variant-numeric: tabular-nums; }
-th, td { padding: 0.28rem 0.7rem; text-align: left; vertical-align: top; border-bottom: 1px solid var(--line); }
+th, td { padding: 0.28rem 0.5rem; text-align: left; vertical-align: top; border-bottom: 1px solid var(--line); }
 [align="right"] { text-align: right; }
 [align="center"] { text-align: center; }
 th { font-weight: 600; border-bottom-color: var(--soft); }
-thead th, td:first-child, td[align="right"], td[style*="right"] { white-space: nowrap; }
+td[align="right"], td[style*="right"] { white-space: nowrap; }
 caption { text-align: left; color: var(--soft); padding-bottom: 0.4rem; caption-side: top; }
 .html .note { margin: 0 0 0.25rem; max-width: 46rem; font-size: 0.85em; opacity: 0.8; }
-.html table:has(+ .note) { margin-bottom: 0.5rem; }
+.html table { margin-bottom: 0.5rem; }
 figure { margin: 1.25rem 0; }
-.chart { overflow: hidden; }
+.chart:has(.plot) { overflow: hidden; }
 figcaption { margin-top: 0.25rem; font-size: 0.85em; opacity: 0.8; }
 .plot { transform-origin: 0 0; }
 /* Charts are drawn for white paper, also on a dark page. */
 .plot, figure img { background: #fff; border-radius: 6px; overflow: hidden; }
+.title { grid-column: 1 / -1; }
+.key-overview { grid-column: 1 / -1; }
+.overview { font: 0.93rem/1.45 system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Neue", Arial, sans-serif; }
 .opening { grid-column: 1 / -1; min-width: 0; margin-bottom: 1.5rem; }
 .opening .cell > * { max-width: 64rem; }
 .summary { display: grid; grid-template-columns: minmax(0, 1fr); column-gap: 2rem; }
@@ -92,37 +89,25 @@ ul.claims b { color: var(--good); font-weight: 600; }
 .provenance th { width: 11rem; color: var(--soft); font-weight: 500; border-bottom-color: var(--line); white-space: nowrap; }
 .provenance td { overflow-wrap: anywhere; }
 .failed { padding: 0.6rem 0.9rem; margin: 0 0 1.5rem; background: var(--bad-shade); border-left: 3px solid var(--bad); }
-.key-chart > .picture:not(:last-child) { display: none; }
 @media screen and (max-width: 36rem) {
   h1 { font-size: 1.45rem; }
-  .key-chart > .picture:not(:last-child) { display: block; margin: 0; }
-  .key-chart > .picture + .chart > .plot { display: none; }
 }
 @media (min-width: 70rem) {
   .page { grid-template-columns: 13rem minmax(0, 54rem); column-gap: 3rem; max-width: 74rem; }
-  .cell > .html { max-width: max(100%, min(72rem, 50vw + 16rem)); }
   .summary { grid-template-columns: minmax(0, 13fr) minmax(0, 7fr); grid-template-rows: auto 1fr; }
   .page:has(.opening) { grid-template-columns: 13rem minmax(0, 1fr); max-width: 86rem; }
-  .opening ~ main { max-width: 54rem; }
+  .opening ~ main { max-width: 70rem; }
   .key-chart { grid-row: 1 / 3; }
-  .opening + main, main:first-child { grid-column: 1 / -1; }
+  .page:not(:has(nav)) > main { grid-column: 1 / -1; }
   nav.contents { position: sticky; top: 1.5rem; align-self: start; max-height: calc(100vh - 3rem); overflow-y: auto; background: none; padding: 0.5rem 0; font-size: 0.85rem; }
 }
-@page { margin: 18mm 16mm; }
 @media print {
   body { font-size: 10.5pt; }
   .page { display: block; max-width: none; padding: 0; }
   .failed, .cell > *, .cell > .html { width: auto; max-width: none; }
-  .plot.fixed { transform: none !important; margin-bottom: 0 !important; zoom: min(1, calc(660 / var(--width))); }
   nav.contents, details.code:not([open], .equations) { display: none; }
-  details.equations::details-content { content-visibility: visible; height: auto; }
-  .html { max-height: none !important; }
-  h1, h2, h3, h4 { break-after: avoid; }
-  figure, table, tr, .formula, pre.error { break-inside: avoid; }
-  pre, .html, .formula { overflow: visible; }
   pre { white-space: pre-wrap; }
   a { color: inherit; }
-  .modebar { display: none !important; }
 }
 /* Where nothing hovers, the buttons would always cover the title. */
 @media (hover: none) {

@@ -12,20 +12,21 @@ import {
   htmlPage,
   inScript,
   svgImage,
+  withNarrowSource,
 } from "../../charts/export/html.ts";
 import { plotlyLibrary } from "../../charts/export/plotly-file.ts";
 import type * as Typesetter from "../../charts/export/typeset.ts";
 import type { Figure } from "../../charts/figure.ts";
+import { isNarrow } from "../../charts/narrow.ts";
 import { DEFAULT_WIDTH } from "../../charts/page-width.ts";
 import { staticSvg } from "../../charts/svg/svg.ts";
 import { FONT_FAMILY } from "../../charts/text.ts";
-import { DomainError, orElse } from "../../core/errors.ts";
 import { escapeHtml } from "../../core/html-text.ts";
 import { listed } from "../../core/words.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
 import { isTraced } from "../../results/breakdowns.ts";
 import type { ResultData } from "../../results/result-data.ts";
-import { findingsOf, OVERVIEW_WIDTH, opensWithLoad, overviewHtml } from "../overview.ts";
+import { findingsOf, OVERVIEW_WIDTH, opensWithLoad, overviewHtml, phoneSvg } from "../overview.ts";
 import { parameterTitle, studyTitle } from "../plots/figure-text.ts";
 import { leadingMetric } from "../plots/main-figure.ts";
 import { LOAD_FIGURE } from "../plots/result-figure-set.ts";
@@ -33,15 +34,17 @@ import { varyingIn } from "../plots/source.ts";
 import { studyMetric } from "../plots/study-source.ts";
 import { attributionTable } from "../tables/detail-tables.ts";
 import { studyTable } from "../tables/study-table.ts";
+import { figureData, OUTPUT_STYLE, reportScript } from "./report-parts.ts";
 import { resultJson } from "./result-json.ts";
 import { resultProvenance } from "./result-provenance.ts";
 
 const STYLE = `body{margin:24px auto;padding:0 20px;max-width:1200px;color:#1c1c1c;background:#fff;font:15px/1.5 ${FONT_FAMILY}}
 h1{font-size:22px;line-height:1.25;margin:0 0 8px}summary{cursor:pointer}h2{font-size:19px;margin-top:36px}
-.narrow{display:none}@media(max-width:640px){.wide{display:none}.narrow{display:block}}
+.chart{margin:0 0 24px}
 .scroll{overflow-x:auto}table{border-collapse:collapse;font-size:13px;font-variant-numeric:tabular-nums}
-th,td{padding:3px 10px;border-bottom:1px solid #ddd}td{white-space:nowrap}th{border-bottom:2px solid #888}
-p.note{color:#555;font-size:13px;margin:6px 0}details pre{background:#f6f6f6;padding:10px;overflow-x:auto;font-size:12px}`;
+th,td{padding:3px 8px;border-bottom:1px solid #ddd}th{border-bottom:2px solid #888}
+p.note{color:#555;font-size:13px;margin:6px 0}details pre{background:#f6f6f6;padding:10px;white-space:pre-wrap;overflow-wrap:anywhere;font-size:12px}
+@media print{body{margin:0;padding:0}.raw:not([open]){display:none}section:not(:has(>:not(h2,.raw:not([open])))){display:none}}`;
 
 /** Maximum number of table rows, to keep the page readable and fast to render. */
 const MAX_ROWS = 2000;
@@ -52,7 +55,7 @@ function section(heading: string, body: string): string {
 
 function details(heading: string, value: unknown): string {
   const text = escapeHtml(JSON.stringify(value, null, 2));
-  return `<details><summary>${escapeHtml(heading)}</summary><pre>${text}</pre></details>`;
+  return `<details class="raw"><summary>${escapeHtml(heading)}</summary><pre>${text}</pre></details>`;
 }
 
 /** Returns the section that lists the ID and title of each compared model. */
@@ -63,17 +66,18 @@ function modelList(result: ResultData): string {
   return items.length === 0 ? "" : section("Models compared", `<ul>\n${items.join("\n")}\n</ul>`);
 }
 
-/** The width of the first figure on a phone, in pixels. */
-const PHONE_WIDTH = 380;
-
-/** Adds a still picture for phones to a figure's HTML. Plotly draws before the page is whole, so it must resize then. */
-function withNarrowLayout(html: string, figure: Figure): string {
-  const resize = '<script>addEventListener("load", () => dispatchEvent(new Event("resize")))</script>';
-  if (!hasUsualWidth(figure)) return html + resize;
-  const narrow = orElse([DomainError], undefined, () => figure.withLayout({ width: PHONE_WIDTH }));
-  if (narrow === undefined) return html + resize;
-  const still = svgImage(staticSvg(narrow), figureTitle(figure)) + captionHtml(narrow, "p");
-  return `<div class="wide">${html}</div><div class="narrow">${still}</div>${resize}`;
+/**
+ * Returns a chart as a still image that responds once it is used. A chart with edits needs Plotly from the start.
+ *
+ * @param width replaces the usual width, in pixels
+ */
+function chartHtml(given: Figure, id: string, width?: number): string {
+  if (!isAsBuilt(given)) return figureHtml(given, { id });
+  const figure = width !== undefined && hasUsualWidth(given) ? given.withLayout({ width }) : given;
+  const { data, layout, config } = figure;
+  const narrow = isNarrow(layout.width) ? undefined : phoneSvg(given as Chart);
+  const still = withNarrowSource(svgImage(staticSvg(figure), figureTitle(figure)), narrow);
+  return `<figure class="chart" data-figure="${id}">${still}${figureData(id, { data, layout, config })}${captionHtml(figure)}</figure>`;
 }
 
 const hasUsualWidth = (figure: Figure): figure is Chart =>
@@ -102,14 +106,12 @@ export function reportPage(
   const first = LOAD_FIGURE in figures && opensWithLoad(result) ? LOAD_FIGURE : Object.keys(figures)[0];
   const names = [first ?? [], Object.keys(figures).filter((name) => name !== first)].flat();
   const findings = rows.length === 0 ? [] : findingsOf(result);
-  const drawn = names.map((name, i) => {
-    const figure = figures[name];
-    const sized = i === 0 && hasUsualWidth(figure) ? figure.withLayout({ width: OVERVIEW_WIDTH }) : figure;
-    return figureHtml(sized, { id: `figure-${i + 1}` });
-  });
+  const drawn = names.map((name, i) =>
+    chartHtml(figures[name], `figure-${i + 1}`, i === 0 ? OVERVIEW_WIDTH : undefined),
+  );
   const opening = overviewHtml(
     result,
-    drawn.length === 0 ? "" : withNarrowLayout(drawn[0], figures[first]),
+    drawn[0] ?? "",
     findings,
     (latex, isDisplay) => math?.typeset(latex, isDisplay) ?? "",
   );
@@ -145,6 +147,8 @@ export function reportPage(
             }),
       ].join("\n"),
     ),
+    `<script>${reportScript()}</script>`,
   ];
-  return htmlPage(title, [`<style>${STYLE}${math?.formulaStyle(opening) ?? ""}</style>`, script], body);
+  const style = `<style>${math?.formulaStyle(opening) ?? ""}${STYLE}${OUTPUT_STYLE}</style>`;
+  return htmlPage(title, [style, script], body);
 }

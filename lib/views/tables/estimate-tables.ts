@@ -113,7 +113,7 @@ export function resultTable(
   result: ResultData,
   lines: readonly Line[],
   references: readonly MeasureReference[],
-  forPrint: (names: "titles" | "ids") => TextTable,
+  forPrint: () => TextTable,
   { verbose = false, measures }: { readonly verbose?: boolean; readonly measures?: unknown } = {},
 ): TextTable {
   const rows = lines.flatMap(({ row }) => row ?? []);

@@ -214,11 +214,8 @@ export function printTable(
   const { metrics } = readChoice(result, options.columns);
   const notes = tableNotes(result, metrics.length > 0 ? metrics : defaults);
   const { columns, cells, footnote } = contentsOf(result, lines, defaults, options, names);
-  const table: TextTable = new TextTable(columns, cells, recordsOf(lines), notes, {
-    footnote,
-    forPrint: (wanted) => (wanted === names ? table : printTable(result, lines, defaults, options, wanted)),
-  });
-  return table;
+  const forCsv = (): TextTable => printTable(result, lines, defaults, options, "ids");
+  return new TextTable(columns, cells, recordsOf(lines), notes, { footnote, forCsv });
 }
 
 function contentsOf(

@@ -32,7 +32,6 @@ test("print keeps the rates and the caveats, and spells systems as charts do", (
   for (const text of [latex, table.markdown()])
     for (const part of [/Rate/, /Raft/, /equal loads are different rates/, /Chain has 1 more node/])
       assert.match(text, part);
-  assert.match(table.csv(), /^System,Rate \(1\/s\),.*\nraft,\d+,/s);
   assert.match(loaded.table({ intervals: false }).csv(), /\nraft,/);
 });
 
@@ -56,4 +55,20 @@ test("LaTeX source and advice on models appear only on request", async () => {
     assert.doesNotMatch(String(results[i].table()), pattern);
     assert.match(String(results[i].table({ verbose: true })), pattern);
   }
+});
+
+test("CSV has the columns and the digits of the screen, with intervals apart and no heading twice", () => {
+  const table = loaded.table();
+  const [header, ...rows] = table.csv().trimEnd().split("\r\n");
+  const headings = header.split(",");
+  assert.equal(new Set(headings).size, headings.length);
+  assert.deepEqual(
+    headings
+      .filter((heading) => !/ (?:±|low|high)$/.test(heading))
+      .map((heading) => heading.replace(/ 2$/, "")),
+    table.columns.map(({ heading }) => heading),
+  );
+  for (const [i, cells] of table.cells.entries())
+    for (const cell of cells.filter((text) => / ± |agrees|differs/.test(text)))
+      assert.ok(rows[i].includes(cell.replace(" ± ", ",")), `${cell} in ${rows[i]}`);
 });

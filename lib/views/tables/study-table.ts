@@ -45,27 +45,21 @@ export function studyTable(given: ResultData, options: TableOptions): TextTable 
   ]);
   const { measures, first, where = () => true } = options;
   const keeps = readSelector("study: table: where", where, (name) => result.study.unitOf(name));
-  const chosen = (from: ResultData): Line[] =>
-    linesOf(from)
-      .filter(({ point }) => keeps(point))
-      .slice(0, first);
-  const lines = chosen(result);
+  const lines = linesOf(result)
+    .filter(({ point }) => keeps(point))
+    .slice(0, first);
   if (result.rows.length === 0 || first === 0)
     throw new UsageError("study: table needs at least 1 finished point, got 0");
   if (lines.length === 0)
     throw new UsageError(`study: table: where must match at least 1 point, got 0 of ${result.rows.length}`);
   const references = shownMeasures(result, measures);
-  const forPrint = (names: "titles" | "ids"): TextTable =>
-    // A CSV file keeps the columns of every model.
-    names === "ids" && result !== given
-      ? printedTable(given, chosen(given), references, options, names)
-      : printedTable(result, lines, references, options, names);
+  const forPrint = (): TextTable => printedTable(result, lines, references, options, "titles");
   const fitted = (table: TextTable, whole?: TextTable): TextTable =>
     options.columns !== undefined || options.across !== undefined
       ? table
       : TextTable.withLatexLayouts(table, () => latexLayouts(result, lines, references, options, whole));
   if (PRINT_OPTIONS.some((name) => options[name] !== undefined)) {
-    const whole = forPrint("titles");
+    const whole = forPrint();
     return fitted(whole, whole);
   }
   const formulas = result.study.compared.flatMap(({ model: { text, latex } }) =>

@@ -11,13 +11,21 @@ export const MISSING = "–";
 const fullHeading = (column: TableColumn): string =>
   column.fullHeading ?? [...(column.groups ?? []), column.heading].join(", ");
 
+/** Returns the rows of group headings, each as its texts with the numbers of columns that they span. */
+export function groupSpans(columns: readonly TableColumn[]): (readonly [text: string, span: number])[][] {
+  const depth = Math.max(0, ...columns.map(({ groups = [] }) => groups.length));
+  return Array.from({ length: depth }, (_, level) => {
+    const paths = columns.map(({ groups = [] }) => groups.slice(0, level + 1).join("\n"));
+    const starts = [...paths.keys()].filter((i) => paths[i] !== paths[i - 1]);
+    return starts.map((at, i) => [columns[at].groups?.[level] ?? "", (starts[i + 1] ?? paths.length) - at]);
+  });
+}
+
 /** Returns the rows of headings. A group's heading appears above the first of its columns. */
 export function headingRows(columns: readonly TableColumn[]): string[][] {
-  const depth = Math.max(0, ...columns.map(({ groups = [] }) => groups.length));
-  const above = Array.from({ length: depth }, (_, level) => {
-    const paths = columns.map(({ groups = [] }) => groups.slice(0, level + 1).join("\n"));
-    return columns.map(({ groups = [] }, i) => (paths[i] === paths[i - 1] ? "" : (groups[level] ?? "")));
-  });
+  const above = groupSpans(columns).map((spans) =>
+    spans.flatMap(([text, span]) => [text, ...Array<string>(span - 1).fill("")]),
+  );
   return [...above, columns.map(({ heading }) => heading)];
 }
 
@@ -38,11 +46,29 @@ const INTERVALS = [
   [/^(\S+) [[(](\S+)(?:,| to) (\S+)[\])]$/, ["low", "high"]],
 ] as const;
 
+/** Numbers the repetitions of a heading, as in `verdict 2`, so that a program can name each column. */
+function distinct(heading: string, at: number, all: readonly string[]): string {
+  const before = all.slice(0, at).filter((other) => other === heading).length;
+  return before === 0 ? heading : `${heading} ${before + 1}`;
+}
+
+/** Rewrites a one-sided bound in words, such as `none seen; at most 57%`, as an interval in its column's unit. */
+function asInterval(cell: string, column: TableColumn): string {
+  const [, words, value, percent] = /^(none seen; at most|all; at least) ([\d.e+-]+)(%?)/.exec(cell) ?? [];
+  if (words === undefined) return cell;
+  const factor = percent === "" || fullHeading(column).includes("%") ? 1 : 100;
+  const bound = Number((Number(value) / factor).toPrecision(12));
+  const all = 100 / factor;
+  return words.startsWith("none") ? `0 (0 to ${bound})` : `${all} (${bound} to ${all})`;
+}
+
 /** Returns the table as CSV. An interval gets separate columns, so that spreadsheets see numbers. */
-export function csvTable(columns: readonly TableColumn[], cells: readonly (readonly string[])[]): string {
+export function csvTable(columns: readonly TableColumn[], shown: readonly (readonly string[])[]): string {
+  const cells = shown.map((row) => row.map((cell, i) => asInterval(cell, columns[i])));
   const forms = columns.map((_, i) => INTERVALS.filter(([form]) => cells.some((row) => form.test(row[i]))));
   const header = columns
     .map(fullHeading)
+    .map(distinct)
     .flatMap((heading, i) => [
       heading,
       ...forms[i].flatMap(([, parts]) => parts.map((part) => `${heading} ${part}`)),

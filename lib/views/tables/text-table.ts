@@ -10,7 +10,7 @@ import type { Dimension } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { saveTable } from "../export/save-table.ts";
 import { fitsWhole, latexTable } from "./latex-layout.ts";
-import { csvTable, headingRows, markdownTable } from "./table-text.ts";
+import { csvTable, groupSpans, headingRows, markdownTable } from "./table-text.ts";
 
 /** A table column's heading and alignment. Columns are right-aligned by default. */
 export interface TableColumn {
@@ -53,8 +53,10 @@ interface PrintLayout {
   readonly formulas?: readonly QuotedFormula[];
   /** The one note that a table for print shows instead of all its notes. */
   readonly footnote?: string;
-  /** Builds the table that LaTeX, Markdown, and CSV show instead of this one. CSV keeps the IDs of systems. */
-  readonly forPrint?: (names: "titles" | "ids") => TextTable;
+  /** Builds the table that LaTeX and Markdown show instead of this one. */
+  readonly forPrint?: () => TextTable;
+  /** Builds this table with the names that programs use, such as the IDs of systems, for CSV. */
+  readonly forCsv?: () => TextTable;
   /** Builds the layouts that LaTeX tries in turn. It takes the first that fits, or else splits the last. */
   readonly forLatex?: () => Iterable<TextTable>;
   /** Whether LaTeX wraps this layout tightly before it tries the next. */
@@ -146,7 +148,7 @@ export class TextTable {
   }
 
   private get printed(): TextTable {
-    return this.#layout.forPrint?.("titles") ?? this;
+    return this.#layout.forPrint?.() ?? this;
   }
 
   /** Returns the table as aligned text, with one line per row. */
@@ -176,9 +178,11 @@ export class TextTable {
     };
     const row = (tag: "th" | "td", texts: readonly string[]): string =>
       `<tr>${texts.map((text, i) => cell(tag, text, i)).join("")}</tr>`;
-    const head = headingRows(this.columns)
-      .map((texts) => row("th", texts))
-      .join("");
+    const groups = groupSpans(this.columns).map((spans) =>
+      spans.map(([text, span]) => `<th colspan="${span}" style="text-align:center">${escapeHtml(text)}</th>`),
+    );
+    const headings = this.columns.map(({ heading }) => heading);
+    const head = groups.map((cells) => `<tr>${cells.join("")}</tr>`).join("") + row("th", headings);
     const { warnings, shown, folded } = this.screenNotes;
     const small = (note: string): string => {
       const { text = "", latex = "" } = this.#layout.formulas?.find((one) => note.endsWith(one.text)) ?? {};
@@ -220,9 +224,9 @@ export class TextTable {
     return markdownTable(columns, cells, note ? [...screenNotes.warnings, ...screenNotes.shown] : []);
   }
 
-  /** Returns the table as CSV, with the numbers rounded as in print and without notes. */
+  /** Returns the table as CSV, with the columns and digits that it shows, and without notes. */
   csv(): string {
-    const { columns, cells } = this.#layout.forPrint?.("ids") ?? this;
+    const { columns, cells } = this.#layout.forCsv?.() ?? this;
     return csvTable(columns, cells);
   }
 

@@ -1,4 +1,5 @@
 /** `protolab notebook FILE.ipynb`: runs notebooks from top to bottom and writes HTML reports. */
+
 import { existsSync, readdirSync } from "node:fs";
 import { basename, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { DomainError, UsageError } from "../../../lib/core/errors.ts";
@@ -43,7 +44,12 @@ import {
 import { projectRoot } from "../../../lib/notebook/project-root.ts";
 import { provenance } from "../../../lib/notebook/report/provenance.ts";
 import { notebookReport } from "../../../lib/notebook/report/report.ts";
-import { CAUTION, findingsOf, NO_LONGER } from "../../../lib/notebook/summary-outputs.ts";
+import {
+  CAUTION,
+  findingsOf,
+  NO_LONGER,
+  withoutSpareLayouts,
+} from "../../../lib/notebook/summary-outputs.ts";
 import { describeError, isFileError } from "./describe-error.ts";
 import { fileLines, filesSince } from "./file-list.ts";
 import { checkOutputFile, checkOutputFolder } from "./output-paths.ts";
@@ -188,7 +194,7 @@ async function runOne(terminal: Terminal, file: string, flags: RunFlags): Promis
     // A failed run is saved under a separate name, so that it never overwrites the notebook or a successful
     // run's files.
     if (flags.inPlace && run.ok)
-      saveDocument(file, notebookText(withoutInjected(run.notebook)), read, (line) =>
+      saveDocument(file, notebookText(withoutSpareLayouts(withoutInjected(run.notebook))), read, (line) =>
         terminal.err(`${line}\n`),
       );
     const files = [

@@ -8,6 +8,7 @@ import { filesIn } from "../../tools/test-runner/test-files.ts";
 const ELSEWHERE = [
   "lib/browser/math",
   "lib/lab/pages.json.gz",
+  "lib/lab/report-script",
   "lib/cells.ts",
   "lib/package.json",
   "lib/node_modules",

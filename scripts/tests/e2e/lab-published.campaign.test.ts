@@ -96,14 +96,16 @@ describe("a published notebook", { skip: found === undefined ? "no browser found
     ]);
     const inNode = await browser.newPage();
     await inNode.setContent(String((await asMimeBundle(result.overview()))?.["text/html"]));
-    const formulas = await inNode.locator(".tex").allTextContents();
-    assert.match(formulas.join("\n"), /commitLatency/);
-    assert.deepEqual(await page.locator('[data-cell="c1"] .tex').allTextContents(), formulas);
+    const formulas = await inNode
+      .locator(".tex")
+      .evaluateAll((all) => all.map((one) => one.getAttribute("title")));
+    assert.match(formulas.join("\n"), /\\frac/);
+    assert.deepEqual(await page.locator('[data-cell="c1"] .katex annotation').allTextContents(), formulas);
     const findings = await outputOf(page, "c1");
     for (const finding of result.overview().findings) assert.ok(findings.includes(finding), finding);
     assert.equal(
       await outputOf(page, "c2"),
-      `${result.agrees() ? "holds" : "does not hold"}: the formula agrees`,
+      `${result.agrees() ? "Holds" : "Does not hold"}: the formula agrees`,
     );
     const [{ estimate }] = result.withColumn("twice = 2 * commitLatency").records();
     assert.equal(await outputOf(page, "c3"), String(estimate));

@@ -77,7 +77,10 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
         await textOf(page, ".verdict"),
         /^Model and simulation agree at [678] of 8 rates, within 10%/,
       );
-      const [download] = await Promise.all([page.waitForEvent("download"), page.click("text=Save SVG")]);
+      const [download] = await Promise.all([
+        page.waitForEvent("download"),
+        page.click(".curve >> text=Save SVG"),
+      ]);
       assert.match(readFileSync(await download.path(), "utf8"), /^<svg [\s\S]*95% interval/);
       await page.fill("#serviceTime", "5 kB");
       await page.keyboard.press("Tab");
@@ -165,7 +168,7 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       const cells = readNotebook(join(lab.folder, "mmc.ipynb")).cells;
       assert.match(joined(cells[2].source), /let mine = 6 \* 7;/);
       const [report] = await Promise.all([page.waitForEvent("popup"), choose(page, "Report")]);
-      await report.waitForSelector("svg.main-svg");
+      await report.waitForSelector(".chart img");
       await report.close();
     });
 

@@ -64,6 +64,7 @@ for (const [line, code, expected] of [
   ["jupyter", 2, /use kernel install/],
   ["sweep raft --over nodes=3..5 --print-script", 0, /\[3, 4, 5\]/],
   ["sweep raft --over rate=1k,5k/s --print-script", 0, /1000.*5000/],
+  ["sweep raft --over nodes=3,5 --model derivd", 2, /did you mean derived\?/],
   ["sweep raft --over nodes=3,5 rate=100,1000", 2, /its own --over/],
   ["sweep raft --over nodes=3,5 --plot fig.pdf", 2, /use --out/],
   [`sweep raft --over nodes=3,5 --metric p99 ${SHORT}`, 0, /^nodes +commit latency p99/m],

@@ -206,6 +206,8 @@ describe("outputs in the workbench", { skip }, () => {
     assert.match(readFileSync(pathOf("long.ipynb"), "utf8"), /line 250/);
     await press(page, "Show all 500 lines");
     assert.equal((await outputs(page))[0].split("\n").length, 500);
+    await press(page, "Show less");
+    assert.equal(await page.getByText("Show all 500 lines").count(), 1);
     await page.close();
   });
 });

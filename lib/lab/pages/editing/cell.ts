@@ -3,12 +3,13 @@
 import type { EditorView } from "@codemirror/view";
 import type { Command } from "../../editor-keys.ts";
 import type { CellResult, CellView, WrittenCell, WrittenCode } from "../../messages.ts";
+import { chartIn, errorIn } from "../../output-charts.ts";
 import { roleLabel } from "../cell-roles.ts";
-import { offerDownloads } from "../chart-downloads.ts";
 import type { Connection } from "../connection.ts";
 import { element, keyboardScrollable } from "../dom.ts";
-import { respondOnUse } from "../live-charts.ts";
-import { drawPlotlyFigures } from "../plotly.ts";
+import { respondOnUse } from "../outputs/live-charts.ts";
+import { offerOutputs } from "../outputs/page-files.ts";
+import { drawPlotlyFigures } from "../outputs/plotly.ts";
 import { closePopup, completeOrIndent, helpOrDedent, makeEditor } from "./editor.ts";
 import { Folding } from "./folding.ts";
 import { type ParameterForm, parameterForm } from "./parameter-form.ts";
@@ -208,9 +209,12 @@ export class Cell {
     this.#outputs.innerHTML = html;
     if (this.type !== "code") return;
     this.#folding.apply(this.#outputs);
-    void drawPlotlyFigures(this.#outputs);
-    respondOnUse(this.#outputs, result?.outputs ?? "[]", this.#owner.complain);
-    offerDownloads(this.#outputs, this.#owner.complain);
+    for (const output of this.#outputs.querySelectorAll<HTMLElement>("[data-output]")) {
+      const stored = (): object => JSON.parse(result?.outputs ?? "[]")[Number(output.dataset["output"])];
+      respondOnUse(output, () => chartIn(stored()), this.#owner.complain);
+    }
+    offerOutputs(this.#outputs);
+    void drawPlotlyFigures(this.#outputs).then(() => offerOutputs(this.#outputs));
   }
 
   /** Shows the rendered Markdown, and hides the editor unless the cell is empty. */
@@ -256,7 +260,7 @@ export class Cell {
     this.#outOfDateNote.textContent =
       this.#outputs.querySelector(".error") === null
         ? "Out of date: this cell, a cell above it, or a file that it reads has changed since this output was computed."
-        : "Out of date: this cell failed.";
+        : `Out of date: this cell ${errorIn(this.result)?.ename === "Interrupted" ? "was stopped" : "failed"}.`;
   }
 
   set isSelected(selected: boolean) {

@@ -11,12 +11,20 @@ import {
   closeCompletion,
   completionKeymap,
   completionStatus,
+  currentCompletions,
   insertCompletionText,
+  selectedCompletionIndex,
   startCompletion,
 } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap, indentLess, indentMore } from "@codemirror/commands";
 import { javascript } from "@codemirror/lang-javascript";
-import { bracketMatching, indentOnInput, indentUnit, syntaxHighlighting } from "@codemirror/language";
+import {
+  bracketMatching,
+  indentOnInput,
+  indentUnit,
+  syntaxHighlighting,
+  syntaxTree,
+} from "@codemirror/language";
 import { highlightSelectionMatches } from "@codemirror/search";
 import { type EditorState, type Extension, Facet, StateEffect, StateField } from "@codemirror/state";
 import { drawSelection, EditorView, hoverTooltip, keymap, showTooltip, type Tooltip } from "@codemirror/view";
@@ -76,7 +84,13 @@ export function makeEditor(input: EditorInput): EditorView {
       EditorView.lineWrapping,
       syntaxHighlighting(classHighlighter),
       isCode ? codeHelp(input) : [],
-      keymap.of([...closeBracketsKeymap, ...completionKeymap, ...defaultKeymap, ...historyKeymap]),
+      keymap.of([
+        { key: "Enter", run: keepEnter },
+        ...closeBracketsKeymap,
+        ...completionKeymap,
+        ...defaultKeymap,
+        ...historyKeymap,
+      ]),
       EditorView.contentAttributes.of({ "aria-label": label }),
       EditorView.updateListener.of((update) => {
         if (update.docChanged) changed(update.state.doc.toString());
@@ -101,6 +115,20 @@ function codeHelp(input: EditorInput): Extension {
     }),
     hoverTooltip((view, at) => help(input, view.state.doc.toString(), at)),
   ];
+}
+
+/**
+ * Closes a list of completions that Enter must not accept, so that the key starts a new line. That is so if the word is
+ * already complete, or is in a text of several lines, unless the user has chosen an entry.
+ */
+function keepEnter(view: EditorView): false {
+  const { state } = view;
+  const { head } = state.selection.main;
+  const [word] = /[\w$]*$/.exec(state.sliceDoc(state.doc.lineAt(head).from, head)) ?? [];
+  const isComplete = currentCompletions(state).some(({ label }) => label === word);
+  const isInText = syntaxTree(state).resolveInner(head, -1).name === "TemplateString";
+  if (selectedCompletionIndex(state) === 0 && (isComplete || isInText)) closeCompletion(view);
+  return false;
 }
 
 /** Returns true if the cursor follows code on its line, and no text is selected. */

@@ -8,23 +8,40 @@ const LAST = 10;
 /** The most characters of a text that is shown whole, because a single line can fill many screens. */
 const MAX_CHARACTERS = 20_000;
 
-/** The folding of one cell. Once the user has unfolded an output, the cell's later outputs stay whole. */
+const hide = (parts: readonly Element[], isHidden: boolean): void => {
+  for (const part of parts) part.classList.toggle("folded", isHidden);
+};
+
+/** The folding of one cell. The cell's later outputs follow the user's last choice. */
 export class Folding {
   #isOpen = false;
 
   apply(outputs: HTMLElement): void {
-    if (this.#isOpen) return;
     for (const text of outputs.querySelectorAll("pre")) this.#foldText(text);
     for (const body of outputs.querySelectorAll("tbody")) this.#foldRows(body);
     this.#foldParts(outputs);
   }
 
-  #button(label: string, unfold: () => void): HTMLElement {
-    const click = (): void => {
-      this.#isOpen = true;
-      unfold();
+  /**
+   * Creates the button that unfolds an output and folds it again.
+   *
+   * @param show called at once, and after each click
+   */
+  #button(label: string, show: (isOpen: boolean, button: HTMLElement) => void): HTMLElement {
+    const button = element("button", { type: "button", class: "unfold" });
+    let isOpen = this.#isOpen;
+    const update = (): void => {
+      button.textContent = isOpen ? "Show less" : label;
+      show(isOpen, button);
     };
-    return element("button", { type: "button", class: "unfold", on: { click } }, label);
+    button.addEventListener("click", () => {
+      isOpen = !isOpen;
+      this.#isOpen = isOpen;
+      update();
+      button.focus({ preventScroll: isOpen });
+    });
+    update();
+    return button;
   }
 
   #foldText(box: HTMLElement): void {
@@ -41,10 +58,8 @@ export class Folding {
       .join("\n")
       .slice(-MAX_CHARACTERS / 10);
     const label = lines.length > MAX_LINES ? `Show all ${lines.length} lines` : "Show the whole text";
-    box.replaceChildren(
-      start,
-      this.#button(label, () => box.replaceChildren(...whole)),
-      end,
+    this.#button(label, (isOpen, button) =>
+      box.replaceChildren(...(isOpen ? [...whole, button] : [start, button, end])),
     );
   }
 
@@ -52,22 +67,18 @@ export class Folding {
   #foldParts(outputs: HTMLElement): void {
     if (outputs.children.length <= MAX_LINES) return;
     const middle = [...outputs.children].slice(FIRST, -LAST);
-    const show = (isShown: boolean): void => {
-      for (const part of middle) part.classList.toggle("folded", !isShown);
-    };
-    const button = this.#button(`Show all ${outputs.children.length} outputs`, () => {
-      show(true);
-      button.remove();
-    });
-    middle[0].before(button);
-    show(false);
+    middle[0].before(
+      this.#button(`Show all ${outputs.children.length} outputs`, (isOpen) => hide(middle, !isOpen)),
+    );
   }
 
+  /** The folded rows stay in the table, so that a saved file has them. */
   #foldRows(body: HTMLTableSectionElement): void {
     const rows = [...body.rows];
     if (rows.length <= MAX_LINES) return;
-    const button = this.#button(`Show all ${rows.length} rows`, () => body.replaceChildren(...rows));
-    const gap = element("tr", {}, element("td", { colspan: String(rows[0].cells.length) }, button));
-    body.replaceChildren(...rows.slice(0, FIRST), gap, ...rows.slice(-LAST));
+    const middle = rows.slice(FIRST, -LAST);
+    const button = this.#button(`Show all ${rows.length} rows`, (isOpen) => hide(middle, !isOpen));
+    const colspan = String(rows[0].cells.length);
+    middle[0].before(element("tr", { class: "gap" }, element("td", { colspan }, button)));
   }
 }

@@ -1,7 +1,7 @@
 /** Loads and saves the page's notebook, and protects its unsaved work. */
 import { messageOf } from "../../../core/errors.ts";
 import type { CellView, ListedCopy, OpenedNotebook, SavedNotebook, WrittenCell } from "../../messages.ts";
-import { element, fetchJson, ServerError } from "../dom.ts";
+import { element, fetchJson, isOutage, ServerError } from "../dom.ts";
 import { urlOf } from "../notebook-path.ts";
 import { type Draft, readDrafts, storeDraft } from "./drafts.ts";
 import { type Choice, Notice } from "./notice.ts";
@@ -105,7 +105,7 @@ export class NotebookDocument {
   }
 
   #act(request: () => Promise<void>): void {
-    this.#inTurn(request).catch((error) => this.#notice.show(messageOf(error)));
+    this.#inTurn(request).catch((error) => this.#notice.fail(error));
   }
 
   /** Loads the notebook. A reloaded tab gets its unsaved work back, and that of closed pages is offered. */
@@ -256,6 +256,12 @@ export class NotebookDocument {
     return this.keep();
   }
 
+  /** Withdraws the messages about a lost connection, and sends the edits that the server has missed. */
+  reconnected(): void {
+    this.#notice.reconnected();
+    void this.keep();
+  }
+
   /** Brings the recovery copy up to date. */
   keep(): Promise<void> {
     clearTimeout(this.#timer);
@@ -273,8 +279,7 @@ export class NotebookDocument {
       this.#storeDraft();
     } catch (error) {
       // The page already says so if the server is down.
-      if (error instanceof ServerError)
-        this.status.textContent = `Not saved, and no recovery copy: ${error.message}`;
+      if (!isOutage(error)) this.status.textContent = `Not saved, and no recovery copy: ${messageOf(error)}`;
     }
   }
 
@@ -302,7 +307,7 @@ export class NotebookDocument {
       const text = `Not saved: ${messageOf(error)}.`;
       if (error instanceof ServerError && error.status === 409)
         this.#notice.show(text, ["Save anyway", () => void this.save(true)], this.#discardChoice);
-      else this.#notice.show(`${text} Your changes are still in this page.`);
+      else this.#notice.fail(error, `${text} Your changes are still in this page.`);
       return false;
     }
   }

@@ -1,6 +1,6 @@
 /** Exports the message animation as a WebM video, a GIF, or a PNG of the current frame. */
 import { gif } from "../../gif.ts";
-import { download } from "../save-figure.ts";
+import { download } from "../outputs/save-figure.ts";
 import { drawScene } from "./drawing.ts";
 import type { Scene } from "./scene.ts";
 

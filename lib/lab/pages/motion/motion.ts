@@ -5,15 +5,10 @@ import type { AnimationFault, Motion } from "../../messages.ts";
 import { element } from "../dom.ts";
 import { drawScene } from "./drawing.ts";
 import { canRecordVideo, recordVideo, saveFrame, saveGif } from "./files.ts";
+import { Pace } from "./pace.ts";
 import { isClient, Scene, shortName } from "./scene.ts";
 
-/** How long a typical message takes to cross the screen at normal speed, in seconds. */
-const FLIGHT_SECONDS = 0.8;
-/** The factor by which playback speeds up while no messages are in flight. */
-const IDLE_SPEEDUP = 30;
-/** The longest that playback stays without a message, in seconds. */
-const MAX_IDLE_SECONDS = 2;
-/** The speed at which a run with a crash starts, so that an election takes seconds rather than minutes. */
+/** The speed at which a run with a crash starts. */
 const CRASH_SPEED = "4";
 const HEIGHT = 420;
 const SEEK_STEPS = 1000;
@@ -62,6 +57,9 @@ export class MotionView {
   readonly #faultTargets = element("select", { "aria-label": "Node or link" });
   readonly #player: HTMLElement;
   #scene: Scene | undefined;
+  #pace: Pace | undefined;
+  /** The sentence for the last frame of a run without a recovery. */
+  #ending = "";
   #faults: readonly AnimationFault[] = [];
   /** Whether the user has added or removed a fault. */
   #isEdited = false;
@@ -129,6 +127,12 @@ export class MotionView {
     if (this.#scene === undefined) this.#speed.value = motion.faults.length > 0 ? CRASH_SPEED : "1";
     this.#faults = motion.faults;
     this.#scene = scene;
+    this.#pace = new Pace(scene, motion);
+    const { failsFor } = motion;
+    this.#ending =
+      failsFor === undefined
+        ? ""
+        : `Requests still fail ${formatQuantity(failsFor, "time")} later, so these settings do not survive this fault. `;
     this.#begin.hidden = true;
     this.#player.hidden = false;
     this.#legend.replaceChildren(
@@ -182,18 +186,15 @@ export class MotionView {
   }
 
   /** Returns the simulated time after `seconds` of playback from `time`. */
-  #advance(scene: Scene, time: number, seconds: number): number {
-    const passed = seconds * (scene.flight / FLIGHT_SECONDS) * Number(this.#speed.value);
-    if (scene.nextEnd(time) < Number.POSITIVE_INFINITY) return time + passed;
-    const idle = Math.max(IDLE_SPEEDUP * passed, (seconds * scene.gapAt(time)) / MAX_IDLE_SECONDS);
-    return Math.min(time + idle, scene.nextSent(time));
+  #advance(time: number, seconds: number): number {
+    return this.#pace?.advance(time, seconds, Number(this.#speed.value)) ?? time;
   }
 
   #frame(now: number): void {
     if (!this.#isPlaying) return;
     const scene = this.#scene;
     if (scene !== undefined) {
-      const next = this.#advance(scene, this.#time, Math.min(0.1, (now - this.#last) / 1000));
+      const next = this.#advance(this.#time, Math.max(0, Math.min(0.1, (now - this.#last) / 1000)));
       this.#jump(next);
       if (next >= scene.trace.to) this.#setPlaying(false);
     }
@@ -256,7 +257,7 @@ export class MotionView {
     ].filter((part) => part !== "");
     const text = parts.join(", ");
     const first = text === "" ? "" : `${text[0].toUpperCase()}${text.slice(1)}. `;
-    return `${first}Click ${this.#owner.canCrash ? "a node to crash it or " : ""}a link to cut it. Click again to restore it.`;
+    return `${first}${this.#time < scene.trace.to ? "" : this.#ending}Click ${this.#owner.canCrash ? "a node to crash it or " : ""}a link to cut it. Click again to restore it.`;
   }
 
   /** Advances to the next time at which a message is sent or handled. */
@@ -300,7 +301,7 @@ export class MotionView {
     const scene = this.#scene;
     if (scene === undefined) return;
     this.#setPlaying(false);
-    const next = (time: number, seconds: number): number => this.#advance(scene, time, seconds);
+    const next = (time: number, seconds: number): number => this.#advance(time, seconds);
     await saveGif(scene, this.#time, next, this.#colours);
   }
 }

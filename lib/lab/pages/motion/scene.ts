@@ -154,11 +154,24 @@ export class Scene {
     return [...new Set(times)].sort((a, b) => a - b);
   }
 
+  /** Whether a span includes a time. One that the end of the recording has cut off also includes that end. */
+  #holds({ from, to }: { readonly from: number; readonly to: number }, time: number): boolean {
+    return from <= time && (time < to || to >= this.trace.to);
+  }
+
+  /** Returns the time at which a message of each kind is next sent. */
+  firstOfEachKind(time: number): number[] {
+    const times = new Map<string, number>();
+    for (let i = this.#after(time); i < this.#sent.length && times.size < this.kinds.length; i++)
+      if (!times.has(this.#sent[i].kind)) times.set(this.#sent[i].kind, this.#sent[i].sent);
+    return [...times.values()];
+  }
+
   /** Returns the state of a process at `time`: "leads", "down", or "" for neither. */
   stateAt(process: number, time: number): State {
     let state: State = "";
     for (const { kind, from, to } of this.#spans[process]) {
-      if (from > time || time >= to) continue;
+      if (!this.#holds({ from, to }, time)) continue;
       if (kind === "down") return "down";
       state = "leads";
     }
@@ -167,7 +180,7 @@ export class Scene {
 
   /** Returns the links that are cut at `time`. */
   cutAt(time: number): Link[] {
-    const now = this.trace.cuts.filter(({ from, to, disturbed }) => !disturbed && from <= time && time < to);
+    const now = this.trace.cuts.filter((cut) => !cut.disturbed && this.#holds(cut, time));
     return now.flatMap(({ links }) => links.filter(([a, b]) => a < b));
   }
 

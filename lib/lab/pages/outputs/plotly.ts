@@ -1,12 +1,13 @@
 /** Loads Plotly on its first use, and draws the figures that have no static image. */
 import type * as PlotlyLibrary from "plotly.js";
-import { element } from "./dom.ts";
+import { element } from "../dom.ts";
 
 declare const Plotly: typeof PlotlyLibrary;
 let loaded: Promise<typeof PlotlyLibrary> | undefined;
 
-/** Returns Plotly. After a failure, the next call tries again. */
+/** Returns Plotly, which a report has from the start. After a failure, the next call tries again. */
 export function loadPlotly(): Promise<typeof PlotlyLibrary> {
+  if ("Plotly" in globalThis) return Promise.resolve(Plotly);
   loaded ??= new Promise((resolve, reject) => {
     const load = (): void => resolve(Plotly);
     const error = (): void => {
@@ -19,9 +20,10 @@ export function loadPlotly(): Promise<typeof PlotlyLibrary> {
 }
 
 export async function drawPlotlyFigures(outputs: Element): Promise<void> {
-  for (const place of outputs.querySelectorAll<HTMLElement>("[data-plotly]")) {
+  for (const place of outputs.querySelectorAll<HTMLElement>("[data-plotly]:not(:has(.js-plotly-plot))")) {
     const plotly = await loadPlotly();
-    place.replaceChildren();
-    await plotly.newPlot(place, JSON.parse(place.dataset["plotly"] ?? "{}"));
+    const plot = element("div");
+    place.replaceChildren(plot);
+    await plotly.newPlot(plot, JSON.parse(place.dataset["plotly"] ?? "{}"));
   }
 }

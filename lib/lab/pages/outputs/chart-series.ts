@@ -1,8 +1,8 @@
 /** Hides and names the series of a responding chart, where Plotly's legend does not. */
 import type * as Plotly from "plotly.js";
-import type { LineLabel } from "../../charts/line-labels.ts";
-import { escapeText } from "../../charts/text.ts";
-import { element } from "./dom.ts";
+import type { LineLabel } from "../../../charts/line-labels.ts";
+import { escapeText } from "../../../charts/text.ts";
+import { element } from "../dom.ts";
 
 type Plot = Plotly.PlotlyHTMLElement;
 type Trace = Partial<Plotly.PlotData> & { readonly meta?: LineLabel };
@@ -39,23 +39,35 @@ export function seriesSwitches(plotly: typeof Plotly, plot: Plot): HTMLElement {
   return element("div", { class: "series" }, ...(switches.length < 2 ? [] : switches));
 }
 
+/**
+ * Returns the dash patterns of the lines in other groups that a legend's entry stands for. An entry that has a group of its
+ * own lists them as its `customdata`.
+ */
+function dashesOf(key: Trace, traces: readonly Trace[]): readonly unknown[] {
+  if (!key.showlegend || [...(key.x ?? [])].some((at) => at !== null)) return [];
+  const isAlone = traces.every((trace) => trace === key || trace.legendgroup !== key.legendgroup);
+  return key.customdata ?? (isAlone && key.line?.dash !== undefined ? [key.line.dash] : []);
+}
+
 /** Lets the legend's entry of a model hide its lines, which belong to the groups of their series. */
 export function hideModelsByKey(plotly: typeof Plotly, plot: Plot): void {
   plot.on("plotly_legendclick", ({ curveNumber }) => {
     // The legend's heading stands for no series.
     if (!(curveNumber in plot.data)) return false;
-    const { legendgroup, line, visible, x = [] } = tracesOf(plot)[curveNumber];
-    if ([...x].some((at) => at !== null)) return true;
-    if (indexesIn(plot, (trace) => trace.legendgroup === legendgroup).length > 1) return true;
-    const alike = indexesIn(
-      plot,
-      (trace) => line?.dash !== undefined && trace.line?.dash === line.dash && !trace.showlegend,
+    const traces = tracesOf(plot);
+    if (traces.every((trace) => dashesOf(trace, traces).length === 0)) return true;
+    // A line is shown only if the entries of both its series and its model are.
+    const hidden = traces.filter(
+      ({ showlegend, visible }, i) => showlegend && (visible === "legendonly") !== (i === curveNumber),
     );
-    if (alike.length > 0)
-      void plotly.restyle(plot, { visible: visible === "legendonly" || "legendonly" }, [
-        curveNumber,
-        ...alike,
-      ]);
+    const dashes = hidden.flatMap((key) => dashesOf(key, traces));
+    const isHidden = (trace: Trace): boolean =>
+      hidden.includes(trace) ||
+      (!trace.showlegend &&
+        (dashes.includes(trace.line?.dash) ||
+          hidden.some(({ legendgroup }) => legendgroup && legendgroup === trace.legendgroup)));
+    const visible = traces.map((trace) => (isHidden(trace) ? "legendonly" : true));
+    void plotly.restyle(plot, { visible } as unknown as Plotly.Data);
     return false;
   });
 }

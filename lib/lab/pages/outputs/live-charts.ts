@@ -3,12 +3,11 @@
  * series. Opening a notebook thus loads no Plotly, and the notebook's outputs never change.
  */
 import type { HoverLabel, LayoutAxis, PlotlyHTMLElement } from "plotly.js";
-import type { Figure } from "../../charts/figure.ts";
-import { messageOf } from "../../core/errors.ts";
-import { chartIn } from "../output-charts.ts";
+import type { Figure } from "../../../charts/figure.ts";
+import { messageOf } from "../../../core/errors.ts";
+import { element } from "../dom.ts";
 import { hideModelsByKey, seriesSwitches, withSeriesKey } from "./chart-series.ts";
 import { keepTicks } from "./chart-ticks.ts";
-import { element } from "./dom.ts";
 import { loadPlotly } from "./plotly.ts";
 
 /** The smallest scale at which a chart's text is legible. A narrower page scrolls. */
@@ -24,45 +23,54 @@ const TOOLTIP: Partial<HoverLabel> = {
 /** The plots that the user has zoomed or changed, by the still image that they replace. */
 const changedPlots = new WeakMap<Element, PlotlyHTMLElement>();
 
+const decoded = (url: string): string => decodeURIComponent(url.slice(url.indexOf(",") + 1));
+
+/** Returns the SVG of a plot that Plotly has drawn, at its present size. */
+export async function plotSvg(plot: Element): Promise<string> {
+  const size = { width: plot.clientWidth, height: plot.clientHeight };
+  return decoded(await (await loadPlotly()).toImage(plot as HTMLElement, { format: "svg", ...size }));
+}
+
 /** Returns the SVG of a chart as the user has changed it, or undefined if it still looks like its image. */
 export async function changedSvg(image: Element): Promise<string | undefined> {
   const plot = changedPlots.get(image);
   if (plot === undefined) return undefined;
   const layout = withSeriesKey(plot);
   const size = { width: Number(layout.width), height: Number(layout.height) };
-  const url = await (await loadPlotly()).toImage({ data: plot.data, layout }, { format: "svg", ...size });
-  return decodeURIComponent(url.slice(url.indexOf(",") + 1));
+  return decoded(await (await loadPlotly()).toImage({ data: plot.data, layout }, { format: "svg", ...size }));
 }
 
 /**
- * Prepares the charts among a cell's outputs.
+ * Prepares an output whose first image is a chart.
  *
- * @param stored the outputs as JSON text
+ * @param figureOf returns the figure behind that image
  */
-export function respondOnUse(outputs: Element, stored: string, complain: (text: string) => void): void {
-  for (const output of outputs.querySelectorAll<HTMLElement>("[data-output]")) {
-    const image = output.querySelector("img");
-    if (image === null) continue;
-    let isStarted = false;
-    const start = (): void => {
-      if (isStarted) return;
-      isStarted = true;
-      const figure = chartIn(JSON.parse(stored)[Number(output.dataset["output"])]);
-      if (figure === undefined) return;
-      takeOver(image, figure).catch((error) => {
-        isStarted = false;
-        complain(messageOf(error));
-      });
-    };
-    // A finger that only scrolls past a chart leaves it still.
-    image.addEventListener("pointermove", ({ pointerType }) => pointerType !== "touch" && start());
-    image.addEventListener("click", start);
-    // After a click, new controls would move the button from under the pointer.
-    output.addEventListener(
-      "focusin",
-      ({ target }) => (target as Element).matches(":focus-visible") && start(),
-    );
-  }
+export function respondOnUse(
+  output: HTMLElement,
+  figureOf: () => Figure | undefined,
+  complain: (text: string) => void,
+): void {
+  const image = output.querySelector("img");
+  if (image === null) return;
+  let isStarted = false;
+  const start = (): void => {
+    if (isStarted) return;
+    isStarted = true;
+    const figure = figureOf();
+    if (figure === undefined) return;
+    takeOver(image, figure).catch((error) => {
+      isStarted = false;
+      complain(messageOf(error));
+    });
+  };
+  // A finger that only scrolls past a chart leaves it still.
+  image.addEventListener("pointermove", ({ pointerType }) => pointerType !== "touch" && start());
+  image.addEventListener("click", start);
+  // After a click, new controls would move the button from under the pointer.
+  output.addEventListener(
+    "focusin",
+    ({ target }) => (target as Element).matches(":focus-visible") && start(),
+  );
 }
 
 async function takeOver(image: HTMLImageElement, figure: Figure): Promise<void> {
@@ -70,7 +78,7 @@ async function takeOver(image: HTMLImageElement, figure: Figure): Promise<void> 
   if (!image.isConnected) return;
   const { width = image.naturalWidth, height = image.naturalHeight } = figure.layout;
   const plot = element("div", { role: "img", "aria-label": image.alt });
-  plot.style.cssText = `width:${width}px;height:${height}px`;
+  plot.style.cssText = `width:${width}px;height:${height}px;--width:${width}`;
   const frame = element("div", { class: "live-chart" }, plot);
   const still = image.closest("picture") ?? image;
   frame.style.height = "0";
