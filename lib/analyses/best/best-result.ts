@@ -20,7 +20,7 @@ import { meetingSentences, type Stated } from "../meeting/meeting-text.ts";
 import { quantityText } from "../where-it-holds/axis.ts";
 import { SearchResult } from "../where-it-holds/search-result.ts";
 import type { Choice } from "./formulas.ts";
-import type { BestStatus, Optimum } from "./optimum.ts";
+import { type BestStatus, mayHideOptimum, type Optimum } from "./optimum.ts";
 import type { Goal, Trial } from "./trial.ts";
 
 /** One simulated value of the setting, in SI units. */
@@ -68,7 +68,11 @@ interface Found extends Goal {
   readonly seed: number;
 }
 
-function rowOf({ point, values, predicted, optimum, equation }: Solved, trial?: Trial): BestRow {
+function rowOf(
+  { point, values, predicted, optimum, equation }: Solved,
+  trial: Trial | undefined,
+  tolerance: number,
+): BestRow {
   if (optimum === undefined || trial === undefined)
     return {
       point,
@@ -88,7 +92,10 @@ function rowOf({ point, values, predicted, optimum, equation }: Solved, trial?: 
       simulated: trial.simulated[i + 1],
       overloaded: trial.overloaded[i + 1],
     }));
-  const { status, simulated } = trial;
+  const { simulated } = trial;
+  const means = new Map([...new Set([first, ...tried])].map((at, i) => [at, simulated[i]?.mean]));
+  const isDoubtful = trial.status === "confirmed" && mayHideOptimum(predicted, first, means, tolerance);
+  const status = isDoubtful ? "undecided" : trial.status;
   return {
     point,
     value: values[first],
@@ -130,7 +137,7 @@ export class BestResult extends SearchResult implements Result<BestRow> {
       name: statisticTitle(reference, protocols),
       dimension: metricInfo(reference.measure, protocols).dimension,
     };
-    this.rows = solved.map((one, i) => rowOf(one, trials[i]));
+    this.rows = solved.map((one, i) => rowOf(one, trials[i], found.tolerance));
     this.axes = varyingIn(this.rows);
     this.confirmed = this.rows.every(({ status }) => status === "confirmed");
     this.parameter = found.name;
@@ -194,7 +201,7 @@ export class BestResult extends SearchResult implements Result<BestRow> {
     const rival = `${this.parameter} = ${this.valueText(this.rivalOf(row)?.value ?? null)}`;
     return status === "contradicted"
       ? `${subject}, ${rival} is better in simulation.`
-      : `${subject}, the runs cannot tell whether a neighbor is over ${percent(this.tolerance)} better.`;
+      : `${subject}, the runs or the formula are too coarse to rule out a value that is over ${percent(this.tolerance)} better; sweep ${this.parameter}.`;
   }
 
   private detailTexts(): string[] {

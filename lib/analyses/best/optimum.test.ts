@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { optimumOf, statusOf } from "./optimum.ts";
+import { mayHideOptimum, optimumOf, statusOf } from "./optimum.ts";
 import { leadsIn } from "./trial.ts";
 
 test("the lowest cost is tried with both neighbors, even one without a prediction", () => {
@@ -45,5 +45,22 @@ test("a lead is a fraction of the preferred value's metric, and overload decides
   assert.deepEqual(
     leadsIn(overloaded, "lower").map((one) => one?.low),
     [Number.POSITIVE_INFINITY, undefined],
+  );
+});
+
+test("a formula that misranks the simulated values may hide one that it puts near the best", () => {
+  const hides = (second: number, untried: number): boolean =>
+    mayHideOptimum(
+      [100, 110, untried],
+      0,
+      new Map([
+        [0, 200],
+        [1, second],
+      ]),
+      0.03,
+    );
+  assert.deepEqual(
+    [hides(200, 119), hides(200, 121), hides(216, 101), hides(242, 119)],
+    [true, false, false, true],
   );
 });

@@ -41,7 +41,7 @@ export function optimumOf(costs: readonly (number | null)[]): Optimum | undefine
  *
  * - `confirmed`: no simulated value can be better by more than the tolerance.
  * - `contradicted`: another one is better by more than that, or it serves a load that this value does not.
- * - `undecided`: the confidence intervals allow both.
+ * - `undecided`: the confidence intervals allow both, or the formula may hide a better value.
  */
 export type BestStatus = "confirmed" | "contradicted" | "undecided";
 
@@ -57,4 +57,25 @@ export function statusOf(
   return leads.length > 0 && leads.every((lead) => lead !== null && lead.high <= tolerance)
     ? "confirmed"
     : "undecided";
+}
+
+/**
+ * Whether a formula ranks the simulated values so badly that one which was not simulated may be the best. That is so if
+ * its errors differ by more than the tolerance, and it puts such a value within twice that difference of the best.
+ *
+ * @param simulated the estimate of each simulated value, by its index
+ */
+export function mayHideOptimum(
+  predicted: readonly (number | null)[],
+  best: number,
+  simulated: ReadonlyMap<number, number | undefined>,
+  tolerance: number,
+): boolean {
+  const ratios = [...simulated]
+    .map(([i, mean]) => Number(mean) / Number(predicted[i]))
+    .filter(Number.isFinite);
+  const spread = Math.max(...ratios) / Math.min(...ratios) - 1;
+  const isNear = (value: number | null, i: number): boolean =>
+    value !== null && !simulated.has(i) && Math.abs(value / Number(predicted[best]) - 1) <= 2 * spread;
+  return spread > tolerance && predicted.some(isNear);
 }
