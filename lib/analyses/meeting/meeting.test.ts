@@ -91,3 +91,12 @@ test("two formulas cross where they are equal, and a setting in which they diffe
   );
   assert.equal(crossingEquation(both, { name: "payload", low: 1000, high: 2000 }), null);
 });
+
+test("two capacities cross where their demands do", () => {
+  const both = ["groups * cpuSend", "nodes * cpuSend / groups"].map((demand) =>
+    expressed(`D = max(${demand}, cpuSend); capacity = 1 / D`, GROUPS),
+  );
+  const found = crossingEquation(both, AROUND);
+  assert.equal(found?.text, "groups * cpuSend = nodes * cpuSend / groups");
+  assert.equal(found?.solution?.text, "groups = sqrt(nodes)");
+});

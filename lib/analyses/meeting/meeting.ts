@@ -197,6 +197,7 @@ export function crossingEquation(both: readonly Expressed[], bracket: Bracket): 
   const [before, after] = ends.map((end) => Math.sign(valueAt(terms[0], end) - valueAt(terms[1], end)));
   // The winner also changes where one system saturates.
   if (before === after) return null;
-  const [left, right] = terms.map((term) => resolved(term, ends[1]));
+  const areRates = both[0].spec.model.outputs[both[0].output].dimension === "rate";
+  const [left, right] = terms.map((term) => resolved(areRates ? product([], [term]) : term, ends[1]));
   return meetingOf([left, right], symbols, bracket);
 }
