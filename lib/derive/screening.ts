@@ -173,10 +173,12 @@ function fieldOf(subject: Subject, point: Point, latency: number): number {
     .flatMap(
       (nodes) => ifAllowed(() => probe(subject, { ...point, shape: { nodes }, payload }, plan).booked) ?? [],
     )
-    .flatMap(({ uses }) => uses.flatMap(({ activity, bytes }) => (activity === "out" ? bytes % payload : [])))
+    .flatMap(({ uses }) =>
+      uses.flatMap(({ activity, bytes }) => (["send", "out"].includes(activity) ? bytes % payload : [])),
+    )
     // A larger rest is a fragment of the payload.
     .filter((bytes) => Number.isInteger(bytes) && bytes > subject.header && bytes < payload / 16)
-    .map((bytes) => bytes % subject.header);
+    .map((bytes) => (bytes % subject.header === 0 ? 0 : bytes - subject.header));
   return rests.reduce((a, b) => greatestDivisor(a, b), 0) || subject.field;
 }
 

@@ -27,7 +27,7 @@ export const INPUTS: Symbols = symbolsFrom({
   fieldSize: [
     ...sub("s", "id"),
     "size",
-    "size of a field that some messages carry besides the header, such as a digest or a dependency",
+    "size of a field that some messages carry besides the header, such as a digest, a dependency, or a record's own header",
   ],
   delay: ["δ", "\\delta", "time", "one-way delay between nodes, which is half of rtt plus any cpuDelay"],
   bandwidth: FIELD.bandwidth,

@@ -174,17 +174,6 @@ test("a fitted factor is a named constant with its value", async () => {
   assert.doesNotMatch(form.text, /≈/);
 });
 
-test("a percentile keeps its default model, and the formula claims only the mean", async () => {
-  const result = await derived(
-    "raft",
-    { nodes: 5, transport: "ideal" },
-    { rate: [2000, 14_000] },
-    { measure: "commitLatency.p99" },
-  );
-  assertPredicts(result, "commitLatency.p99", [577e-6, 817e-6], 0.01);
-  assert.match(String(result.closedForms), /gives only the mean of commitLatency/);
-});
-
 test("a quorum of one needs no round trip, and gets its own formula", async () => {
   const result = await derived(
     "quorum-store",

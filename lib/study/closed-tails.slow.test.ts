@@ -64,6 +64,7 @@ test("a percentile without a formula keeps its default model, and the result say
       `No short formula gives ${P99}: the waits' quantiles are known only for Poisson arrivals.`,
     ),
   );
+  assert.match(String(result.closedForms), /gives only the mean of commitLatency/);
   assert.ok(metrics.includes("commitLatency") && !metrics.includes(P99));
   assert.deepEqual(
     comparisonsOf(result).map((one) => one.model === model),

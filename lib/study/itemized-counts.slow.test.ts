@@ -129,3 +129,12 @@ test("the dependencies in the messages of EPaxos are fields, and no fractions of
   assert.ok(rows.includes("sends commit: (nodes - 1) / nodes × (headerBytes + nodes * s_id)"));
   assert.ok(rows.includes("s_id = 4 B"));
 });
+
+test("a record's own header is one field, and adds no packets", async () => {
+  const postgres = scenario("postgres", { bandwidth: "100 Mbit/s", rate: 1000 });
+  const { rows, closedForms } = await study(postgres).compareWith("derived").run(RUN);
+  assert.match(closedForms[0].text, /^s_id = 172 B$/m);
+  // Two copies of 1,024 B have 30 B and 172 B of headers, in one packet with 90 B more.
+  const load = rows[0].comparisons.find(({ measure }) => measure === "utilization");
+  near(Number(load?.prediction), (1000 * 2 * 1316 * 8) / 1e8, 0.03);
+});

@@ -10,6 +10,7 @@ test("fixed bytes are whole headers, and fields for the rest", () => {
   assert.deepEqual(split("0"), ["0", "0"]);
   assert.deepEqual(split("128"), ["2", "0"]);
   assert.deepEqual(split("112"), ["1", "12"]);
+  assert.deepEqual(split("236"), ["1", "43"]);
   assert.deepEqual(split("64 * (nodes - 1)"), ["nodes - 1", "0"]);
 });
 

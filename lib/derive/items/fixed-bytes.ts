@@ -10,7 +10,9 @@ export function headersAndFields(bytes: Term, { header, field }: FixedSizes): Re
   // A list of one field for every other node leaves a constant just below a header.
   const hasList = summands.some((one) => !isNumber(one) && sizeOf(one) % header !== 0);
   const parts = summands.map((one) => {
-    const whole = (hasList && isNumber(one) ? Math.round : Math.trunc)(sizeOf(one) / header);
+    const near = (hasList && isNumber(one) ? Math.round : Math.trunc)(sizeOf(one) / header);
+    // Each header also stands for a packet, so one large field must not count as several of them.
+    const whole = sizeOf(one) % header === 0 ? near : Math.min(1, near);
     const bare = product([one], [number(factorOf(one) || 1)]);
     return {
       header: product([number(whole), bare]),

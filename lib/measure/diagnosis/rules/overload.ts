@@ -43,11 +43,11 @@ export function slopeText({ latency: { change }, served, rate }: Evidence): stri
 }
 
 /** Whether longer runs have sustained a higher rate. They had neither faults nor timeouts. */
-const isBelowCapacity = ({ workload: { load, timeout, retry = timeout }, regime }: Evidence): boolean =>
+const isBelowCapacity = ({ workload: { load, timeout, retry }, regime }: Evidence): boolean =>
   load !== undefined &&
   load.fraction < 1 &&
   load.doubt === undefined &&
-  retry === null &&
+  (retry ?? timeout) === null &&
   regime === "constant";
 
 /**
