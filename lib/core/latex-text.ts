@@ -82,3 +82,22 @@ export function latexText(text: string): string {
     .replace(/\s+/g, " ")
     .replace(/(?<![\w)}.])-(?=\d)/g, "$-$");
 }
+
+/** The characters that pdfLaTeX lacks by default, and what provides them. The first match counts. */
+const FONTS: readonly (readonly [RegExp, string])[] = [
+  [/[ÐðÞþĐđŊŋĄąĘęĮįŲų«»‹›„‚]/, "\\usepackage[T1]{fontenc}"],
+  [/[Ѐ-џҐґ]/, "\\usepackage[T2A]{fontenc}"],
+  [/[^ -ſȘ-ț€•†‡‰™\p{Co}]|[ĦħĸĿŀŉŦŧſ]/u, "LuaLaTeX or XeLaTeX, \\usepackage{fontspec}, and a font"],
+];
+
+/** Returns comment lines that name what a document needs for the characters of some texts. */
+export function fontComments(texts: Iterable<string>): string {
+  const signs = new Set<string>();
+  for (const text of texts)
+    for (const sign of text.normalize("NFC").match(/[^\s -~]/gu) ?? []) signs.add(sign);
+  const kept = [...signs].filter((sign) => escaped(sign) === sign);
+  return FONTS.map((font) => {
+    const own = kept.filter((sign) => FONTS.find(([some]) => some.test(sign)) === font);
+    return own.length === 0 ? "" : `% The document needs ${font[1]} for ${own.slice(0, 12).join(" ")}.\n`;
+  }).join("");
+}

@@ -244,4 +244,4 @@ for (const container of document.querySelectorAll<HTMLElement>(".outputs, pre.co
 if (parametersFromUrl() !== original) change(parametersFromUrl());
 else refresh();
 fill();
-for (const outputs of article.querySelectorAll(".outputs")) finish(outputs);
+for (const outputs of article.querySelectorAll(".outputs, section.text")) finish(outputs);

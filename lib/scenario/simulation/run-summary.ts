@@ -37,7 +37,7 @@ function summaryOf(
   ];
   return rowTable(
     hasNodes || metrics.length === 0 ? nodes : metrics.map(([quantity, value]) => ({ quantity, value })),
-    { notes },
+    { notes, isSimulated: true },
   );
 }
 

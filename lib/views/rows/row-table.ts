@@ -3,15 +3,9 @@ import { sentences } from "../../charts/caption.ts";
 import { formatTyped } from "../../core/units.ts";
 import { splitHeading } from "../../input/tables/written-unit.ts";
 import { originOf } from "../../results/record-origin.ts";
+import { columnFormat, exactText } from "../tables/plain-numbers.ts";
 import { MISSING } from "../tables/table-text.ts";
-import {
-  digits,
-  headed,
-  intervalText,
-  signedPercent,
-  type TableColumn,
-  TextTable,
-} from "../tables/text-table.ts";
+import { headed, intervalText, signedPercent, type TableColumn, TextTable } from "../tables/text-table.ts";
 import { inOneUnit } from "./axis-units.ts";
 import {
   areRecords,
@@ -72,7 +66,11 @@ export const forTable = (rows: readonly Row[]): readonly Row[] =>
     namesOf(rows).filter((name) => meaningOf(rows, name).unit),
   );
 
-type Column = TableColumn & { readonly text: (row: Row) => string };
+type Column = TableColumn & {
+  readonly text: (row: Row) => string;
+  /** Returns all digits of a plain number. */
+  readonly exact: (row: Row) => string | undefined;
+};
 
 /** Formats a cell that has no finite number. */
 const wordIn = (cell: unknown): string =>
@@ -80,33 +78,43 @@ const wordIn = (cell: unknown): string =>
     ? String(isDate(cell) ? cell.toJSON() : cell)
     : MISSING;
 
-/** @param like the column whose values decide the unit */
-function columnIn(rows: readonly Row[], name: string, like = name): Column {
+/**
+ * @param like the column whose values decide the unit
+ * @param isSimulated whether the values may differ by chance, and so get no more digits to tell them apart
+ */
+function columnIn(rows: readonly Row[], name: string, like = name, isSimulated = false): Column {
   const { dimension = "one" } = meaningOf(rows, name);
   // Sizes and bandwidths span orders of magnitude, so each gets its own unit. So do the values of unlike metrics.
   const shared = ["size", "bandwidth"].includes(dimension) ? "one" : dimension;
   const chosen = chooseUnit(numbersIn(rows, like), shared);
   const unit = { unit: chosen, factor: unitFactor("table", chosen, shared) };
+  const plain = (row: Row): number[] => {
+    const { [name]: cell } = row;
+    return isNumber(cell) && (meaningAt(row, name).dimension ?? shared) === shared ? [cell] : [];
+  };
+  const format = columnFormat(isSimulated ? [] : rows.flatMap(plain).map((value) => value / unit.factor), 4);
   const text = (row: Row): string => {
     const { mean, low = Number.NaN, high = Number.NaN } = { ...estimateIn(row, name) };
     const { dimension: own = shared } = meaningAt(row, name);
     if (mean === undefined) return wordIn(row[name]);
     if (own !== shared) return formatTyped(mean, own, 4);
     if (Number.isFinite(high - low)) return intervalText({ mean, low, high }, unit);
-    return Math.abs(mean / unit.factor) >= 1000
-      ? (mean / unit.factor).toFixed(0)
-      : digits(mean / unit.factor, 4);
+    return format(mean / unit.factor);
   };
   return {
     heading: headed(headingOf(rows, name), unit),
     align: isQuantity(rows, name) ? "right" : "left",
     text,
+    exact: (row) =>
+      Number.isFinite(estimateIn(row, name)?.low)
+        ? undefined
+        : plain(row).map((value) => exactText(value, unit.factor))[0],
   };
 }
 
 /** Like `columnIn`, but writes errors in percent, and the state in place of a missing estimate. */
 function recordColumn(rows: readonly Row[], name: string): Column {
-  const column = columnIn(rows, name, name.replace(/^prediction$/, "estimate"));
+  const column = columnIn(rows, name, name.replace(/^prediction$/, "estimate"), RESULT_FIELDS.includes(name));
   const text = (row: Row): string => {
     const { [name]: cell, state = "steady" } = row;
     if (isNumber(cell))
@@ -139,21 +147,27 @@ function recordLayouts({ columns, cells, notes }: TextTable, names: readonly str
 }
 
 /** Builds the table of some rows. A long list shows only its start and its end, unless `whole` is given. */
-export function rowTable(rows: readonly Row[], whole?: { readonly notes?: readonly string[] }): TextTable {
+export function rowTable(
+  rows: readonly Row[],
+  whole?: { readonly notes?: readonly string[]; readonly isSimulated?: boolean },
+): TextTable {
   const isRecord = areRecords(rows);
-  const [names, columnOf] = isRecord ? [recordNames(rows), recordColumn] : [namesOf(rows), columnIn];
-  const columns = names.map((name) => columnOf(rows, name));
+  const names = isRecord ? recordNames(rows) : namesOf(rows);
+  const columns = names.map((name) =>
+    isRecord ? recordColumn(rows, name) : columnIn(rows, name, name, whole?.isSimulated),
+  );
   const shown = forTable(rows);
-  const line = (row: Row): string[] => columns.map(({ text }) => text(row));
-  const [cells, notes = []] =
-    whole === undefined && rows.length > 3 * ENDS
-      ? [
-          [...shown.slice(0, ENDS).map(line), columns.map(() => "…"), ...shown.slice(-ENDS).map(line)],
-          [`${2 * ENDS} of ${rows.length} rows are shown; dataTable(rows) shows all`],
-        ]
-      : [shown.map(line), whole?.notes];
-  const headings = columns.map(({ text: _, ...column }) => column);
-  if (!isRecord) return new TextTable(headings, cells, rows, notes);
+  const isCut = whole === undefined && rows.length > 3 * ENDS;
+  const lines = isCut ? [...shown.slice(0, ENDS), null, ...shown.slice(-ENDS)] : shown;
+  const cells = lines.map((row) => columns.map(({ text }) => (row === null ? "…" : text(row))));
+  const notes = isCut
+    ? [`${2 * ENDS} of ${rows.length} rows are shown; dataTable(rows) shows all`]
+    : (whole?.notes ?? []);
+  const headings = columns.map(({ text: _, exact: __, ...column }) => column);
+  if (!isRecord) {
+    const exact = lines.map((row) => (row === null ? [] : columns.map((column) => column.exact(row))));
+    return new TextTable(headings, cells, rows, notes, { exact });
+  }
   const table = new TextTable(headings, cells, rows, [...notes, ...emptyNotes(rows, names)]);
   return TextTable.withLatexLayouts(table, () => recordLayouts(table, names));
 }

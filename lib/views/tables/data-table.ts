@@ -2,10 +2,11 @@
 import { checkNames, DomainError, show } from "../../core/errors.ts";
 import { parseQuantity } from "../../core/units.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import { areRecords } from "../rows/columns.ts";
+import { areRecords, isNumber } from "../rows/columns.ts";
 import { forTable, headingOf, rowTable } from "../rows/row-table.ts";
+import { columnFormat, exactText } from "./plain-numbers.ts";
 import { MISSING } from "./table-text.ts";
-import { type ColumnUnit, digits, intervalText, PERCENT, TextTable } from "./text-table.ts";
+import { type ColumnUnit, intervalText, PERCENT, TextTable } from "./text-table.ts";
 
 /** A cell of `dataTable`: text, a number, a boolean, an estimate with its confidence interval, a record, or nothing. */
 export type DataCell =
@@ -31,13 +32,15 @@ function unitOf(heading: string): ColumnUnit {
 export const unconverted = (heading: string): string =>
   unitOf(heading).factor === 1 ? heading : heading.replace(/\[([^\]]+)\]$/, "($1)");
 
-function cellText(cell: DataCell, heading: string): string {
+function cellText(cell: DataCell, heading: string, format: (value: number) => string): string {
   if (cell == null || Number.isNaN(cell)) return MISSING;
   if (typeof cell === "string") return cell;
   if (typeof cell === "boolean") return cell ? "yes" : "no";
   if (typeof cell === "object" && !("mean" in cell) && "estimate" in cell) {
     const { estimate: mean, low, high } = cell;
-    return Number.isNaN(mean) ? MISSING : cellText(Number.isNaN(low) ? mean : { mean, low, high }, heading);
+    return Number.isNaN(mean)
+      ? MISSING
+      : cellText(Number.isNaN(low) ? mean : { mean, low, high }, heading, format);
   }
   const unit = unitOf(heading);
   const numbers = typeof cell === "number" ? [cell] : [cell.mean, cell.low, cell.high];
@@ -46,8 +49,7 @@ function cellText(cell: DataCell, heading: string): string {
       `${WHERE}: column ${show(heading)} must hold text, finite numbers, or { mean, low, high }, got ${show(cell)}`,
     );
   if (typeof cell !== "number") return intervalText(cell, unit, unit === PERCENT);
-  const value = cell / unit.factor;
-  return Math.abs(value) >= 1000 ? value.toFixed(0) : digits(value, 3);
+  return format(cell / unit.factor);
 }
 
 /**
@@ -57,8 +59,8 @@ function cellText(cell: DataCell, heading: string): string {
  * seconds, so 2.5 under `latency [ms]` prints as 2500. `plot` and a cell that ends with rows do not convert it. For
  * numbers that are in milliseconds already, write `latency (ms)`.
  *
- * Numbers are rounded to three significant digits, or to whole numbers from 1000 up. An estimate is
- * rounded to the precision of its confidence interval.
+ * Numbers are rounded to three significant digits, or to whole numbers from 1000 up. A column gets more digits if
+ * its values would look alike, and CSV has all digits. An estimate is rounded to the precision of its confidence interval.
  *
  * @throws DomainError if there are no rows, or if a number is infinite. NaN prints as a dash.
  * @example
@@ -80,8 +82,17 @@ export function dataTable(
     const isText = own.every((row) => ["string", "boolean"].includes(typeof (row[heading] ?? "")));
     return { heading: headingOf(own, heading), align: isText ? "left" : "right" } as const;
   });
-  const cells = (forTable(own) as typeof own).map((row) =>
-    headings.map((heading) => cellText(row[heading], heading)),
+  const values = (forTable(own) as typeof own).map((row) => headings.map((heading) => row[heading]));
+  const factors = headings.map((heading) => unitOf(heading).factor);
+  const formats = factors.map((factor, i) =>
+    columnFormat(
+      values.flatMap(({ [i]: cell }) => (typeof cell === "number" ? cell / factor : [])),
+      3,
+    ),
   );
-  return new TextTable(columns, cells, own, options.notes);
+  const cells = values.map((row) => row.map((cell, i) => cellText(cell, headings[i], formats[i])));
+  const exact = values.map((row) =>
+    row.map((cell, i) => (isNumber(cell) ? exactText(cell, factors[i]) : undefined)),
+  );
+  return new TextTable(columns, cells, own, options.notes, { exact });
 }

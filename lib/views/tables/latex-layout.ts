@@ -5,7 +5,7 @@
  * several tables that repeat the key columns. A table that is taller than a page is split too.
  */
 
-import { latexText } from "../../core/latex-text.ts";
+import { fontComments, latexText } from "../../core/latex-text.ts";
 import { sum } from "../../core/math/sum.ts";
 import { MISSING } from "./table-text.ts";
 import type { TableColumn } from "./text-table.ts";
@@ -267,6 +267,10 @@ export function* latexTable(table: Contents, footnote: string, width: number): G
     part.some((column) => !parts.every((other) => other.includes(column)) && column.cells[i] !== MISSING);
   const rowsOf = (part: readonly Column[]): number[] =>
     [...table.cells.keys()].filter((i) => hasValue(part, i) || !parts.some((other) => hasValue(other, i)));
+  yield fontComments([
+    footnote,
+    ...columns.flatMap(({ heading, groups = [], cells }) => [heading, ...groups, ...cells]),
+  ]);
   for (const line of table.notes.flatMap((note) => note.split(/\r?\n|\r/))) yield `% ${line}\n`;
   let gap = "";
   for (const part of parts)

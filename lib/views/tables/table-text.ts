@@ -40,11 +40,16 @@ export function csvField(value: number | string | boolean | null): string {
   return text === "" || /^#|[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
+const NUMBER = String.raw`([-+−]?(?:[\d.][\d.,]*(?:e[-+]?\d+)?|∞|Infinity)[%×]?)`;
+
 /** The forms of an interval in a cell, and the headings of the CSV columns for their parts. */
-const INTERVALS = [
-  [/^(\S+) ± (\S+)$/, ["±"]],
-  [/^(\S+) [[(](\S+)(?:,| to) (\S+)[\])]$/, ["low", "high"]],
-] as const;
+const intervalForms = (between: string): (readonly [RegExp, readonly string[]])[] => [
+  [new RegExp(`^${NUMBER} ± ${NUMBER}$`), ["±"]],
+  [new RegExp(`^${NUMBER} [[(]${NUMBER}(?:${between}) ${NUMBER}[\\])]$`), ["low", "high"]],
+];
+
+/** In a column of text, `3 (2, 2)` is a name. */
+const INTERVALS = { left: intervalForms(" to"), right: intervalForms(",| to") };
 
 /** Numbers the repetitions of a heading, as in `verdict 2`, so that a program can name each column. */
 function distinct(heading: string, at: number, all: readonly string[]): string {
@@ -65,7 +70,9 @@ function asInterval(cell: string, column: TableColumn): string {
 /** Returns the table as CSV. An interval gets separate columns, so that spreadsheets see numbers. */
 export function csvTable(columns: readonly TableColumn[], shown: readonly (readonly string[])[]): string {
   const cells = shown.map((row) => row.map((cell, i) => asInterval(cell, columns[i])));
-  const forms = columns.map((_, i) => INTERVALS.filter(([form]) => cells.some((row) => form.test(row[i]))));
+  const forms = columns.map(({ align = "right" }, i) =>
+    INTERVALS[align].filter(([form]) => cells.some((row) => form.test(row[i]))),
+  );
   const header = columns
     .map(fullHeading)
     .map(distinct)

@@ -57,6 +57,8 @@ interface PrintLayout {
   readonly forPrint?: () => TextTable;
   /** Builds this table with the names that programs use, such as the IDs of systems, for CSV. */
   readonly forCsv?: () => TextTable;
+  /** All digits of the cells that are plain numbers, for CSV. */
+  readonly exact?: readonly (readonly (string | undefined)[])[];
   /** Builds the layouts that LaTeX tries in turn. It takes the first that fits, or else splits the last. */
   readonly forLatex?: () => Iterable<TextTable>;
   /** Whether LaTeX wraps this layout tightly before it tries the next. */
@@ -170,14 +172,18 @@ export class TextTable {
 
   /** Returns the table as HTML. */
   html(): string {
-    const cell = (tag: "th" | "td", text: string, i: number): string => {
+    const cell = (tag: "th" | "td", text: string, i: number, exact = text): string => {
+      const value = exact === text ? "" : ` data-value="${exact}"`;
       const { align = "right" } = this.columns[i];
       const isWhole =
         tag === "td" && text.includes(" ") && (align === "right" || text.length <= MAX_UNBROKEN);
-      return `<${tag} style="text-align:${align}${isWhole ? ";white-space:nowrap" : ""}">${escapeHtml(text)}</${tag}>`;
+      return `<${tag} style="text-align:${align}${isWhole ? ";white-space:nowrap" : ""}"${value}>${escapeHtml(text)}</${tag}>`;
     };
-    const row = (tag: "th" | "td", texts: readonly string[]): string =>
-      `<tr>${texts.map((text, i) => cell(tag, text, i)).join("")}</tr>`;
+    const row = (
+      tag: "th" | "td",
+      texts: readonly string[],
+      exact?: readonly (string | undefined)[],
+    ): string => `<tr>${texts.map((text, i) => cell(tag, text, i, exact?.[i])).join("")}</tr>`;
     const groups = groupSpans(this.columns).map((spans) =>
       spans.map(([text, span]) => `<th colspan="${span}" style="text-align:center">${escapeHtml(text)}</th>`),
     );
@@ -199,7 +205,7 @@ export class TextTable {
           ]),
     ].join("\n");
     return `<table class="protolab-table">\n<thead>${head}</thead>\n<tbody>\n${this.cells
-      .map((texts) => row("td", texts))
+      .map((texts, i) => row("td", texts, this.#layout.exact?.[i]))
       .join("\n")}\n</tbody>\n</table>${notes === "" ? "" : `\n${notes}`}`;
   }
 
@@ -224,10 +230,13 @@ export class TextTable {
     return markdownTable(columns, cells, note ? [...screenNotes.warnings, ...screenNotes.shown] : []);
   }
 
-  /** Returns the table as CSV, with the columns and digits that it shows, and without notes. */
+  /** Returns the table as CSV, with the columns that it shows, and without notes. Your own numbers keep all digits. */
   csv(): string {
     const { columns, cells } = this.#layout.forCsv?.() ?? this;
-    return csvTable(columns, cells);
+    return csvTable(
+      columns,
+      cells.map((row, i) => row.map((text, k) => this.#layout.exact?.[i][k] ?? text)),
+    );
   }
 
   /**

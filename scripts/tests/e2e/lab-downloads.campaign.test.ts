@@ -135,6 +135,18 @@ describe("saving outputs", { skip: skip || lacksPoppler }, () => {
       }),
     );
     writeNotebook(pathOf("sweep.ipynb"), newNotebook(cells));
+    const shares = [{ config: "Quorum (2, 3)", share: 1 / 3 }];
+    const text = "| city | ms |\n| --- | --- |\n| Oslo | 3 |\n\n$$a = 1 \\\\ b = 2$$";
+    const outputs = [
+      { output_type: "display_data", metadata: {}, data: asMimeBundle(dataTable(shares)) as MimeBundle },
+    ];
+    writeNotebook(
+      pathOf("own.ipynb"),
+      newNotebook([
+        { cell_type: "markdown", id: "text", source: text, metadata: {} },
+        { ...cells[1], outputs } as Cell,
+      ]),
+    );
     await writeSite(pathOf("site"), { pages: lab.pages, notebooks: [pathOf("sweep.ipynb")] });
     await lab.logIn();
   });
@@ -154,6 +166,17 @@ describe("saving outputs", { skip: skip || lacksPoppler }, () => {
     assert.equal(report.suggestedFilename(), "sweep.html");
     await report.saveAs(pathOf("attached.html"));
     await page.close();
+  });
+
+  test("a notebook and an app save the table and the formula of a text, and all digits of a user's number", async () => {
+    for (const kind of ["notebook", "app"]) {
+      const page = await lab.open(`/${kind}?path=own.ipynb`);
+      const tables = page.locator("table + .downloads");
+      assert.match((await saved(page.locator(".katex-display + .downloads"), "LaTeX")).text, /gathered/);
+      assert.equal((await saved(tables.first(), "CSV")).text, "city,ms\r\nOslo,3\r\n");
+      assert.equal((await saved(tables.last(), "CSV")).text, `config,share\r\n"Quorum (2, 3)",${1 / 3}\r\n`);
+      await page.close();
+    }
   });
 
   test("an app saves them, in the workbench and on a site", async () => {

@@ -79,7 +79,8 @@ export class Cell {
     this.#drawForm();
     if (type !== "markdown") this.#openEditor();
     else if (html.trim() === "") this.edit();
-    this.#outputs.addEventListener("dblclick", () => {
+    this.#outputs.addEventListener("dblclick", ({ target }) => {
+      if (target instanceof Element && target.closest(".downloads") !== null) return;
       if (type === "markdown") this.edit();
     });
   }
@@ -207,6 +208,7 @@ export class Cell {
     this.#html = html;
     this.#showCount();
     this.#outputs.innerHTML = html;
+    if (this.type === "markdown") offerOutputs(this.#outputs);
     if (this.type !== "code") return;
     this.#folding.apply(this.#outputs);
     for (const output of this.#outputs.querySelectorAll<HTMLElement>("[data-output]")) {

@@ -1,5 +1,6 @@
 /** The buttons that save a chart, a table, or a formula as it is shown. Every kind of page uses them. */
 import { messageOf } from "../../../core/errors.ts";
+import { equationOf } from "../../saved-formula.ts";
 import { actionButton, element } from "../dom.ts";
 import { changedSvg, plotSvg } from "./live-charts.ts";
 import { download, savePng, saveSvg } from "./save-figure.ts";
@@ -46,14 +47,6 @@ export const tableButtons = (table: () => ShownTable, name: () => string): HTMLE
     LaTeX: () => saveText(latexOf(table()), `${name()}.tex`),
   });
 
-/** Returns a typeset formula as a displayed equation, for `\input`. */
-function equationOf(formula: Element): string {
-  const tex = texOf(formula);
-  const isDisplayed = /^\\begin\{(?:align|alignat|equation|gather|multline)\*?\}/.test(tex);
-  const body = isDisplayed ? tex : `\\begin{equation}\n${tex}\n\\end{equation}`;
-  return `% The document needs \\usepackage{amsmath}.\n${body}\n`;
-}
-
 const SVG_URL = "data:image/svg+xml;base64,";
 
 /** Returns the SVG of a chart, which is a still image, an inline drawing, or a plot of Plotly. */
@@ -89,7 +82,7 @@ export function offerDownloads(container: Element, pageName: () => string, pdfOf
       const name = (): string => `${pageName()}-${kind}-${position()}`;
       if (output instanceof HTMLTableElement) output.after(tableButtons(() => readTable(output), name));
       else if (kind === "formula")
-        output.after(buttonRow({ LaTeX: () => saveText(equationOf(output), `${name()}.tex`) }));
+        output.after(buttonRow({ LaTeX: () => saveText(equationOf(texOf(output)), `${name()}.tex`) }));
       else output.closest(FRAMES)?.append(chartButtons(() => svgOf(output), name, pdfOf));
     }
 }

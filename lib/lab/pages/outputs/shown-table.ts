@@ -9,14 +9,16 @@ export interface ShownTable {
     readonly align?: "left" | "right";
   }[];
   readonly cells: readonly (readonly string[])[];
+  /** The cells with all digits of the numbers that the screen rounds. */
+  readonly exact?: readonly (readonly string[])[];
   readonly warnings: readonly string[];
   readonly notes: readonly string[];
   /** The LaTeX of the formulas for which the texts have placeholders. */
   readonly formulas?: readonly string[];
 }
 
-/** The width of a text that spans a page, in points. A wider table is split. */
-const PAGE_POINTS = 470;
+/** The width of the text in LaTeX's `article`, less a paragraph's indent, in points. A wider table is split. */
+const PAGE_POINTS = 330;
 /** A formula's placeholder is one character of a private-use plane, which escaping and wrapping leave alone. */
 const FIRST_PLACEHOLDER = 0xf0000;
 const PLACEHOLDERS = /[\u{f0000}-\u{ffffd}]/gu;
@@ -74,6 +76,7 @@ export function readTable(table: HTMLTableElement): ShownTable {
   return {
     columns,
     cells: body.map((row) => columns.map((_, i) => text(row[i]))),
+    exact: body.map((row) => columns.map((_, i) => row[i]?.dataset["value"] ?? text(row[i]))),
     warnings: below(table, ".warning").map(text),
     notes: below(table, ".note").map(text),
     formulas,
@@ -89,18 +92,20 @@ export const withFormulas = (text: string, { formulas = [] }: ShownTable): strin
 
 export function csvOf(table: ShownTable): string {
   const whole = (text: string): string => withFormulas(text, table);
-  const columns = table.columns.map(({ heading, groups = [] }) => ({
+  const columns = table.columns.map(({ heading, groups = [], align = "right" }) => ({
+    align,
     heading: whole(heading),
     groups: groups.map(whole),
   }));
   return csvTable(
     columns,
-    table.cells.map((row) => row.map(whole)),
+    (table.exact ?? table.cells).map((row) => row.map(whole)),
   );
 }
 
 /** Returns the table for `\input`. Its warnings are printed below it, and its other notes are comments. */
 export function latexOf(table: ShownTable): string {
   const body = [...latexTable(table, table.warnings.join(" "), PAGE_POINTS)].join("");
-  return `% The document needs \\usepackage{booktabs}.\n${withFormulas(body, table)}\n`;
+  const packages = table.formulas?.length ? "amsmath,amssymb,booktabs" : "booktabs";
+  return `% The document needs \\usepackage{${packages}}.\n${withFormulas(body, table)}\n`;
 }
