@@ -86,7 +86,9 @@ describe("Explore's worker", () => {
       assert.match(sketch.svg, /^<svg [\s\S]*limit: /, system);
     }
     const { point } = await hear("point", { ask: "simulate", id: 8, state: "system=balancer" });
-    assert.ok(point.verdict === "agrees" && (point.simulated?.high ?? 0) > 0.01, JSON.stringify(point));
+    const { low, high } = point.simulated ?? assert.fail("no estimate");
+    const model = Number(point.model);
+    assert.ok(model > 0.01 && Number(low) < model && model < Number(high), JSON.stringify(point));
     stop();
     const state = "system=raft&crash=4s";
     const { line } = await hear("timeLine", { ask: "timeLine", id: 9, state, width });

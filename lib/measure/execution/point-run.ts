@@ -134,11 +134,12 @@ const MAX_OPERATIONS_PER_QUEUE = 1000;
  */
 const MIN_LENGTHENED_RUNS = 13;
 
-/**
- * Number of operations from which a run is long. A point whose long runs stay unsettled gets no more of them. Long runs
- * that were planned from the measured requests in flight are not lengthened either.
- */
+/** Number of operations from which a run that was planned from the measured requests in flight is long. */
 const LONG_RUN = 25_000;
+
+/** Whether a point's runs are that long. They get no longer, and end after the first round if they stay unsettled. */
+const isLong = ({ workload, operations }: PointPlan): boolean =>
+  workload.load?.inFlight !== undefined && operations >= LONG_RUN;
 
 /**
  * Number of runs while a mean of many requests, or a paired difference, has no variance. A setting without
@@ -238,16 +239,16 @@ function mayLengthen(
   settings: RunSettings,
 ): boolean {
   const isCheap = plans.every(
-    ({ system, workload, operations, batches }) =>
+    ({ system, operations, batches }) =>
       costFactorOf(system, operations) < LENGTHEN &&
-      (workload.load?.inFlight === undefined || operations < LONG_RUN) &&
       (!batches || LENGTHEN_BATCHES * operations <= MAX_BATCHED_OPERATIONS),
   );
   return (
     hasClients(planned[0].workload) &&
     !hasFixedLength(settings) &&
     lengthenings < highest(planned, maxLengthenings) + Number(isCovering) &&
-    isCheap
+    isCheap &&
+    !plans.some(isLong)
   );
 }
 
@@ -492,9 +493,7 @@ function endRound(group: Group, count: number, context: RunContext): RoundEnd {
     one.ties = one.isOpen && first.isOpen ? identicalDifferences(first.evidence, one.evidence) : [];
   const open = samples.filter(({ isOpen }) => isOpen);
   const isUnsettled = open.some(({ diagnosis }) => diagnosis.state === "unsettled");
-  const isHopeless = open.every(
-    ({ diagnosis, plan }) => diagnosis.state === "unsettled" && plan.operations >= LONG_RUN,
-  );
+  const isHopeless = open.every(({ diagnosis, plan }) => diagnosis.state === "unsettled" && isLong(plan));
   if (isHopeless || (canLengthen && isUnsettled)) return { state: "closed" };
 
   const affordable =
