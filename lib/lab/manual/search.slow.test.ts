@@ -50,6 +50,11 @@ test("a question has the hits of its keywords", () => {
   }
 });
 
+test("a rare word outweighs a title's common one, and a synonym finds a section", () => {
+  assert.match(pathsFor("How do I load the results into pandas?").join(" "), /results.html#get-the-numbers/);
+  assert.match(pathsFor("Can I continue an aborted study?").join(" "), /precision.html#resume/);
+});
+
 test("the prose of a lesson is searchable", () => {
   const lesson = allSections().filter(({ path }) => path.startsWith("notebooks/start-here"));
   const [longest] = lesson.sort((a, b) => b.text.length - a.text.length);
