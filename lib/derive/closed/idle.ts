@@ -2,7 +2,7 @@
 
 import { hasJitter } from "../../core/spec/one-way-delay.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
-import { type Count, ZERO } from "../counts.ts";
+import { type Count, type CountFinder, ZERO } from "../counts.ts";
 import { mixed, mixesReads, QUEUES } from "../equations.ts";
 import { FormWriter } from "../expressions.ts";
 import type { Form } from "../forms.ts";
@@ -27,6 +27,15 @@ export const mayNeedDelays = (one: Covered): boolean =>
 
 const withoutAtom = (form: Form, atom: string | undefined): Form =>
   Object.fromEntries(Object.entries(form).filter(([name]) => name !== atom));
+
+const delaysOn = (form: Form | null): Count => form?.["delay"] ?? ZERO;
+
+const mostDelays = (finder: CountFinder, paths: readonly Form[]): Count =>
+  paths.map(delaysOn).reduce((most, count) => (finder.isAtMost(count, most) ? most : count));
+
+/** Whether no other path has more delays. Only such paths remain if the network's delay is a symbol. */
+export const isDeepest = (finder: CountFinder, path: Form, paths: readonly Form[]): boolean =>
+  finder.isAtMost(mostDelays(finder, paths), delaysOn(path));
 
 /** Whether a count of equal delays misses the network's delay at some point, on the path or to the clients. */
 function missesDelay(
@@ -81,9 +90,7 @@ export function idleOf(
 ): Idle {
   const { screened, finder, write, read, slow } = structure;
   const writer = new FormWriter(finder);
-  const delaysOn = (form: Form | null): Count => form?.["delay"] ?? ZERO;
-  const deepest = ({ paths }: RequestKind): Count =>
-    paths.map(delaysOn).reduce((most, count) => (finder.isAtMost(count, most) ? most : count));
+  const deepest = ({ paths }: RequestKind): Count => mostDelays(finder, paths);
   const meanCount =
     (countOf: (kind: RequestKind) => Count) =>
     ({ shape, reads }: Point): number => {
@@ -101,7 +108,7 @@ export function idleOf(
   const latencyOf = (kind: RequestKind): Term => {
     const paths = hasPath
       ? kind.paths
-          .filter((path) => finder.isAtMost(deepest(kind), delaysOn(path)))
+          .filter((path) => isDeepest(finder, path, kind.paths))
           .map((path) => withoutAtom(path, "delay"))
       : kind.paths;
     const alone = inBytes(writer.maximum(paths));

@@ -4,9 +4,11 @@ import type { Symbols } from "../../formula/field-symbols.ts";
 import { BANDWIDTHS } from "../costs.ts";
 import { symbolsFor } from "../definition.ts";
 import type { Values } from "../inputs.ts";
+import type { DelaySymbols } from "../items/listing.ts";
 import type { Listed } from "../items/named-counts.ts";
 import type { Structure } from "../structure.ts";
 import { leftOutOf } from "../subject.ts";
+import { namesIn } from "./algebra.ts";
 import { type Basis, basisOf } from "./basis.ts";
 import type { Batching } from "./batching.ts";
 import { closedLoopOf } from "./closed-loop.ts";
@@ -27,6 +29,8 @@ export interface ShortForms {
   readonly symbols: Symbols;
   /** The inputs at each covered point, with bandwidths in bit/s. */
   readonly inputs: readonly Values[];
+  /** The inputs that take the place of the counted delays. */
+  readonly delays?: DelaySymbols;
   readonly capacityRatio: Basis["capacityRatio"];
   /** The idle latency of probes over that of the equations, where they differ the most. */
   readonly idleRatio: number;
@@ -140,6 +144,7 @@ export async function shortForms(
     "listed" in definition ? [[name, definition.listed]] : [],
   );
   const short = pruned(whole, results, targets, (name) => symbols[name].dimension === "one", kept);
+  const inIdle = Object.values(basis.idle.system).flatMap(namesIn);
   return {
     system: { ...Object.fromEntries(laws), ...short },
     counts: [...counts.all.keys()],
@@ -148,6 +153,10 @@ export async function shortForms(
     inputs: situations.map(({ inputs }) =>
       mapValues(inputs, (value, name) => (BANDWIDTHS.includes(name) ? 8 * value : value)),
     ),
+    delays: {
+      ...(inIdle.includes("setupPath") && { path: "setupPath" }),
+      ...(inIdle.includes("setupClient") && { client: "setupClient" }),
+    },
     capacityRatio: basis.capacityRatio,
     idleRatio: basis.idleGaps.worstRatio(),
     missing: roles.missing,

@@ -3,6 +3,7 @@ import { groupBy } from "../../core/collections/records.ts";
 import { listed } from "../../core/words.ts";
 import type { ItemList, ItemRow, ItemSection, Written } from "../../formula/item-list.ts";
 import { namesIn, number, partsOf, product, type Term, textOf } from "../closed/algebra.ts";
+import { isDeepest } from "../closed/idle.ts";
 import { mixesReads } from "../equations.ts";
 import { FormWriter } from "../expressions.ts";
 import { RESOURCES, type Resource } from "../load.ts";
@@ -18,6 +19,12 @@ import { type RoleItems, resourceOf } from "./role-items.ts";
 
 /** Writes an expression of a derivation in a printer's notation. It returns null if all of its costs are 0. */
 export type Printer = (expression: string) => Written | null;
+
+/** The symbols that a formula has for the network's delay on the path and to the clients, unless it counts hops. */
+export interface DelaySymbols {
+  readonly path?: string;
+  readonly client?: string;
+}
 
 const MAJORITY = ["floor(nodes / 2)", "floor(nodes / 2) + 1"];
 
@@ -96,11 +103,13 @@ class Lister {
   private readonly structure: Structure;
   private readonly print: Printer;
   private readonly writer: FormWriter;
+  private readonly delays: DelaySymbols;
   /** The expressions that have been printed. */
   readonly printed: string[] = [];
 
-  constructor(structure: Structure, print: Printer) {
+  constructor(structure: Structure, print: Printer, delays: DelaySymbols) {
     this.structure = structure;
+    this.delays = delays;
     this.print = print;
     this.writer = new FormWriter(structure.finder);
   }
@@ -118,6 +127,23 @@ class Lister {
 
   private time(items: readonly Item[]): string {
     return this.writer.time(formOfItems(this.structure.screened.subject, items));
+  }
+
+  private delayOf({ isOfClient }: Step): string | undefined {
+    return isOfClient ? this.delays.client : this.delays.path;
+  }
+
+  /** Gives each symbol for the network's delay one row, which names the messages that it covers. */
+  private network(steps: readonly Step[], isShared: boolean): ItemRow[] {
+    return [this.delays.path, this.delays.client].flatMap((name) => {
+      const own = steps.filter((step) => this.delayOf(step) === name);
+      if (name === undefined || own.length === 0) return [];
+      const kinds = own.flatMap(({ kind, items }) =>
+        items.some(({ cost }) => cost === "delay") ? kind : [],
+      );
+      const of = kinds.length === 0 ? "" : ` of ${listed(kinds)}`;
+      return this.row(`network's delay${of}${isShared ? ", as a mean over all requests" : ""}`, name);
+    });
   }
 
   private ofClass(
@@ -138,15 +164,25 @@ class Lister {
       rows: [
         ...(others.length === 0 ? [] : this.row("fraction of all", textOf(share))),
         ...steps.filter(isShown).flatMap((step) => {
-          const items = step.items.filter((item) => this.print(this.time([item])) !== null);
-          return this.row(stepLabel({ ...step, items }, roles), this.time(items));
+          // Printing a cost defines its symbol, so a delay that another symbol covers is not printed.
+          const isCovered = ({ cost }: Item): boolean => cost === "delay" && this.delayOf(step) !== undefined;
+          const items = step.items.filter(
+            (item) => isCovered(item) || this.print(this.time([item])) !== null,
+          );
+          const counted = items.filter((item) => !isCovered(item));
+          return this.row(stepLabel({ ...step, items }, roles), this.time(counted));
         }),
+        ...this.network(steps, others.length > 0 || mixesReads(this.structure)),
       ],
     };
   }
 
   steps({ paths, roles }: KindItems, request: string): ItemSection[] {
-    return paths.flatMap((path, i) => {
+    const forms = paths.map(({ form }) => form);
+    const inFormula = paths.filter(
+      ({ form }) => this.delays.path === undefined || isDeepest(this.structure.finder, form, forms),
+    );
+    return inFormula.flatMap((path, i) => {
       const title = `${i === 0 ? "Steps" : "At other costs or sizes, the steps"} of a ${request}`;
       return path.classes.map((one) => this.ofClass(one, path, roles, title));
     });
@@ -292,11 +328,15 @@ function notesOf({ screened, write }: Structure, print: Printer, masters: number
 export function itemListOf(
   structure: Structure,
   print: Printer,
-  { masters = 0, hasClients = true } = {},
+  {
+    masters = 0,
+    hasClients = true,
+    delays = {},
+  }: { readonly masters?: number; readonly hasClients?: boolean; readonly delays?: DelaySymbols } = {},
 ): ItemList | null {
   const { write, read } = structure;
   if (write.items === undefined) return null;
-  const lister = new Lister(structure, print);
+  const lister = new Lister(structure, print, delays);
   const kinds = [
     [write.items, structure.screened.subject.workload.semantics === undefined ? "write" : "request"] as const,
     ...(mixesReads(structure) && read?.items ? [[read.items, "read"] as const] : []),

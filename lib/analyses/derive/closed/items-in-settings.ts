@@ -67,7 +67,7 @@ export function itemsInSettings(
       : listedText(forms.listed[String(listed?.name)], masters);
     return text === "0" ? null : { text, latex: latexOf(text) };
   };
-  const list = itemListOf(structure, print, { masters, hasClients });
+  const list = itemListOf(structure, print, { masters, hasClients, delays: forms.delays ?? {} });
   const constants = [...values].map(([name, [label, value]]) => ({
     label,
     text: `${name} = ${value}`,
