@@ -144,7 +144,7 @@ export interface Shapes {
   readonly regular: readonly Shape[];
   /** Those of them that are small enough for long probes. */
   readonly near: readonly Shape[];
-  /** The probed shapes with the user's settings, at which a count without a law is listed. */
+  /** The probed shapes with the operating point's settings, one per size, at which a count without a law is listed. */
   readonly listed: readonly Shape[];
   /** Larger clusters and other values of the settings, at which a sweep's formulas must hold too. */
   readonly beyond: readonly Shape[];
@@ -342,8 +342,11 @@ export function shapesFor(given: Screened, reads: number, sweep?: SweptSettings)
     const shape = isKnown ? seed : maker.drawn(size, probed.adds);
     if (shape !== null) nearby.push(shape);
   }
-  const stated = thinned((sweep ?? []).flatMap(({ nodes, settings }) => maker.with(nodes, settings) ?? []));
-  const swept = [...new Set([seed, ...kept(stated)])];
+  const stated = (sweep ?? []).flatMap(({ nodes, settings }) => maker.with(nodes, settings) ?? []);
+  const swept = [...new Set([seed, ...kept(thinned(stated))])];
+  const alike = kept(
+    thinned(stated.filter((shape) => keyOf(shape) === keyOf(maker.own(shape.nodes) ?? seed))),
+  );
   for (const name of subject.variables.filter((one) => !hasFractions(subject, one)))
     for (const [value, size] of EQUAL_GROUPS)
       for (const spared of [0, 1]) maker.drawn(value * size + spared, probed.adds, { [name]: value });
@@ -382,7 +385,7 @@ export function shapesFor(given: Screened, reads: number, sweep?: SweptSettings)
     swept,
     regular,
     near: [...new Set([seed, ...near])],
-    listed: [...new Set([...swept, ...usual, ...larger])],
+    listed: [...new Set([seed, ...alike, ...usual, ...larger])],
     beyond: sweep ? [...larger, ...others].filter((shape) => regular.includes(shape)) : [],
     sampled: sweep ? [] : [...new Set([seed, ...near, ...fresh(SAMPLED_SIZES)])],
     unseen: sweep ? [] : fresh(unseenSizes(seed)),

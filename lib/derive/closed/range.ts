@@ -2,12 +2,14 @@
 import { meanOf } from "../../core/distributions.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { machineCosts } from "../costs.ts";
+import { type Count, expressionOf } from "../counts.ts";
 import { mixesReads } from "../equations.ts";
 import { isExact } from "../forms.ts";
 import { ifAllowed, numberSettings, type Screened } from "../screening.ts";
 import type { Structure } from "../structure.ts";
 import { type Point, type Subject, systemAt, workloadAt } from "../subject.ts";
 import { inputName } from "../symbols.ts";
+import { namesIn } from "./algebra.ts";
 import { withoutLimit } from "./batching.ts";
 
 /** One point of a sweep. */
@@ -105,19 +107,34 @@ export function coveredPoint(screened: Screened, other: Subject, limit?: string)
     : null;
 }
 
-/** Whether a derivation describes a point: its mix of requests, its steps, and the settings of its listed counts. */
-export function describes(structure: Structure, { shape, reads }: Point): boolean {
+/**
+ * Whether a derivation describes a point: its mix of requests, its steps, and the settings of its listed counts.
+ *
+ * @param needsLatency false if only the demands must hold there
+ */
+export function describes(structure: Structure, { shape, reads }: Point, needsLatency = true): boolean {
   const { screened, others = [], write, read } = structure;
-  const { at, variables } = screened.subject;
+  const { at, variables, counts } = screened.subject;
   const isOther = others.some((other) => Object.keys(other).every((name) => other[name] === shape[name]));
   const forms = [write, read].flatMap((kind) =>
     kind?.items
-      ? [...kind.paths, ...(kind.alone?.roles ?? []).flatMap(({ busy }) => Object.values(busy))]
+      ? [
+          ...(needsLatency ? kind.paths : []),
+          ...(kind.alone?.roles ?? []).flatMap(({ busy }) => Object.values(busy)),
+        ]
       : [],
   );
   const listed = structure.listed.find(({ nodes }) => nodes === shape.nodes) ?? at.shape;
   const isListed = variables.map(inputName).every((name) => shape[name] === listed[name]);
-  return (reads === at.reads || mixesReads(structure)) && !isOther && (isListed || forms.every(isExact));
+  // The levels of a tree are a logarithm, which has no value at a fan-out of 1.
+  const values = counts.at({ ...at.shape, ...shape });
+  const hasValues = forms
+    .flatMap(Object.values<Count>)
+    .flatMap(expressionOf)
+    .flatMap(namesIn)
+    .every((name) => !counts.all.has(name) || Number.isFinite(values[name]));
+  const hasCounts = hasValues && (isListed || forms.every(isExact));
+  return (reads === at.reads || mixesReads(structure)) && !isOther && hasCounts;
 }
 
 /** Chooses where to derive: among the points that have the most costs and features, the one of median size. */

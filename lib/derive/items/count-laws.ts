@@ -177,7 +177,8 @@ export class CountLaws {
   threshold(having: readonly Shape[], lacking: readonly Shape[]): Threshold | null {
     for (const term of this.terms) {
       const least = Math.max(...lacking.map(term.at)) + 1;
-      if (having.every((shape) => term.at(shape) >= least)) return { term, least };
+      const isDefined = [...having, ...lacking].map(term.at).every(Number.isFinite);
+      if (isDefined && having.every((shape) => term.at(shape) >= least)) return { term, least };
     }
     return null;
   }

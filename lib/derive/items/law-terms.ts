@@ -38,6 +38,10 @@ const least = (a: Part, b: Part): Part => ({
   text: `min(${a.text}, ${b.text})`,
   at: (s) => Math.min(a.at(s), b.at(s)),
 });
+const greatest = (a: Part, b: Part): Part => ({
+  text: `max(${a.text}, ${b.text})`,
+  at: (s) => Math.max(a.at(s), b.at(s)),
+});
 
 const ONE = whole(1);
 const NODES = named("nodes");
@@ -68,6 +72,15 @@ function levelsOf(base: Part): Part[] {
   const logOf = (a: Part): Part => over(call("log", a), call("log", base));
   const ofTree = base.text === "2" ? [] : [call("floor", logOf(plus(times(lessOne(base), NODES), half)))];
   return [call("floor", logOf(plus(NODES, half))), call("ceil", logOf(minus(NODES, half))), ...ofTree];
+}
+
+/** The levels of a tree whose fan-out may be 1. It is then a chain, and the logarithms of `levelsOf` have no value. */
+function levelsOrChain(base: Part): Part {
+  const inTree = over(
+    call("log", plus(times(lessOne(base), NODES), whole(0.5))),
+    call("log", greatest(base, whole(2))),
+  );
+  return greatest(call("floor", inTree), times(minus(whole(2), base), lessOne(NODES)));
 }
 
 /** Lists the terms in `nodes` and in some settings, the plainest first. */
@@ -129,6 +142,7 @@ export function lawTerms(settings: readonly string[]): LawTerm[] {
         levelsOf(knob).flatMap((depth) => [times(knob, depth), times(knob, lessOne(depth))]),
       ),
     ],
+    [6.2, knobs.map(levelsOrChain)],
     // A fan-out that small clusters cannot fill.
     [6.5, knobs.map((knob) => least(knob, minus(others, knob)))],
     [

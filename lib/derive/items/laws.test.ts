@@ -53,6 +53,21 @@ test("a law is the plainest multiple of one term that gives every value", () => 
   );
 });
 
+test("the depth of a tree has a law that includes the chain of a fan-out of 1", () => {
+  const shapes = [1, 2, 3].flatMap((k) => SIZES.map((nodes) => ({ k, nodes })));
+  const depthOf = (node: number, k: number): number =>
+    node === 0 ? 0 : 1 + depthOf(Math.floor((node - 1) / k), k);
+  const law = exactLaw(
+    lawTerms(["k"]).filter(({ text }) => text.includes("log(")),
+    samplesOf(shapes, ({ nodes, k }) => depthOf(nodes - 1, k)),
+  );
+  const term = termOf(String(law?.term?.text));
+  assert.deepEqual(
+    [1, 2].map((k) => valueAt(term, { nodes: 64, k })),
+    [63, 6],
+  );
+});
+
 test("a term must take four values, so that a single step is no law", () => {
   const step = inNodes((n) => (n < 8 ? 4 : 5), [4, 5, 6, 7, 8, 9, 10, 11]);
   assert.equal(exactLaw(lawTerms([]), step), null);

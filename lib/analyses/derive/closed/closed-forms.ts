@@ -1,6 +1,7 @@
 /** Derives closed forms for the points of a sweep, once for each group of points that share a structure. */
 import { DomainError, isRejection, LimitError } from "../../../core/errors.ts";
 import { breaksCapacity } from "../../../derive/causal/machines.ts";
+import { namesIn } from "../../../derive/closed/algebra.ts";
 import { batchingOf, withoutLimit } from "../../../derive/closed/batching.ts";
 import {
   coveredPoint,
@@ -11,7 +12,8 @@ import {
 } from "../../../derive/closed/range.ts";
 import type { ShortForms } from "../../../derive/closed/short-forms.ts";
 import { LATENCIES, shortForms } from "../../../derive/closed/short-forms.ts";
-import type { Covered } from "../../../derive/closed/situation.ts";
+import { neededFor } from "../../../derive/closed/shorten.ts";
+import { type Covered, isClosed } from "../../../derive/closed/situation.ts";
 import { type Screened, screen } from "../../../derive/screening.ts";
 import { structureOf } from "../../../derive/structure.ts";
 import { type Point, type Subject, subjectOf } from "../../../derive/subject.ts";
@@ -78,6 +80,11 @@ export interface Request extends Pick<Naming, "labelOf"> {
   readonly pause: Subject["pause"];
 }
 
+const hasListedCapacity = ({ system, listed }: ShortForms): boolean =>
+  Object.values(neededFor(system, ["capacity"]))
+    .flatMap(namesIn)
+    .some((name) => name in listed);
+
 /** Derives at one subject. Returns the equations, and the indexes of the subjects that they cover. */
 async function formsAt(
   chosen: Subject,
@@ -104,18 +111,30 @@ async function formsAt(
       points: (own) => pointsIn(own).flatMap((point, i) => (point && isTraced(i) ? point : [])),
     },
   );
-  const points = pointsIn(structure.screened).map((point, i) =>
-    point && (alike[i] === chosen || describes(structure, point)) ? point : null,
-  );
-  const covered = points.flatMap((point, i): Covered[] => (point ? [{ subject: alike[i], point }] : []));
-  const forms = await shortForms(
-    structure,
-    batching,
-    covered,
-    latencies,
-    tailsAmong(measures),
-    nodeMetricsAmong(measures),
-  );
+  const candidates = pointsIn(structure.screened);
+  const covering = async (needsLatency: boolean) => {
+    const points = candidates.map((point, i) =>
+      point && (alike[i] === chosen || describes(structure, point, needsLatency)) ? point : null,
+    );
+    const covered = points.flatMap((point, i): Covered[] => (point ? [{ subject: alike[i], point }] : []));
+    const forms = await shortForms(
+      structure,
+      batching,
+      covered,
+      latencies,
+      tailsAmong(measures),
+      nodeMetricsAmong(measures),
+    );
+    return { points, covered, forms };
+  };
+  const needsLatency = latencies.length > 0 || isClosed({ subject: chosen, point: chosen.at });
+  const first = await covering(needsLatency);
+  // A limit on the requests in flight brings the latency's counts into the capacity.
+  const isTooWide =
+    !needsLatency &&
+    hasListedCapacity(first.forms) &&
+    first.points.some((point) => point && !describes(structure, point));
+  const { points, covered, forms } = isTooWide ? await covering(true) : first;
   const cases = covered.map((one) => caseOf(one.subject));
   const withReads = covered.find(({ point }) => point.reads > 0)?.point ?? structure.screened.subject.at;
   const listed = {
