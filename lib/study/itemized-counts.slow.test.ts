@@ -1,7 +1,8 @@
 /** Tests that derived counts hold far beyond a sweep, and at other values of the settings that change them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { collecting } from "../derive/items/protocols.fixture.ts";
+import { closedForms as groupsOf } from "../analyses/derive/closed/closed-forms.ts";
+import { collecting, fixedBackup, lawless } from "../derive/items/protocols.fixture.ts";
 import { formula, scenario, study } from "../index.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
 import type { ScenarioSettings } from "../scenario/scenario.ts";
@@ -137,4 +138,53 @@ test("a record's own header is one field, and adds no packets", async () => {
   // Two copies of 1,024 B have 30 B and 172 B of headers, in one packet with 90 B more.
   const load = rows[0].comparisons.find(({ measure }) => measure === "utilization");
   near(Number(load?.prediction), (1000 * 2 * 1316 * 8) / 1e8, 0.03);
+});
+
+test("the steps have the formula's symbols for the network's delay, and no delay per hop beside them", async () => {
+  const { closedForms } = await study(scenario("two-phase-commit", { testbed: "lan", rate: 100 }))
+    .sweep({ nodes: [3, 5] })
+    .compareWith("derived")
+    .run(RUN);
+  const [{ text, items }] = closedForms;
+  assert.match(text, /^clientLatency = pathDelay .* clientDelay$/m);
+  assert.deepEqual(
+    [...(items?.sections[0].rows ?? []), ...(items?.counts ?? [])].flatMap((row) =>
+      /delay|rtt/i.test(row.text) ? `${row.label}: ${row.text}` : [],
+    ),
+    [
+      "network's delay of askVote and castVote: pathDelay",
+      "network's delay of request and reply: clientDelay",
+    ],
+  );
+});
+
+test("a count without a law holds only for the settings at which it was traced", async () => {
+  const result = await study(scenario(lawless, MACHINES))
+    .sweep({ nodes: [8, 9], step: [1, 2] })
+    .compareWith("derived")
+    .run(RUN);
+  assert.equal(result.closedForms.length, 2);
+  for (const { point } of result.rows) {
+    const { prediction, estimate } = result.record(point, "commitLatency");
+    near(prediction, estimate, 0.02);
+  }
+});
+
+test("exact demands cover untraced settings, although the latency has a count without a law", async () => {
+  const swept = study(scenario(lawless, { ...MACHINES, nodes: 9 })).sweep({ step: [2, 3, 4] });
+  const cases = swept
+    .points()
+    .map((point) => ({ point, system: swept.systemAt(point), workload: swept.workloadAt(point) }));
+  const request = { traced: new Set([cases[0]]), taken: [], pause: async () => {}, labelOf: () => "" };
+  const coveredFor = async (latencies: readonly string[]): Promise<number> =>
+    (await groupsOf(cases, { ...request, latencies }))[0].cases.length;
+  assert.deepEqual([await coveredFor([]), await coveredFor(["commitLatency"])], [3, 1]);
+});
+
+test("a fixed backup keeps its work, although a rare broadcast reaches all followers", async () => {
+  const result = await study(scenario(fixedBackup, { ...MACHINES, rate: 200 }))
+    .sweep({ nodes: [3, 5] })
+    .compareWith("derived")
+    .run(RUN);
+  for (const nodes of [3, 5]) near(result.record({ nodes }, "utilization").prediction, 200 * 532e-6, 0.02);
 });

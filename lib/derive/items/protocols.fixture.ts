@@ -129,3 +129,46 @@ export const collecting = (
       },
     },
   });
+
+type Copy = Store | { readonly kind: "mark" };
+
+/** Node 1 is the backup, and spends 500 us on each write. Every tenth write causes a broadcast. */
+export const fixedBackup = defineProtocol({
+  name: "test-fixed-backup",
+  entry: "leader",
+  answers: "none",
+  boot: () => ({ writes: 0 }),
+  bytes: (_: Copy) => 64,
+  request(node, write, context) {
+    context.send(1, { kind: "store", write });
+    if (++node.writes % 10 === 0) context.broadcast({ kind: "mark" });
+  },
+  messages: {
+    store(_node, { write }, from, context) {
+      context.compute(0.0005);
+      context.send(from, { kind: "stored", write });
+    },
+    mark() {},
+    stored: (_node, { write }, _from, context) => context.reply(write, write.id),
+  },
+});
+
+/** A write passes along a chain of `2 + nodes * step % 5` followers. No law gives that count. */
+export const lawless = defineProtocol({
+  name: "test-lawless",
+  entry: "leader",
+  answers: "none",
+  parameters: { step: { dimension: "one", integer: true, min: 1, default: 2, meaning: "step" } },
+  boot: () => ({}),
+  bytes: (_: Store) => 64,
+  request: (_node, write, context) => context.send(1, { kind: "store", write }),
+  messages: {
+    store(_node, { write }, _from, context) {
+      const { nodes, settings, self } = context;
+      if (self < Math.min(nodes - 1, 2 + ((nodes * settings.step) % 5)))
+        context.send(self + 1, { kind: "store", write });
+      else context.send(0, { kind: "stored", write });
+    },
+    stored: (_node, { write }, _from, context) => context.reply(write, write.id),
+  },
+});

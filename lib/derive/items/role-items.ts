@@ -159,7 +159,8 @@ function workAt(traces: Traces, splitter: Splitter, parts: Parts, shape: Shape):
   const isSkewed = dependsOnKeys && keys > 1 && (popularity !== undefined || keys < EVEN_KEYS * nodes);
   const roleOf = rolesAt(subject, point);
   const roles = [...parts.nodesAt(point)].map(([name, all]) => {
-    const sharesEqually = traces.rotating.has(roleOf[all[0]]) && !isSkewed;
+    const role = roleOf[all[0]];
+    const sharesEqually = traces.rotating.has(role) && !traces.uneven.has(role) && !isSkewed;
     const workOf = (node: number) =>
       meanOf(
         byNode.map((turn) => busy(turn[node])),

@@ -1,7 +1,8 @@
 /** Traces requests that meet no other, and books the uses that each of them causes. */
 
 import { Memo } from "../../core/collections/memo.ts";
-import { sum } from "../../core/math/sum.ts";
+import { average, sum } from "../../core/math/sum.ts";
+import { meanOf } from "../counts.ts";
 import { evenGaps, inTurns, probe, succeeded } from "../probe.ts";
 import { ifAllowed, type Screened } from "../screening.ts";
 import { quietGap, shrunk } from "../slopes.ts";
@@ -30,6 +31,23 @@ const MAX_HALVINGS = 8;
 /** Few heartbeats fall into this many seconds. */
 const SHORT_TRACE = 0.1;
 
+/** A node is busier than its role's mean if it exceeds that by this fraction, and by this many standard errors. */
+const UNEVEN_FRACTION = 0.05;
+const UNEVEN_ERRORS = 5;
+
+/**
+ * Whether some node has more work in total than turns or chance explain.
+ *
+ * @param work the work of each node in each turn
+ */
+export function isUneven(work: readonly (readonly number[])[]): boolean {
+  if (work.length < 2) return false;
+  const means = work.map((turns) => meanOf(turns, true));
+  const usual = average(means.map(({ value }) => value));
+  const noise = Math.sqrt(average(means.map(({ error }) => error ** 2)));
+  return means.some(({ value }) => value - usual > Math.max(UNEVEN_FRACTION * usual, UNEVEN_ERRORS * noise));
+}
+
 /** Lists the kinds of messages that a request causes. */
 export const kindsOf = ({ uses }: Booked): string[] => [
   ...new Set(uses.filter(({ activity }) => activity === "delay").map(({ kind }) => kind)),
@@ -49,6 +67,8 @@ export class Traces {
   readonly loadVaries: boolean;
   /** The roles whose nodes take turns, or are chosen at random. */
   readonly rotating: ReadonlySet<string>;
+  /** Those of them in which some node has more work over all turns than the others, as a fixed backup has. */
+  readonly uneven: ReadonlySet<string>;
   /** The uses that one request causes at a cluster size, as far as traces have shown them. */
   private readonly usesAt = new Map<number, number>();
   private readonly known = new Memo<Booked[]>(64);
@@ -69,13 +89,23 @@ export class Traces {
       const sample = ifAllowed(() => first({ ...typical.shape, nodes }));
       if (sample !== null && samples.push(sample)) break;
     }
-    this.loadVaries = screened.hasRareWork || samples.some(([, turns]) => differ(turns.map(loadOf)));
-    this.varies = this.loadVaries || samples.some(([, turns]) => differ(turns.map(latencyOf)));
     this.rotating = new Set(
       samples.flatMap(([point, turns]) =>
         rolesAt(subject, point).filter((_, node) => differ(turns.map((turn) => workOf(turn, node)))),
       ),
     );
+    this.uneven = new Set(
+      samples.flatMap(([point, turns]) => {
+        const roles = rolesAt(subject, point);
+        const secondsAt = (node: number): number[] => turns.map((turn) => busyIn(turn, node));
+        return [...this.rotating].filter((role) =>
+          isUneven(roles.flatMap((one, node) => (one === role ? [secondsAt(node)] : []))),
+        );
+      }),
+    );
+    this.loadVaries =
+      screened.hasRareWork || this.uneven.size > 0 || samples.some(([, turns]) => differ(turns.map(loadOf)));
+    this.varies = this.loadVaries || samples.some(([, turns]) => differ(turns.map(latencyOf)));
   }
 
   /** Returns the number of requests to trace: one turn if all are alike, and many if keys or rare work decide. */
@@ -166,6 +196,13 @@ const secondsOf = (uses: readonly Use[]): string => sum(uses.map(({ seconds }) =
 
 const loadOf = (turn: readonly Booked[]): string => secondsOf(turn.flatMap(({ uses }) => uses));
 const latencyOf = (turn: readonly Booked[]): string => secondsOf(turn.flatMap((one) => chainOf(one).uses));
+
+const busyIn = (turn: readonly Booked[], node: number): number =>
+  sum(
+    turn
+      .flatMap(({ uses }) => uses)
+      .map((use) => (use.node === node && !["delay", "timer"].includes(use.activity) ? use.seconds : 0)),
+  );
 
 /** Describes the work of one node in a turn. */
 const workOf = (turn: readonly Booked[], node: number): string =>
