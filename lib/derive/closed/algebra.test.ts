@@ -57,3 +57,7 @@ test("a factor is a fraction if its divisor is small, or if its decimals would b
     assert.equal(written(divisor), `x / ${divisor}`);
   assert.deepEqual([5, 25, 11].map(written), ["0.2 * x", "0.04 * x", "0.0909091 * x"]);
 });
+
+test("a sum does not begin with a negative number", () => {
+  assert.deepEqual(["-2 + 2 * n", "1 - f"].map(termOf).map(textOf), ["2 * n - 2", "1 - f"]);
+});

@@ -81,6 +81,8 @@ export function sum(terms: readonly Term[]): Term {
   };
   terms.forEach(add);
   const left = [...collected.values()].filter(({ factor }) => factor !== 0).map((one) => product([one]));
+  // A paper writes 2n − 2, and not −2 + 2n.
+  if (left.length > 1 && isNumber(left[0]) && asProduct(left[0]).factor < 0) left.push(...left.splice(0, 1));
   return left.length > 1 ? { kind: "sum", terms: left } : (left[0] ?? number(0));
 }
 
