@@ -4,6 +4,7 @@ import { SHARED_KEYS, SHARED_SETTINGS, sharedKeysWhere } from "../../core/settin
 import { canonicalJson } from "../../core/spec/system.ts";
 import { type Dimension, SI_UNIT } from "../../core/units.ts";
 import { type RunOptions, readRunOptions } from "../../measure/planning/options.ts";
+import { defineProtocol } from "../../protocols/define-protocol.ts";
 import { slow } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 import { type ScenarioSettings, scenario } from "../scenario.ts";
@@ -90,7 +91,7 @@ test("the table names only its own settings as alternatives, and reserves no fur
   for (const key of SHARED_KEYS)
     for (const other of SHARED_SETTINGS[key].replaces ?? [])
       assert.ok(other in SHARED_SETTINGS, `${key}: ${other}`);
-  assert.equal(sharedKeysWhere((row) => !row.shadowable).length, 57, "a new setting must be shadowable");
+  assert.equal(sharedKeysWhere((row) => !row.shadowable).length, 56, "a new setting must be shadowable");
 });
 
 test("a swept jitterPeriod is in seconds, like any other time", () => {
@@ -129,3 +130,20 @@ slow(
     assert.deepEqual(await warned({ rtt: "10 s", fsync: 0.01, bandwidth: 1e6 }), []);
   },
 );
+
+test("a protocol's own setting may be named every, like the period of a schedule", () => {
+  const parameters = {
+    every: { dimension: "one", integer: true, min: 1, default: 10, meaning: "writes" },
+  } as const;
+  const protocol = defineProtocol({
+    name: "test-every",
+    entry: "leader",
+    answers: "none",
+    parameters,
+    boot: () => ({}),
+    bytes: (_: { readonly kind: "mark" }) => 64,
+    request: (_node, write, context) => context.reply(write, write.id),
+    messages: { mark() {} },
+  });
+  assert.equal(study(scenario(protocol, { every: 3 })).systemAt({}).settings.every, 3);
+});

@@ -56,6 +56,7 @@ export const LOAD_SETTINGS = {
   },
   every: {
     ...PERIOD,
+    shadowable: true,
     meaning:
       "period after which the schedule setting repeats, such as 24 h; by default, the last rate continues, and a day ends at the last listed time",
   },
