@@ -378,7 +378,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
 
   /**
    * Finds the value of a setting with the highest capacity, or the best value of another metric, for each point. It
-   * searches a written or derived formula, and then simulates that value and its neighbors.
+   * searches a written or derived formula, checks it by simulation across the range, and goes on by simulation where it is wrong.
    *
    * @param setting its name and its range, such as `{ batchDelay: "0 ms:5 ms" }`. A count needs only its name.
    * @throws UsageError for unknown settings, metrics, and options; DomainError if no formula depends on the setting

@@ -20,36 +20,35 @@ import { meetingSentences, type Stated } from "../meeting/meeting-text.ts";
 import { quantityText } from "../where-it-holds/axis.ts";
 import { SearchResult } from "../where-it-holds/search-result.ts";
 import type { Choice } from "./formulas.ts";
-import { type BestStatus, mayHideOptimum, type Optimum } from "./optimum.ts";
-import type { Goal, Trial } from "./trial.ts";
+import type { Optimum } from "./optimum.ts";
+import type { Finding, Range, TriedValue } from "./search.ts";
+import { type Goal, signOf } from "./trial.ts";
 
-/** One simulated value of the setting, in SI units. */
-export interface TriedValue {
-  readonly value: number;
-  /** Null if the formula is unstable or does not apply. */
-  readonly predicted: number | null;
-  /** Null if there is no steady state. */
-  readonly simulated: Bounds | null;
-  readonly overloaded: boolean;
-}
+/**
+ * - `confirmed`: no simulated value can be better by more than the tolerance, and no gap between them is in doubt.
+ * - `undecided`: the confidence intervals allow a better value, or too many values are in doubt.
+ */
+export type BestStatus = "confirmed" | "undecided";
 
 /** The best value at one point of the sweep, in SI units. */
 export interface BestRow {
   readonly point: PointShape;
-  /** The lowest value with the best prediction, or null if the formula has none here. */
+  /** The formula's choice, unless the simulation found a better value. Null if the formula has none here. */
   readonly value: number | null;
-  /** The metric at that value. */
+  /** The lowest value with the best prediction. */
+  readonly preferred: number | null;
+  /** The metric at `value`. */
   readonly predicted: number | null;
   readonly simulated: Bounds | null;
   readonly status: BestStatus;
   /** The other simulated values, in ascending order. */
   readonly neighbors: readonly TriedValue[];
-  /** Null unless two terms of the formula meet at the optimum. */
+  /** Null unless two terms of the formula meet at `value`. */
   readonly equation: Meeting | null;
 }
 
 /** What the formula says at one point. */
-export interface Solved extends Choice {
+export interface Solved extends Choice, Range {
   readonly predicted: readonly (number | null)[];
   readonly optimum?: Optimum;
   readonly model?: ComparableModel;
@@ -60,52 +59,29 @@ interface Found extends Goal {
   readonly name: string;
   readonly protocols: readonly string[];
   readonly solved: readonly Solved[];
-  /** Each has the preferred value first, and then the others in ascending order. */
-  readonly trials: readonly (Trial | undefined)[];
+  readonly findings: readonly (Finding | undefined)[];
   unitOf(parameter: string): Dimension;
   readonly operations: number;
   readonly level: number;
   readonly seed: number;
 }
 
-function rowOf(
-  { point, values, predicted, optimum, equation }: Solved,
-  trial: Trial | undefined,
-  tolerance: number,
-): BestRow {
-  if (optimum === undefined || trial === undefined)
-    return {
-      point,
-      value: null,
-      predicted: null,
-      simulated: null,
-      status: "undecided",
-      neighbors: [],
-      equation,
-    };
-  const { first, tried } = optimum;
-  const neighbors = tried
-    .filter((at) => at !== first)
-    .map((at, i) => ({
-      value: values[at],
-      predicted: predicted[at],
-      simulated: trial.simulated[i + 1],
-      overloaded: trial.overloaded[i + 1],
-    }));
-  const { simulated } = trial;
-  const means = new Map([...new Set([first, ...tried])].map((at, i) => [at, simulated[i]?.mean]));
-  const isDoubtful = trial.status === "confirmed" && mayHideOptimum(predicted, first, means, tolerance);
-  const status = isDoubtful ? "undecided" : trial.status;
+function rowOf({ point, values, optimum, equation }: Solved, finding: Finding | undefined): BestRow {
+  const { value = null, predicted = null, simulated = null } = finding?.best ?? {};
+  const preferred = optimum ? values[optimum.first] : null;
   return {
     point,
-    value: values[first],
-    predicted: predicted[first],
-    simulated: simulated[0],
-    status,
-    neighbors,
-    equation,
+    value,
+    preferred,
+    predicted,
+    simulated,
+    status: finding?.isConfirmed ? "confirmed" : "undecided",
+    neighbors: finding?.others ?? [],
+    equation: value === preferred ? equation : null,
   };
 }
+
+const isOverruled = ({ value, preferred }: BestRow): boolean => value !== preferred;
 
 /** Most points whose values the headline lists. */
 const MAX_LISTED = 8;
@@ -131,13 +107,13 @@ export class BestResult extends SearchResult implements Result<BestRow> {
 
   constructor(found: Found) {
     super();
-    const { reference, protocols, solved, trials } = found;
+    const { reference, protocols, solved, findings } = found;
     this.found = found;
     this.metric = {
       name: statisticTitle(reference, protocols),
       dimension: metricInfo(reference.measure, protocols).dimension,
     };
-    this.rows = solved.map((one, i) => rowOf(one, trials[i], found.tolerance));
+    this.rows = solved.map((one, i) => rowOf(one, findings[i]));
     this.axes = varyingIn(this.rows);
     this.confirmed = this.rows.every(({ status }) => status === "confirmed");
     this.parameter = found.name;
@@ -147,7 +123,7 @@ export class BestResult extends SearchResult implements Result<BestRow> {
     this.level = found.level;
     this.seed = found.seed;
     this.warnings = mergeWarnings(
-      this.rows.map((row, i) => ({ label: this.label(row), warnings: trials[i]?.warnings ?? [] })),
+      this.rows.map((row, i) => ({ label: this.label(row), warnings: findings[i]?.warnings ?? [] })),
     );
     this.headline = `${this.finding()} ${this.verdict()}`;
     this.details = this.detailTexts();
@@ -168,7 +144,7 @@ export class BestResult extends SearchResult implements Result<BestRow> {
 
   /** Returns the neighbor with the best simulated value. */
   private rivalOf({ neighbors }: BestRow): TriedValue | undefined {
-    const sign = this.found.better === "higher" ? -1 : 1;
+    const sign = signOf(this.found.better);
     const cost = ({ simulated }: TriedValue): number =>
       simulated ? sign * simulated.mean : Number.MAX_VALUE;
     return [...neighbors].sort((a, b) => cost(a) - cost(b))[0];
@@ -184,32 +160,32 @@ export class BestResult extends SearchResult implements Result<BestRow> {
         : rows.length > MAX_LISTED
           ? `${low} to ${high}`
           : listed(rows.map((row) => `${this.valueText(row.value)} (${this.label(row)})`));
-    return `The formula gives the ${this.found.better === "higher" ? "highest" : "lowest"} ${this.metric.name} with ${parameter} = ${which}.`;
+    const source = rows.some(isOverruled) ? "A search by simulation" : "The formula";
+    return `${source} gives the ${this.found.better === "higher" ? "highest" : "lowest"} ${this.metric.name} with ${parameter} = ${which}.`;
   }
 
   private verdict(): string {
     const open = this.rows.filter(({ status }) => status !== "confirmed");
     return open.length === 0
-      ? `The simulation confirms that no neighbor is over ${percent(this.tolerance)} better.`
+      ? `The simulation confirms that no other tried value is over ${percent(this.tolerance)} better.`
       : `The optimum is not confirmed${this.at(open)}.`;
   }
 
-  private reasonOf(row: BestRow): string {
-    const { value, status } = row;
+  private reasonsOf(row: BestRow): string[] {
+    const { parameter } = this;
     const subject = `At ${this.label(row) || "this point"}`;
-    if (value === null) return `${subject}, the formula is overloaded or does not apply.`;
-    const rival = `${this.parameter} = ${this.valueText(this.rivalOf(row)?.value ?? null)}`;
-    return status === "contradicted"
-      ? `${subject}, ${rival} is better in simulation.`
-      : `${subject}, the runs or the formula are too coarse to rule out a value that is over ${percent(this.tolerance)} better; sweep ${this.parameter}.`;
+    if (row.value === null) return [`${subject}, the formula is overloaded or does not apply.`];
+    const overruled = `${subject}, the formula prefers ${parameter} = ${this.valueText(row.preferred)}, which is worse in simulation.`;
+    const open = `${subject}, the runs or the formula are too coarse to rule out a value that is over ${percent(this.tolerance)} better; sweep ${parameter}.`;
+    return [...(isOverruled(row) ? [overruled] : []), ...(row.status === "confirmed" ? [] : [open])];
   }
 
   private detailTexts(): string[] {
     const { rows, parameter } = this;
     const { solved } = this.found;
-    const atEnd = solved.filter(({ optimum, values }) => optimum?.first === values.length - 1);
-    const partial = solved.filter(
-      ({ optimum, predicted }) => optimum && this.measure === "capacity" && predicted.includes(null),
+    const atEnd = rows.filter(({ value }, i) => value === solved[i].values.at(-1));
+    const partial = rows.filter((row) =>
+      [row, ...row.neighbors].some(({ predicted, simulated }) => predicted === null && simulated !== null),
     );
     const missed = rows.filter(
       ({ predicted, simulated }) =>
@@ -222,15 +198,13 @@ export class BestResult extends SearchResult implements Result<BestRow> {
     );
     const titles = new Set(solved.flatMap(({ model }) => model?.title ?? []));
     return [
-      ...rows.filter(({ status }) => status !== "confirmed").map((row) => this.reasonOf(row)),
+      ...rows.flatMap((row) => this.reasonsOf(row)),
       ...(atEnd.length > 0 ? [`The best value is the highest that was searched${this.at(atEnd)}.`] : []),
       ...(partial.length > 0
         ? [`The formula does not cover every value of ${parameter}${this.at(partial)}.`]
         : []),
       ...(missed.length > 0
-        ? [
-            `The formula misses the simulated value by over ${percent(DEFAULT_TOLERANCE)}${this.at(missed)}, so it may overlook a distant optimum.`,
-          ]
+        ? [`The formula misses the simulated value by over ${percent(DEFAULT_TOLERANCE)}${this.at(missed)}.`]
         : []),
       `Model: ${listed([...titles])}, for ${parameter} from ${listed([...ranges].slice(0, MAX_LISTED))}.`,
     ];
@@ -254,7 +228,7 @@ export class BestResult extends SearchResult implements Result<BestRow> {
     const { rows, axes, parameter } = this;
     const unit = columnUnit(
       this.metric.dimension,
-      rows.flatMap(({ predicted }) => predicted ?? []),
+      rows.flatMap(({ predicted, simulated }) => predicted ?? simulated?.mean ?? []),
     );
     const text = (bounds: Bounds | null | undefined): string =>
       bounds ? intervalText(bounds, unit) : "none";
@@ -282,7 +256,7 @@ export class BestResult extends SearchResult implements Result<BestRow> {
       ...headings.map((heading) => ({ heading })),
       { heading: "verdict", align: "left" as const },
     ];
-    const simulated = counted(rows.flatMap(({ neighbors }) => neighbors).length, "neighbor");
+    const simulated = counted(rows.flatMap(({ neighbors }) => neighbors).length, "other value");
     const notes = [
       `Intervals have ${percent(this.level)} confidence. The simulation tried ${simulated}.`,
       ...notesOf(this),
@@ -327,10 +301,10 @@ export class BestResult extends SearchResult implements Result<BestRow> {
       y: { name: `best ${parameter}`, dimension: unitOf(parameter) },
       series: [...lines].map(([name, own]) => ({
         name,
-        model: own.map(({ point, value }) => ({ x: Number(point[x]), y: Number(value) })),
+        model: own.map(({ point, preferred }) => ({ x: Number(point[x]), y: Number(preferred) })),
         simulated: own.map((row) => ({
           x: Number(row.point[x]),
-          y: Number(row.status === "contradicted" ? this.rivalOf(row)?.value : row.value),
+          y: Number(row.value),
           ...(row.status !== "confirmed" && { warned: true, note: "not confirmed" }),
         })),
       })),

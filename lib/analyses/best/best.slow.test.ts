@@ -15,8 +15,8 @@ test("the derived capacity of a tree peaks where the leader and a relay send equ
   assert.deepEqual(
     result.rows.map(({ value, status, neighbors }) => [value, status, neighbors.map((one) => one.value)]),
     [
-      [2, "confirmed", [1, 3]],
-      [3, "confirmed", [2, 4]],
+      [2, "confirmed", [1, 3, 4, 6]],
+      [3, "confirmed", [1, 2, 4, 5, 8, 12]],
     ],
   );
   near(Number(result.rows[1].simulated?.mean), 125e6 / (3 * 4064), 0.02);
@@ -32,15 +32,18 @@ test("the derived capacity of a tree peaks where the leader and a relay send equ
   );
 });
 
-test("a wrong formula is not confirmed, and the result names the better value", async () => {
+test("the simulation overrules a wrong formula, and the result names both values", async () => {
   const result = await at13
     .compareWith("utilization = rate * cpuSend * max(relays, 36 / relays)")
     .best("relays", SHORT);
   assert.deepEqual(
-    [result.confirmed, result.rows[0].value, result.rows[0].status],
-    [false, 6, "contradicted"],
+    [result.confirmed, result.rows[0].value, result.rows[0].preferred, result.rows[0].equation],
+    [true, 3, 6, null],
   );
-  assert.match(String(result), /not confirmed\.\nAt this point, relays = 5 is better in simulation/);
+  assert.match(
+    String(result),
+    /^A search by simulation .* relays = 3\..*\nAt this point, the formula prefers relays = 6,/,
+  );
 });
 
 test("swept values are the candidates, and the end of a range is named", async () => {
@@ -83,5 +86,6 @@ test("a crossover of two written formulas has their equation and its solution", 
   const { predicted, equation } = result.crossings[0];
   near(Number(equation?.solution?.value), 62_500, 1e-9);
   near(Number(predicted), 62_500, 1e-3);
+  assert.match(result.headline, /above payload = 62\.5 kB/);
   assert.match(String(result), /The solution gives 62\.5 kB: payload = rtt \* bandwidth \/ 2$/m);
 });

@@ -1,4 +1,4 @@
-/** Finds the best value of a setting from a formula, for each point of a sweep, and simulates it with its neighbors. */
+/** Finds the best value of a setting from a formula, for each point of a sweep, and checks it by simulation. */
 import { checkKeys, checkNames, DomainError, show, UsageError } from "../../core/errors.ts";
 import { DIRECTIONS, type Direction } from "../../core/general-metrics.ts";
 import { CAPACITY_LEVEL } from "../../measure/capacity/saturation-search.ts";
@@ -27,8 +27,9 @@ import { caseAt, predictorOf, type Subject } from "../where-it-holds/subject.ts"
 import { BestResult, type Solved } from "./best-result.ts";
 import { candidatesAt, WHERE } from "./candidates.ts";
 import { type Choice, type Formulas, formulasOf, predictedBy, type Question } from "./formulas.ts";
-import { optimumOf } from "./optimum.ts";
-import { type Goal, trialOf } from "./trial.ts";
+import { optimumOf, withOptimum } from "./optimum.ts";
+import { searchFrom } from "./search.ts";
+import { type Goal, signOf, trialOf } from "./trial.ts";
 
 /** Options of `Study.best`. `level` defaults to 0.95. */
 export interface BestOptions extends Omit<SearchOptions, "over" | "precision" | "grid" | "refine"> {
@@ -67,29 +68,37 @@ function choicesOf(from: Subject, given: Span): Choice[] {
   const span = isSwept ? { ...given, values: swept.map(Number).sort((a, b) => a - b), isList: true } : given;
   const points = new Map(from.points.map(({ [name]: _, ...point }) => [pointKey(point), point]));
   if (points.size === 0) throw new UsageError(`${WHERE}: the study must have at least 1 point, got 0`);
-  return [...points.values()].map((point) => ({ point, values: candidatesAt(from, point, span) }));
+  return [...points.values()].map((point) => ({ point, ...candidatesAt(from, point, span) }));
 }
 
-/** Evaluates the formula of one point at every value. */
-function solve(
-  question: Question,
-  { point, values }: Choice,
-  specs: Formulas[number],
-  better: Direction,
-): Solved {
+/** Evaluates the formula of one point at every value, and between those around its optimum. */
+function solve(question: Question, choice: Choice, specAt: Formulas[number], goal: Goal): Solved {
   const { from, name, reference } = question;
-  const at = (i: number): PointShape => ({ ...point, [name]: values[i] });
-  const predicted = specs.map((spec, i) => (spec ? predictedBy(spec, question, at(i)) : null));
-  const optimum = optimumOf(predicted.map((one) => one && (better === "higher" ? -one : one)));
-  const spec = optimum && specs[optimum.first];
-  if (optimum === undefined || spec === undefined) return { point, values, predicted, equation: null };
+  const at = (value: number): PointShape => ({ ...choice.point, [name]: value });
+  const known = new Map<number, number | null>();
+  const predict = (value: number): number | null => {
+    const spec = specAt(value);
+    if (spec && !known.has(value)) known.set(value, predictedBy(spec, question, at(value)));
+    return known.get(value) ?? null;
+  };
+  const costAt = (value: number): number | null => {
+    const predicted = predict(value);
+    return predicted && signOf(goal.better) * predicted;
+  };
+  const values = withOptimum(choice.values, choice.between, costAt, goal.tolerance);
+  const curve = { ...choice, values, predict, predicted: values.map(predict) };
+  const optimum = optimumOf(values.map(costAt));
+  const spec = optimum && specAt(values[optimum.first]);
+  if (optimum === undefined || spec === undefined) return { ...curve, equation: null };
   const { first, last } = optimum;
   const output = predictorOf(spec, reference)?.output;
   // A formula that stays flat meets its limit at the first of those values.
   const bracket = { name, low: values[first - 1], high: values[last + 1] ?? values[first + 1] };
   const isInside = output !== undefined && bracket.low !== undefined && bracket.high !== undefined;
-  const equation = isInside ? optimumEquation({ spec, output, at: caseAt(from, at(first)) }, bracket) : null;
-  return { point, values, predicted, optimum, equation, model: spec.model };
+  const equation = isInside
+    ? optimumEquation({ spec, output, at: caseAt(from, at(values[first])) }, bracket)
+    : null;
+  return { ...curve, optimum, equation, model: spec.model };
 }
 
 /** @throws DomainError if the formula prefers no value at any point */
@@ -99,7 +108,7 @@ function requireOptimum({ name, reference }: Question, solved: readonly Solved[]
     throw new DomainError(
       `${WHERE}: the formula gives no ${metric} for any value of ${name}, because it is overloaded or does not apply`,
     );
-  if (solved.every(({ predicted }) => new Set(predicted.filter((one) => one !== null)).size < 2))
+  if (solved.every(({ predicted }) => new Set(predicted).size < 2))
     throw new DomainError(
       `${WHERE}: the formula's ${metric} does not change with ${name}; sweep that setting instead`,
     );
@@ -133,30 +142,34 @@ export async function findBest(from: Subject, span: Span, options: BestOptions):
     await yieldToEventLoop();
     signal?.throwIfAborted();
   });
-  const solved = choices.map((choice, i) => solve(question, choice, formulas[i], goal.better));
+  const solved = choices.map((choice, i) => solve(question, choice, formulas[i], goal));
   requireOptimum(question, solved);
-  const tried = solved.map(({ point, values, optimum }) =>
-    [...new Set(optimum ? [optimum.first, ...optimum.tried] : [])].map((i) => ({
-      ...point,
-      [name]: values[i],
-    })),
+  const pointsOf = ({ point }: Solved, values: readonly number[]): PointShape[] =>
+    values.map((value) => ({ ...point, [name]: value }));
+  const starts = solved.map(({ values, optimum }) =>
+    [...new Set(optimum ? [optimum.first, ...optimum.tried] : [])].map((i) => values[i]),
   );
-  return withSimulator({ where: WHERE, from, points: tried.flat(), settings, options }, async (on) => {
-    const trials = await Promise.all(
-      tried.map((points) => (points.length > 0 ? trialOf(on, from, points, goal) : undefined)),
+  const points = solved.flatMap((one, i) => pointsOf(one, starts[i]));
+  return withSimulator({ where: WHERE, from, points, settings, options }, async (on) => {
+    const findings = await Promise.all(
+      solved.map(
+        (one, i) =>
+          one.optimum &&
+          searchFrom(starts[i], one, goal, (values) => trialOf(on, from, pointsOf(one, values), goal)),
+      ),
     );
     const result = new BestResult({
       ...goal,
       name,
       protocols,
       solved,
-      trials,
+      findings,
       unitOf: from.unitOf,
       operations: on.operations(),
       level: isCapacity ? CAPACITY_LEVEL : settings.level,
       seed: settings.seed,
     });
-    const all = tried.flat().map((point) => caseAt(from, point));
+    const all = points.map((point) => caseAt(from, point));
     return withResultOrigin(result, { name: WHERE, facts: factsSince(started, options), cases: all });
   });
 }

@@ -4,6 +4,7 @@ import { numericSetting, settingAt } from "../../measure/comparison/bound-inputs
 import type { PointShape } from "../../measure/planning/points.ts";
 import { axisOf, type Span } from "../where-it-holds/axis.ts";
 import { caseAt, type Subject } from "../where-it-holds/subject.ts";
+import { type Between, betweenIn } from "./optimum.ts";
 
 export const WHERE = "best";
 
@@ -29,12 +30,15 @@ function usualEnds(from: Subject, point: PointShape, name: string): number[] {
   return [Math.max(1, declared.min ?? 1), Math.min(highest, declared.max ?? highest)];
 }
 
-/**
- * Returns the values that the system accepts, in ascending order.
- *
- * @param span has no values if the user gave no range
- */
-export function candidatesAt(from: Subject, point: PointShape, span: Span): number[] {
+export interface Candidates {
+  /** The values that the system accepts, in ascending order. */
+  readonly values: readonly number[];
+  /** Finds further ones, if those are only a grid. */
+  readonly between: Between;
+}
+
+/** @param span has no values if the user gave no range */
+export function candidatesAt(from: Subject, point: PointShape, span: Span): Candidates {
   const { name, isList } = span;
   const values = span.values.length > 0 ? span.values : usualEnds(from, point, name);
   const build = (value: number): unknown => caseAt(from, { ...point, [name]: value });
@@ -51,5 +55,11 @@ export function candidatesAt(from: Subject, point: PointShape, span: Span): numb
   if (accepted.length === 0) build(all[0] ?? low);
   if (accepted.length < 2)
     throw new UsageError(`${WHERE}: ${name} must have at least 2 valid values, got ${accepted.length}`);
-  return accepted;
+  const isInteger = isCount || dimension === "size";
+  const middleOf = betweenIn(low, high, isInteger);
+  const between: Between = (...gap) => {
+    const middle = isList ? undefined : middleOf(...gap);
+    return middle !== undefined && accepts(middle) ? middle : undefined;
+  };
+  return { values: accepted, between };
 }

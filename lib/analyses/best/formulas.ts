@@ -9,12 +9,11 @@ import type { PointShape } from "../../measure/planning/points.ts";
 import { closedForms, type Group, type Request } from "../derive/closed/closed-forms.ts";
 import { modeledCapacity } from "../where-it-holds/capacity.ts";
 import { caseAt, predictorOf, type Subject, specOf } from "../where-it-holds/subject.ts";
-import { WHERE } from "./candidates.ts";
+import { type Candidates, WHERE } from "./candidates.ts";
 
 /** One point of the sweep, and the values of the setting there. */
-export interface Choice {
+export interface Choice extends Candidates {
   readonly point: PointShape;
-  readonly values: readonly number[];
 }
 
 export interface Question {
@@ -24,8 +23,8 @@ export interface Question {
   readonly choices: readonly Choice[];
 }
 
-/** The formula of each value of each choice, where it has one. */
-export type Formulas = (CompareSpec | undefined)[][];
+/** For each choice, the formula of a value, where it has one. */
+export type Formulas = ((value: number) => CompareSpec | undefined)[];
 
 const isCapacity = ({ measure }: MeasureReference): boolean => measure === "capacity";
 
@@ -89,14 +88,10 @@ async function derivedFormulas(question: Question, pause: Request["pause"]): Pro
       `${WHERE}: no derived formula gives ${metric}; pass your own as the model. ${reason}`.trim(),
     );
   }
-  return choices.map(({ values }, i) =>
-    values.map((value) => {
-      const nearest = asked[i].reduce((a, b) =>
-        Math.abs(b.value - value) < Math.abs(a.value - value) ? b : a,
-      );
-      return specs.get(nearest.at);
-    }),
-  );
+  return asked.map((own) => (value) => {
+    const nearest = own.reduce((a, b) => (Math.abs(b.value - value) < Math.abs(a.value - value) ? b : a));
+    return specs.get(nearest.at);
+  });
 }
 
 /** @param stated the option `model`. Without it, the study's compared models come before a derived formula. */
@@ -118,6 +113,6 @@ export async function formulasOf(
     const applies = (spec: CompareSpec): boolean =>
       values.some((value) => predictedBy(spec, question, { ...point, [name]: value }) !== null);
     const spec = usable.find(applies);
-    return values.map(() => spec);
+    return () => spec;
   });
 }

@@ -1,33 +1,43 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mayHideOptimum, optimumOf, statusOf } from "./optimum.ts";
+import { betweenIn, optimumOf, withOptimum } from "./optimum.ts";
 import { leadsIn } from "./trial.ts";
 
-test("the lowest cost is tried with both neighbors, even one without a prediction", () => {
-  assert.deepEqual(optimumOf([9, 5, 3, 4, 8]), { first: 2, last: 2, tried: [1, 2, 3] });
-  assert.deepEqual(optimumOf([null, 3, 4, 8]), { first: 1, last: 1, tried: [0, 1, 2] });
-  assert.deepEqual(optimumOf([-9, -5, -3]), { first: 0, last: 0, tried: [0, 1] });
-  assert.deepEqual(optimumOf([3, 2, 1])?.tried, [1, 2]);
+const triedIn = (costs: Record<number, number | null>) =>
+  optimumOf(Array.from({ length: 31 }, (_, i) => (i in costs ? costs[i] : 999)))?.tried;
+
+test("the lowest cost is tried with both neighbors, even one without a prediction, and across the range", () => {
+  assert.deepEqual(triedIn({ 4: null, 5: 3 }), [0, 4, 5, 6, 10, 20, 30]);
+  assert.deepEqual(triedIn({ 0: -9, 5: -5 }), [0, 1, 10, 20, 30]);
+  assert.deepEqual(triedIn({ 30: 1 }), [0, 10, 20, 29, 30]);
   assert.equal(optimumOf([null, null]), undefined);
 });
 
 test("equal predictions give the first value, and the last one is tried too", () => {
-  assert.deepEqual(optimumOf([9, 3, 3, 3 - 1e-12, 3, 8]), { first: 1, last: 4, tried: [0, 1, 2, 4] });
+  assert.deepEqual(optimumOf([9, 3, 3, 3 - 1e-12, 3, 8])?.first, 1);
+  assert.deepEqual(triedIn({ 1: 3, 2: 3, 3: 3 - 1e-12, 4: 3 }), [0, 1, 2, 4, 10, 20, 30]);
 });
 
 test("the four best other values within 10% are tried", () => {
-  assert.deepEqual(optimumOf([109, 150, 105, 150, 100, 150, 111])?.tried, [0, 2, 3, 4, 5]);
-  assert.deepEqual(optimumOf([100, 101, 109, 102, 103, 104, 105])?.tried, [0, 1, 3, 4, 5, 6]);
-  assert.deepEqual(optimumOf([100, 100, 100, 105])?.tried, [0, 1, 2, 3]);
+  assert.deepEqual(triedIn({ 0: 100, 3: 109, 5: 111 }), [0, 1, 3, 10, 20, 30]);
+  assert.deepEqual(
+    triedIn({ 0: 100, 2: 109, 3: 102, 4: 103, 5: 104, 6: 105 }),
+    [0, 1, 3, 4, 5, 6, 10, 20, 30],
+  );
 });
 
-test("a value is confirmed only if no lead can exceed the tolerance", () => {
-  const lead = (low: number, high: number) => ({ low, high });
-  assert.equal(statusOf([lead(-0.2, -0.1), lead(0.01, 0.03)], 0.03), "confirmed");
-  assert.equal(statusOf([lead(-0.2, -0.1), lead(0.03, 0.04)], 0.03), "undecided");
-  assert.equal(statusOf([null, lead(0.031, 0.04)], 0.03), "contradicted");
-  assert.equal(statusOf([null, lead(-0.2, -0.1)], 0.03), "undecided");
-  assert.equal(statusOf([], 0.03), "undecided");
+test("a grid gains the optimum that lies between its values", () => {
+  const grid = [0, 1000, 2000, 3000];
+  const refined = (cost: (value: number) => number | null, isInteger = false) =>
+    withOptimum(grid, betweenIn(0, 3000, isInteger), cost, 0.03);
+  const [, cliff] = refined((value) => (value < 437 ? null : value));
+  assert.ok(cliff >= 437 && cliff < 439, String(cliff));
+  assert.deepEqual(
+    refined((value) => Math.abs(value - 37.2) + 1, true),
+    [0, 37, 1000, 2000, 3000],
+  );
+  for (const cost of [(value: number) => value, (value: number) => -value, () => 1, () => null])
+    assert.deepEqual(refined(cost), grid);
 });
 
 test("a lead is a fraction of the preferred value's metric, and overload decides alone", () => {
@@ -45,22 +55,5 @@ test("a lead is a fraction of the preferred value's metric, and overload decides
   assert.deepEqual(
     leadsIn(overloaded, "lower").map((one) => one?.low),
     [Number.POSITIVE_INFINITY, undefined],
-  );
-});
-
-test("a formula that misranks the simulated values may hide one that it puts near the best", () => {
-  const hides = (second: number, untried: number): boolean =>
-    mayHideOptimum(
-      [100, 110, untried],
-      0,
-      new Map([
-        [0, 200],
-        [1, second],
-      ]),
-      0.03,
-    );
-  assert.deepEqual(
-    [hides(200, 119), hides(200, 121), hides(216, 101), hides(242, 119)],
-    [true, false, false, true],
   );
 });

@@ -1,18 +1,19 @@
-/** Decides which value a formula prefers, which others to simulate, and whether the simulation confirms the choice. */
-import type { Bounds } from "../crossover/duel.ts";
+/** Decides which value a formula prefers, and which others to simulate first. */
 
 /** Relative difference below which two predictions count as equal. */
 const TIE = 1e-9;
 /** A formula can be off by this fraction, so some other values that it puts so close to the best are simulated too. */
 const CLOSE = 0.1;
 const MAX_RIVALS = 4;
+/** The positions in the range that are simulated whatever the formula says, to test its shape. */
+const SPREAD = [0, 1 / 3, 2 / 3, 1];
 
 /** Indexes into the values of the setting. */
 export interface Optimum {
   /** The first and the last of the adjacent values that share the best prediction. */
   readonly first: number;
   readonly last: number;
-  /** The values to simulate, in ascending order: those two, the neighbors of the first, and the best rivals further away. */
+  /** The values to simulate, in ascending order: those two, the neighbors of the first, the best rivals, and a spread. */
   readonly tried: readonly number[];
 }
 
@@ -32,50 +33,57 @@ export function optimumOf(costs: readonly (number | null)[]): Optimum | undefine
   const rivals = [...costs.keys()]
     .filter((i) => (i < first - 1 || i > Math.max(last, first + 1)) && isWithin(i, CLOSE))
     .sort((a, b) => costAt(a) - costAt(b));
-  const tried = new Set([first - 1, first, first + 1, last, ...rivals.slice(0, MAX_RIVALS)]);
+  const spread = SPREAD.map((at) => Math.round(at * (costs.length - 1)));
+  const tried = new Set([first - 1, first, first + 1, last, ...rivals.slice(0, MAX_RIVALS), ...spread]);
   return { first, last, tried: [...tried].filter((i) => i in costs).sort((a, b) => a - b) };
 }
 
-/**
- * How the simulation relates to the value that a formula prefers.
- *
- * - `confirmed`: no simulated value can be better by more than the tolerance.
- * - `contradicted`: another one is better by more than that, or it serves a load that this value does not.
- * - `undecided`: the confidence intervals allow both, or the formula may hide a better value.
- */
-export type BestStatus = "confirmed" | "contradicted" | "undecided";
+/** Returns a value near the middle of two others, or nothing if they differ by no more than a fraction. */
+export type Between = (low: number, high: number, fraction: number) => number | undefined;
 
-/**
- * @param leads by how much each other value is better, as a fraction of the metric. It is infinite in either
- *   direction if only one of the two values is overloaded, and null if the runs do not tell.
- */
-export function statusOf(
-  leads: readonly (Pick<Bounds, "low" | "high"> | null)[],
-  tolerance: number,
-): BestStatus {
-  if (leads.some((lead) => lead !== null && lead.low > tolerance)) return "contradicted";
-  return leads.length > 0 && leads.every((lead) => lead !== null && lead.high <= tolerance)
-    ? "confirmed"
-    : "undecided";
+/** A value below this fraction of a range's width is resolved no finer than that one, so that bisection ends near 0. */
+const SMALLEST = 0.01;
+
+export function betweenIn(from: number, to: number, isInteger: boolean): Between {
+  const floor = from > 0 ? from : SMALLEST * (to - from);
+  return (low, high, fraction) => {
+    if (high - low <= fraction * Math.max(Math.abs(high), floor)) return undefined;
+    // Few digits are easier to read.
+    const unit = Math.max(isInteger ? 1 : 0, 10 ** Math.floor(Math.log10((high - low) / 4)));
+    const middle = Number((Math.round((low + high) / 2 / unit) * unit).toPrecision(14));
+    return low < middle && middle < high ? middle : undefined;
+  };
 }
 
+/** A formula's optimum is refined until the predictions around it differ by this fraction of the tolerance. */
+const FINE = 0.1;
+
 /**
- * Whether a formula ranks the simulated values so badly that one which was not simulated may be the best. That is so if
- * its errors differ by more than the tolerance, and it puts such a value within twice that difference of the best.
+ * Adds a formula's optimum to a grid, if it lies between the best value there and a neighbor.
  *
- * @param simulated the estimate of each simulated value, by its index
+ * @param costAt the prediction, negated if higher ones are better, or null where there is none
  */
-export function mayHideOptimum(
-  predicted: readonly (number | null)[],
-  best: number,
-  simulated: ReadonlyMap<number, number | undefined>,
+export function withOptimum(
+  grid: readonly number[],
+  between: Between,
+  costAt: (value: number) => number | null,
   tolerance: number,
-): boolean {
-  const ratios = [...simulated]
-    .map(([i, mean]) => Number(mean) / Number(predicted[i]))
-    .filter(Number.isFinite);
-  const spread = Math.max(...ratios) / Math.min(...ratios) - 1;
-  const isNear = (value: number | null, i: number): boolean =>
-    value !== null && !simulated.has(i) && Math.abs(value / Number(predicted[best]) - 1) <= 2 * spread;
-  return spread > tolerance && predicted.some(isNear);
+): readonly number[] {
+  const first = optimumOf(grid.map(costAt))?.first;
+  if (first === undefined) return grid;
+  const cost = (value: number): number => costAt(value) ?? Number.POSITIVE_INFINITY;
+  const fraction = FINE * tolerance;
+  const narrowed = (values: readonly number[], i: number): number => {
+    const best = values[i];
+    const low = values[i - 1] ?? best;
+    const high = values[i + 1] ?? best;
+    const size = Math.abs(cost(best));
+    if (Math.max(cost(low), cost(high)) - cost(best) <= fraction * size) return best;
+    const middles = [between(low, best, fraction) ?? [], between(best, high, fraction) ?? []].flat();
+    if (middles.length === 0) return best;
+    const next = middles.reduce((a, b) => (cost(a) - cost(b) > TIE * size ? b : a), best);
+    const all = [...new Set([low, best, high, ...middles])].sort((a, b) => a - b);
+    return narrowed(all, all.indexOf(next));
+  };
+  return [...new Set([...grid, narrowed(grid, first)])].sort((a, b) => a - b);
 }

@@ -175,14 +175,16 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     return `${this.parameter} = ${quantityText(value, this.found.axis.dimension)}`;
   }
 
-  private crossingText({ below, above, predicted, simulated, status }: Crossing): string {
+  private crossingText({ below, above, predicted, simulated, status, equation }: Crossing): string {
     const { axis } = this.found;
     const beats = `${above} ${this.verb} ${below} in ${this.metric.name}`;
     const bracket = simulated && bracketText(simulated.low, simulated.high, axis.dimension);
     if (predicted === null)
       return `In simulation, ${beats} above a crossover at ${axis.name} ${bracket}${this.hasModels ? ", which the models do not predict" : ""}.`;
     const isCount = axis.dimension === "one" && Number.isInteger(predicted);
-    const claim = `${beats} ${isCount ? `from ${this.at(predicted)} on` : `above ${this.at(predicted)}`}`;
+    // Bisection ends just beside a round solution, and would get another unit.
+    const exact = equation?.solution?.isUnrounded === false ? equation.solution.value : predicted;
+    const claim = `${beats} ${isCount ? `from ${this.at(predicted)} on` : `above ${this.at(exact)}`}`;
     if (status === "confirmed") return `${claim} (the simulation agrees: its winner changes ${bracket}).`;
     const finding = status === "contradicted" ? "differs" : "is undecided";
     const located = bracket === null ? "it finds no such crossover" : `its winner changes ${bracket}`;

@@ -17,6 +17,13 @@ test("linear and quadratic equations are solved in the form of a paper", () => {
   assert.equal(textOf(solved("x * a", "((n - 1) / x - 1) * a")[0]), "(sqrt(4 * n - 3) - 1) / 2");
 });
 
+test("a solution has no double negation, and common counts cancel", () => {
+  const [left, right] = [2, 8].map(
+    (k) => `((n - 1) / ${k} + 1) * a / 2 + (${k} + (n - 1) / ${k} - 1) * x / b`,
+  );
+  assert.deepEqual(solved(left, right).map(textOf), ["(n - 1) * a * b / (2 * (17 - n))"]);
+});
+
 test("every solution solves its equation", () => {
   for (const [left, right, count] of [
     ["a * x^2 + b * x", "c", 2],

@@ -9,12 +9,13 @@ import {
   replaced,
   sum,
   type Term,
+  termsIn,
   textOf,
   valueAt,
 } from "../../derive/closed/algebra.ts";
 import { collected } from "../../derive/closed/shorten.ts";
 import type { Values } from "../../derive/inputs.ts";
-import { negated, sumOfCounts } from "../../derive/items/count-sums.ts";
+import { factorOf, negated, sumOfCounts } from "../../derive/items/count-sums.ts";
 
 /** Coefficients, with the constant first. */
 type Polynomial = readonly Term[];
@@ -77,6 +78,25 @@ export const unrounded = (term: Term, name: string): Term =>
 const squared = (base: Term): Term =>
   isNumber(base) ? product([base, base]) : { kind: "power", base, exponent: number(2) };
 
+/** Takes a common fraction out of a sum, as in (n - 1) / 3. */
+function withWholeFactors(term: Term): Term {
+  const unit = Math.min(1, ...termsIn(term).map((one) => Math.abs(factorOf(one))));
+  const scaled = termsIn(term).map((one) => product([one], [number(unit)]));
+  const whole = scaled.map((one) =>
+    one.kind === "product" ? { ...one, factor: Math.round(one.factor) } : one,
+  );
+  const isWhole = scaled.every((one, i) => Math.abs(factorOf(one) - factorOf(whole[i])) < 1e-9);
+  return term.kind === "sum" && isWhole ? product([number(unit), sumOfCounts(whole)]) : term;
+}
+
+/** Moves a product's minus sign into one of its sums, and fractions out of them. */
+function withPlainSums(term: Term): Term {
+  if (term.kind !== "product") return term;
+  const at = term.factor < 0 ? term.over.findIndex(({ kind }) => kind === "sum") : -1;
+  const over = term.over.map((part, i) => withWholeFactors(i === at ? sum([negated(part)]) : part));
+  return product([number(at < 0 ? term.factor : -term.factor), ...over], term.under.map(withWholeFactors));
+}
+
 function withoutCommonFactors(left: Term, right: Term): Term[] {
   if (textOf(right) === "0") return [left, right];
   const ratio = product([left], [right]);
@@ -109,7 +129,7 @@ export function solutionsOf(
   const sign = number(Math.sign(valueAt(kept[kept.length - 1], values)));
   const [c, b, a] = kept.map((term) => tidy(product([sign, term])));
   const minusC = tidy(negated(c));
-  if (a === undefined) return [product([minusC], [b])];
+  if (a === undefined) return [withPlainSums(product([minusC], [b]))];
   if (powers.length === 2)
     return [1, -1].map((one) => product([number(one), call("sqrt", [product([minusC], [a])])]));
   const root = call("sqrt", [tidy(sum([squared(b), product([number(4), a, minusC])]))]);

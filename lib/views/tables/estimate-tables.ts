@@ -181,7 +181,10 @@ export function resultTable(
       : []),
   ];
   const busiest = load.length === 0 ? [] : loadNotes(rows).filter(({ code }) => code === "busiest");
-  const unjudged = [...hiddenVerdictNotes(result, references), ...unjudgedNotes(result)];
+  const unjudgedLoads = columns.some(({ spared }) => spared === "verdict on a load")
+    ? []
+    : references.filter(({ measure }) => metricInfo(measure, protocolsOf(rows)).isUtilization);
+  const unjudged = [...hiddenVerdictNotes(result, references, unjudgedLoads), ...unjudgedNotes(result)];
   const ofLoad = [...unjudged, ...busiest].map(({ text }) => text);
   const notes = [...new Set([...tableNotes(result, references), ...ofLoad, ...more])];
   const method = [...shownNotes(result, references), ...unjudged, ...busiest];

@@ -7,16 +7,25 @@ import { type MeasureReference, referenceText } from "../../measure/metrics/metr
 import type { ResultData } from "../../results/result-data.ts";
 import { largestErrorText } from "../largest-error.ts";
 
-/** @param shown the metrics of the table's columns */
-export function hiddenVerdictNotes({ study, rows }: ResultData, shown: readonly MeasureReference[]): Note[] {
-  const visible = shown.map(referenceText);
+/**
+ * @param shown the metrics of the table's columns
+ * @param spared those of them that lose their verdict column for lack of width, unless a verdict is `differs`
+ */
+export function hiddenVerdictNotes(
+  { study, rows }: ResultData,
+  shown: readonly MeasureReference[],
+  spared: readonly MeasureReference[],
+): Note[] {
+  const [visible, narrowed] = [shown, spared].map((references) => references.map(referenceText));
   return claimedModels(study.compared).flatMap(({ model, protocols }) => {
     const judged = rows.flatMap(({ comparisons }) =>
       comparisons.filter((one) => one.model === model.id && one.verdict !== null),
     );
     // One visible reason is enough for a model that the user did not choose.
     const isExplained = judged.some(
-      ({ measure, verdict }) => visible.includes(measure) && verdict !== "agrees",
+      ({ measure, verdict }) =>
+        visible.includes(measure) &&
+        (narrowed.includes(measure) ? verdict === "differs" : verdict !== "agrees"),
     );
     if (protocols !== undefined && isExplained) return [];
     return [...groupBy(judged, ({ measure }) => measure)].flatMap(([metric, all]) => {
@@ -24,7 +33,8 @@ export function hiddenVerdictNotes({ study, rows }: ResultData, shown: readonly 
         all.filter(({ verdict }) => verdict === wanted),
       );
       const misses = differing.length > 0 ? differing : open;
-      if (visible.includes(metric) || misses.length === 0) return [];
+      if ((visible.includes(metric) && (isExplained || !narrowed.includes(metric))) || misses.length === 0)
+        return [];
       const largest = largestErrorText(misses);
       const finding = `${misses === open ? "is undecided" : "differs"} on ${metric} at ${misses.length} of ${counted(all.length, "point")}`;
       const text = `${modelLabel(model)} ${finding}${largest ? ` (the ${largest})` : ""}, which no column shows`;

@@ -187,7 +187,7 @@ export const JSON_SHAPES: Readonly<Record<string, readonly JsonShape[]>> = {
   best: [
     [
       "",
-      `{ text, details: [], confirmed, rows: [{ point: { PARAMETER }, ${AT_VALUE}, status, neighbors: [{ ${AT_VALUE}, overloaded }], equation: ${EQUATION} }], ` +
+      `{ text, details: [], confirmed, rows: [{ point: { PARAMETER }, ${AT_VALUE}, preferred, status, neighbors: [{ ${AT_VALUE}, overloaded }], equation: ${EQUATION} }], ` +
         `parameter, measure, tolerance, operations, ${CAVEATS}, level, seed }`,
     ],
   ],

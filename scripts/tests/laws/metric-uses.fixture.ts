@@ -163,10 +163,11 @@ export const USES: Readonly<Record<string, Use>> = {
         { [parameter]: { values } },
         { ...RUN, runs: 5, measure: name, model, better: "lower" },
       );
-      const [{ value, simulated, neighbors }] = found.rows;
-      assert.equal(value, values[0]);
-      assertMeets(simulated, rows[0]);
-      assertMeets(neighbors[0].simulated, rows[1]);
+      const [row] = found.rows;
+      const tried = [row, ...row.neighbors];
+      assert.equal(row.preferred, values[0]);
+      for (const i of [0, 1])
+        assertMeets(tried.find(({ value }) => value === values[i])?.simulated ?? null, rows[i]);
     },
   },
   size: {
