@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../cases.fixture.ts";
+import { IdTable } from "../../core/collections/id-table.ts";
 import type { CheckedOperation } from "../../core/history-types.ts";
 import { type RandomStream, randomStreams } from "../../core/random/random.ts";
-import { IdTable } from "../id-table.ts";
 import {
   columnsOf,
   longHistory,

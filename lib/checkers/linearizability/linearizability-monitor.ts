@@ -16,9 +16,10 @@
  * A violation identifies operations by ID only. To get the anomaly's name and a minimal witness, record the
  * history and pass it to `linearizable`.
  */
+
+import { IdTable } from "../../core/collections/id-table.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import type { CheckedOperation, OperationColumns } from "../../core/history-types.ts";
-import { IdTable } from "../id-table.ts";
 import { KeyColumns, NONE as NO_SLOT, ZoneColumns } from "./zone-columns.ts";
 import { ZoneSweep } from "./zone-sweep.ts";
 

@@ -4,10 +4,14 @@
  * slot.
  */
 
+import { IdTable } from "../../core/collections/id-table.ts";
+
 /** Marks a missing slot or ID. */
 export const NONE = -1;
 
 const INITIAL_CAPACITY = 1024;
+const FEW_KEYS = 16;
+const MANY_KEYS = 4096;
 
 export class ZoneColumns {
   /**
@@ -90,23 +94,22 @@ export class KeyColumns {
   /** 1 if the key has had operations since it was last checked. */
   touched: Uint8Array = new Uint8Array(0);
 
-  /** Maps a key to its index plus one, or to 0 if it has none yet. */
-  private indexes: Int32Array = new Int32Array(0);
+  private readonly indexes = new IdTable();
   private used = 0;
 
   /** Returns the index of a key, assigning one if needed. */
   indexOf(key: number): number {
-    if (key < this.indexes.length && this.indexes[key] > 0) return this.indexes[key] - 1;
-    if (key >= this.indexes.length)
-      this.indexes = grown(this.indexes, new Int32Array(Math.max(16, 2 * this.indexes.length, key + 1)));
+    const index = this.indexes.get(key);
+    if (index !== NONE) return index;
     if (this.used === this.key.length) this.grow();
     this.key[this.used] = key;
-    this.indexes[key] = ++this.used;
-    return this.used - 1;
+    this.indexes.add(key, this.used);
+    return this.used++;
   }
 
   private grow(): void {
-    const size = Math.max(16, 2 * this.key.length);
+    // A run uses either a few keys or thousands.
+    const size = this.used === 0 ? FEW_KEYS : Math.max(MANY_KEYS, 2 * this.used);
     const reals = (from: Float64Array, fill: number) => grown(from, new Float64Array(size).fill(fill));
     const ints = (from: Int32Array) => grown(from, new Int32Array(size).fill(NONE));
     this.key = ints(this.key);

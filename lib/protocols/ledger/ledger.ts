@@ -5,6 +5,7 @@
  * matching replies. Here, even Byzantine replicas reply only after executing, so the first reply is correct.
  */
 
+import { IdMap } from "../../core/collections/id-map.ts";
 import type { NumberParameter } from "../../core/settings/parameters.ts";
 import { StateMachine } from "../../semantics/state-machine.ts";
 import type { Context, MessageShape, Operation } from "../../simulation/protocol.ts";
@@ -75,10 +76,10 @@ type Replies = Pick<Context<never, MessageShape>, "reply" | "execute">;
 export class Ledger {
   machine = new StateMachine();
   /** The mempool: transactions that are known but not executed, by ID, oldest first. */
-  readonly waiting = new Map<number, Operation>();
+  readonly waiting = new IdMap<Operation>();
   readonly blocks: BlockUse;
   /** Requests from local clients that await a reply. */
-  private readonly clientRequests = new Map<number, Operation>();
+  private readonly clientRequests = new IdMap<Operation>();
 
   /** @param limit the name of the limit on the transactions in progress */
   constructor(limit?: string) {
@@ -93,15 +94,15 @@ export class Ledger {
     const { applied } = this.machine;
     if (applied.has(operation.id)) this.machine.answer(operation, context);
     if (applied.mayHave(operation.id)) return false;
-    this.clientRequests.set(operation.id, operation);
-    this.waiting.set(operation.id, operation);
+    this.clientRequests.add(operation);
+    this.waiting.add(operation);
     return true;
   }
 
   /** Adds a transaction received from another node. Returns false if it is already known. */
   addFromPeer(operation: Operation): boolean {
     if (this.has(operation)) return false;
-    this.waiting.set(operation.id, operation);
+    this.waiting.add(operation);
     return true;
   }
 
@@ -120,17 +121,12 @@ export class Ledger {
 
   /** Requests from local clients that await a reply. */
   get own(): readonly Operation[] {
-    return [...this.clientRequests.values()];
+    return this.clientRequests.oldest();
   }
 
   /** Returns up to `limit` of the oldest pending transactions, skipping the IDs in `excluded`. */
-  next(limit: number, excluded: ReadonlySet<number>): readonly Operation[] {
-    const next: Operation[] = [];
-    for (const operation of this.waiting.values()) {
-      if (next.length >= limit) break;
-      if (!excluded.has(operation.id)) next.push(operation);
-    }
-    return next;
+  next(limit: number, excluded: Pick<ReadonlySet<number>, "has">): readonly Operation[] {
+    return this.waiting.oldest(limit, excluded);
   }
 
   /** Executes a block's transactions and replies to local clients. */
@@ -138,7 +134,7 @@ export class Ledger {
     for (const operation of operations) {
       if (operation.kind === "write" || this.clientRequests.has(operation.id)) context.execute(1);
       execute(this.machine, operation);
-      this.waiting.delete(operation.id);
+      this.waiting.take(operation.id);
       this.replyToClient(operation.id, context);
     }
   }
@@ -152,18 +148,16 @@ export class Ledger {
   /** Installs a snapshot from a node that is ahead, and replies to the requests that it covers. */
   adopt(machine: StateMachine, context: Replies): void {
     this.machine = machine.copy();
-    for (const id of this.waiting.keys())
+    for (const { id } of this.waiting.oldest())
       if (machine.applied.mayHave(id)) {
-        this.waiting.delete(id);
+        this.waiting.take(id);
         this.replyToClient(id, context);
       }
   }
 
   private replyToClient(id: number, context: Replies): void {
-    const clientRequests = this.clientRequests.get(id);
-    if (clientRequests === undefined) return;
-    this.clientRequests.delete(id);
-    this.machine.answer(clientRequests, context);
+    const request = this.clientRequests.take(id);
+    if (request !== undefined) this.machine.answer(request, context);
   }
 }
 

@@ -43,7 +43,7 @@ export function propose(node: Replica, context: Ctx): void {
   const { inFlight, checkpointEvery, batchLimit } = context.settings;
   const ends = Math.min(slotOf(node.last) + inFlight, slotOf(node.stable?.of) + 2 * checkpointEvery);
   while (isPrimary(node) && !node.isChanging && node.next <= ends) {
-    const writes = node.ledger.next(batchLimit, node.proposedIds);
+    const writes = node.ledger.next(batchLimit, node.proposed);
     if (writes.length === 0) return;
     const slot = node.next++;
     const batches = Array.from({ length: context.isByzantine ? 2 : 1 }, (): Batch => {
@@ -83,7 +83,7 @@ export function accept(node: Replica, { proposal, vote }: PrePrepare, context: C
   node.accepted.set(batch.slot, proposal);
   node.unsaved.accepted.push(proposal);
   addToMempool(node, batch.writes, context);
-  if (batch.slot > slotOf(node.last)) for (const { id } of batch.writes) node.proposedIds.add(id);
+  if (batch.slot > slotOf(node.last)) for (const write of batch.writes) node.proposed.add(write);
   node.prepares.add(vote);
   save(node, context);
   if (vote.by !== context.self) {
@@ -130,7 +130,7 @@ export function execute(node: Replica, context: Ctx): void {
   for (let batch = node.committed.get(slotOf(node.last) + 1); batch; ) {
     node.committed.delete(batch.slot);
     node.ledger.commit(batch.writes, context.settings.inFlight * context.settings.batchLimit, context);
-    for (const { id } of batch.writes) node.proposedIds.delete(id);
+    for (const { id } of batch.writes) node.proposed.take(id);
     node.last = batch;
     node.counts.batches++;
     context.ended("batchTime", batch.id);

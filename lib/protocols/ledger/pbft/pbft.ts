@@ -15,6 +15,7 @@
  * A Byzantine primary assigns one slot to conflicting batches or withholds proposals. Byzantine nodes vote
  * for every proposal, and may omit their prepared certificates from a view change.
  */
+import { IdMap } from "../../../core/collections/id-map.ts";
 import { counted, observed } from "../../../simulation/custom-metrics.ts";
 import type { Protocol } from "../../../simulation/protocol.ts";
 import { Certificates, isSigned } from "../../parts/certificates.ts";
@@ -83,7 +84,7 @@ function boot({ self, nodes, rules }: Ctx, disk: Disk | null): Replica {
     checkpoints: new Certificates(quorum),
     changes: new Map(),
     last: executed?.last ?? null,
-    proposedIds: new Set(open.flatMap(({ batch }) => batch.writes.map(({ id }) => id))),
+    proposed: new IdMap(open.flatMap(({ batch }) => batch.writes)),
     next: Math.max(slotOf(executed?.last), slotOf(last.stable?.of), ...accepted.keys()) + 1,
     // Keeps batch IDs unique across restarts.
     made: disk === null ? 0 : 2 ** 20 * (last.view + 1) + accepted.size,

@@ -1,5 +1,6 @@
 /** Settings, messages, node state, and safety rules for PBFT. */
 
+import type { IdMap } from "../../../core/collections/id-map.ts";
 import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters.ts";
 import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
@@ -157,11 +158,11 @@ export interface Replica {
   /** The last executed batch, or null if there is none. */
   last: Batch | null;
   /**
-   * The slot for the next batch. The `proposedIds` field holds the IDs of operations that have been proposed
+   * The slot for the next batch. The `proposed` field holds the operations that have been proposed
    * but not executed.
    */
   next: number;
-  readonly proposedIds: Set<number>;
+  proposed: IdMap<Operation>;
   made: number;
   hasRequestedSync: boolean;
   unsaved: { accepted: Proposal[]; prepared: Certificate<Proposal>[]; executed: Snapshot | null };

@@ -1,4 +1,5 @@
 /** PBFT's view change protocol. */
+import { IdMap } from "../../../core/collections/id-map.ts";
 import type { NodeId } from "../../../simulation/protocol.ts";
 import { isSigned, signed, type Vote } from "../../parts/certificates.ts";
 import { byzantineQuorum, chargeSignatures, maxFaulty } from "../ledger.ts";
@@ -128,7 +129,7 @@ function enterView(node: Replica, message: NewView, from: NodeId, context: Ctx):
   node.isChanging = false;
   node.begun = message;
   node.hasRequestedSync = false;
-  node.proposedIds.clear();
+  node.proposed = new IdMap();
   const { stable } = newViewState(changes, context.rules);
   adoptStableCheckpoint(node, stable, from, context);
   node.next = Math.max(slotOf(stable?.of) + proposals.length, slotOf(node.last)) + 1;

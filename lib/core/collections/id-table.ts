@@ -10,12 +10,18 @@
  */
 
 const EMPTY = -1;
+/** V8 allocates typed arrays of up to 64 bytes on its own heap, which is far cheaper for the many tables that stay small. */
+const FIRST_SIZE = 8;
 
 export class IdTable {
-  private ids = new Float64Array(1024).fill(EMPTY);
-  private slots = new Int32Array(1024);
-  private mask = 1023;
+  private ids = new Float64Array(FIRST_SIZE).fill(EMPTY);
+  private slots = new Int32Array(FIRST_SIZE);
+  private mask = FIRST_SIZE - 1;
   private used = 0;
+
+  has(id: number): boolean {
+    return this.find(id) >= 0;
+  }
 
   /** Returns the value for an ID, or −1 if it is absent. IDs are non-negative integers. */
   get(id: number): number {
@@ -80,10 +86,10 @@ export class IdTable {
 
   private grow(): void {
     const { ids, slots } = this;
-    const size = 2 * ids.length;
+    const size = (ids.length < 4096 ? 4 : 2) * ids.length;
     this.ids = new Float64Array(size).fill(EMPTY);
     this.slots = new Int32Array(size);
     this.mask = size - 1;
-    for (const [at, id] of ids.entries()) if (id !== EMPTY) this.insert(id, slots[at]);
+    for (let at = 0; at < ids.length; at++) if (ids[at] !== EMPTY) this.insert(ids[at], slots[at]);
   }
 }
