@@ -34,6 +34,7 @@ import {
   SCALAR_NAMES,
   SHARE_NAMES,
 } from "../measure/metrics/metrics.ts";
+import { phaseErrorOf } from "../measure/planning/batches.ts";
 import type { RunSettings } from "../measure/planning/options.ts";
 import { timesOf } from "../measure/planning/plan.ts";
 import type { PointShape } from "../measure/planning/points.ts";
@@ -167,7 +168,9 @@ function simulatedRow(
   });
   const hasSuccesses = summaries.length >= 2 && summaries.every((r) => r.ok > 0);
   const hasWorkload = hasClients(plan.workload);
-  const measured = hasSuccesses ? estimate(summaries, settings.quantiles, settings.level) : null;
+  const measured = hasSuccesses
+    ? withPhaseError(estimate(summaries, settings.quantiles, settings.level), outcome)
+    : null;
   const estimates = measured
     ? adjusted(measured, outcome, settings.level)
     : hasWorkload
@@ -273,6 +276,19 @@ function adjusted(measured: Estimates, { control, summaries }: PointOutcome, lev
     return interval ? [[name, estimateOf(interval, measured[name].quantiles)]] : [];
   });
   return better.length === 0 ? measured : { ...measured, ...Object.fromEntries(better) };
+}
+
+/** Widens the mean latencies of a single run, because its batches share the phases of the disks. */
+function withPhaseError(measured: Estimates, { plan, wholes }: PointOutcome): Estimates {
+  const error = wholes?.length === 1 ? phaseErrorOf(plan) : 0;
+  if (error === 0) return measured;
+  const wider = LATENCY_NAMES.map((name) => {
+    const { mean, halfWidth: own, quantiles } = measured[name];
+    const halfWidth = Math.hypot(own, error);
+    const interval = { ...measured[name], halfWidth, low: mean - halfWidth, high: mean + halfWidth };
+    return [name, estimateOf(interval, quantiles)];
+  });
+  return { ...measured, ...Object.fromEntries(wider) };
 }
 
 function measuresOf(

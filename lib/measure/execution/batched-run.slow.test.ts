@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sum } from "simple-statistics";
 import { scenario, study } from "../../index.ts";
+import type { Interval } from "../../statistics/interval.ts";
 import { withoutModels } from "../../study/study.fixture.ts";
 import { runSeed } from "../estimation/single-run.ts";
 import type { RunSummary, StudyTask } from "../estimation/task.ts";
@@ -154,8 +155,20 @@ test("disks that keep random phases for a whole run get independent runs, and th
   assert.deepEqual(await runsOf("epaxos", { rate: 1000 }), [1, false]);
   assert.deepEqual(await runsOf("epaxos", { fsync: "exponential(mean=1 ms)" }), [1, false]);
   assert.deepEqual(await runsOf("raft", {}), [1, false]);
-  const far = await rowOf("epaxos", { rtt: "100 ms", fsync: "1 ms", rate: 9000, keys: 1e6 });
+  const far = await rowOf("epaxos", { rtt: "100 ms", fsync: "1.1 ms", rate: 9000, keys: 1e6 });
   assert.deepEqual([far.replications, far.batches, far.operations], [5, undefined, 5000]);
+});
+
+test("a path of 100 fsyncs warms up once, and its interval allows for one fsync", async () => {
+  const row = await rowOf("epaxos", { rtt: "100 ms", fsync: "0.9 ms", rate: 9000, keys: 1e6 });
+  assert.equal(row.replications, 1);
+  for (const { halfWidth = 0, high = 0, mean = 0 } of [
+    row.measures.commitLatency ?? {},
+    row.measures.clientLatency ?? {},
+  ] as Partial<Interval>[]) {
+    assert.ok(halfWidth >= 0.0009 && halfWidth < 0.001, String(halfWidth));
+    assert.equal(high, mean + halfWidth);
+  }
 });
 
 test("progress describes each point as it finishes", async () => {

@@ -1,5 +1,6 @@
 /** Finishes a lone point with fewer or shorter runs than usual, where those leave no doubt. */
 
+import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { exceedsCapacity, provenOverload } from "../diagnosis/demand.ts";
 import { diagnose } from "../diagnosis/diagnose.ts";
@@ -21,7 +22,7 @@ import {
 } from "../estimation/short-runs.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import { UTILIZATION } from "../metrics/load-metrics.ts";
-import { locksDisks } from "../planning/batches.ts";
+import { phaseErrorOf } from "../planning/batches.ts";
 import { cyclesOf } from "../planning/cycles.ts";
 import { MIN_RUNS } from "../planning/options.ts";
 import type { PointPlan } from "../planning/plan.ts";
@@ -127,12 +128,18 @@ async function runDivided(
   return { ...outcome, precisionReached: true };
 }
 
+/** A latency of this many fsyncs depends so little on the phases of the disks that one run can measure it. */
+const HIDES_PHASES = 100;
+
 /** Tries to finish a point with the requests of one long run. Returns null if they leave any doubt. */
 async function runOnlyOnce(plan: PointPlan, context: RunContext): Promise<PointOutcome | null> {
   const single = singleRunPlan(plan, context.settings);
   if (single === null) return null;
-  if (locksDisks(plan)) return runDivided(single, context);
+  const least = HIDES_PHASES * phaseErrorOf(plan);
+  if (longestRtt(plan.system.network, "sites") < least) return runDivided(single, context);
   const { isCorrelated, relative, ...outcome } = await runInBatches(single, context, 1, true);
+  if (outcome.summaries.some(({ latencies }) => latencies.commitLatency.moments.mean < least))
+    return runDivided(single, context);
   const isPrecise = relative <= BRIEF_PRECISION_FACTOR * context.settings.precision;
   if (outcome.diagnosis.state !== "unstable" && (isCorrelated || !isPrecise)) return null;
   context.looked(single, isPrecise ? relative : 0, 1);

@@ -1,6 +1,6 @@
 /** Decides whether a point's confidence intervals come from consecutive batches of its runs. */
 
-import { distributionFrom } from "../../core/distributions.ts";
+import { distributionFrom, meanOf } from "../../core/distributions.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { changes } from "../../core/spec/features.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
@@ -39,6 +39,10 @@ export function locksDisks({ system, workload }: Pick<PointPlan, "system" | "wor
   const hasRandomPhases = protocolNamed(system.protocol).entry === "any" || hasJitter(system);
   return variance === 0 && isRestless && hasRandomPhases;
 }
+
+/** Returns the seconds by which the phases of the disks can shift every latency of one run. */
+export const phaseErrorOf = (plan: Pick<PointPlan, "system" | "workload">): number =>
+  plan.system.disk !== null && locksDisks(plan) ? meanOf(plan.system.disk.fsync) : 0;
 
 /** Returns the settings for one point. It gets independent runs if batches would share the phases of its disks. */
 export const settingsAt = (
