@@ -4,13 +4,14 @@ import { randomStreams } from "../core/random/random.ts";
 import { type Equations, exactEquations, mixed, mixesReads } from "./equations.ts";
 import { expectedAt, valuesAt } from "./evaluation.ts";
 import { FormWriter, sum } from "./expressions.ts";
+import { type CallOf, resultsOf } from "./jobs.ts";
 import { evenGaps, probe, succeeded } from "./probe.ts";
 import { COST_SPREAD, pointNear } from "./samples.ts";
 import { numberSettings, type Screened } from "./screening.ts";
 import type { Structure } from "./structure.ts";
 import type { Point } from "./subject.ts";
 import { evaluated } from "./terms.ts";
-import { CYCLE_REQUESTS, capacityOf, type Expected, meanLatency } from "./under-load.ts";
+import { CYCLE_REQUESTS, capacityOf, type Expected, LATENCY_JOB } from "./under-load.ts";
 import { fittedWait, type WaitSample, waitEquations, waitTerms } from "./waits.ts";
 
 /** A measured capacity below this fraction of the resources' capacity shows a limit in the protocol. */
@@ -40,28 +41,24 @@ function rounded({ subject, typical, latency, spacing, behavior }: Screened, lim
  * @returns the number of requests that the protocol serves per idle latency, or null if only resources limit it
  */
 export async function inFlightLimit(structure: Structure): Promise<number | null> {
-  const { subject, typical, behavior } = structure.screened;
+  const { typical, behavior } = structure.screened;
   const equations = exactEquations(structure, null);
-  const known = new Map<number, number | null>();
+  const known = new Map<number, Promise<number | null>>();
   /** Returns the requests in flight at a multiple of the delay: infinite without a shortfall, and null if not measured. */
-  const measure = (factor: number): number | null => {
+  const measure = async (factor: number): Promise<number | null> => {
     const point = { ...typical, costs: { ...typical.costs, delay: typical.costs["delay"] * factor } };
     const expected = expectedAt(structure, equations, point);
     // A limit shows with far fewer users than the resources could serve.
     const capped = { ...expected, capacity: Math.min(expected.capacity, 8000 / expected.idleLatency) };
-    const measured = capacityOf(structure, point, capped, behavior === "timed" ? 3e6 : 3e5);
+    const measured = await capacityOf(structure, point, capped, behavior === "timed" ? 3e6 : 3e5);
     return measured && (measured < SHORTFALL * capped.capacity ? measured * expected.idleLatency : Infinity);
   };
-  const limitAt = (factor: number): number | null =>
-    known.get(factor) ?? (known.set(factor, measure(factor)).get(factor) as number | null);
+  const limitAt = (factor: number): Promise<number | null> =>
+    known.get(factor) ?? (known.set(factor, measure(factor)).get(factor) as Promise<number | null>);
   // A limit must show at two delays, and shows best at long ones. So the second longest that can be measured decides.
-  if (behavior !== "timed" && !Number.isFinite(limitAt(12) ?? limitAt(1))) return null;
-  const limits: number[] = [];
-  for (const factor of behavior === "timed" ? [1] : [1, 4, 12, 36]) {
-    const limit = limitAt(factor);
-    if (limit !== null && Number.isFinite(limit)) limits.push(limit);
-    await subject.pause();
-  }
+  if (behavior !== "timed" && !Number.isFinite((await limitAt(12)) ?? (await limitAt(1)))) return null;
+  const found = await Promise.all((behavior === "timed" ? [1] : [1, 4, 12, 36]).map(limitAt));
+  const limits = found.filter((limit): limit is number => Number.isFinite(limit));
   // Such a limit is the same at every delay. Any other shortfall is not explained, and the validation reports it.
   const isSteady =
     behavior === "timed" || (limits.length > 1 && Math.max(...limits) < 1.4 * Math.min(...limits));
@@ -127,30 +124,34 @@ async function waitOf(structure: Structure, known: Equations, plan: WaitPlan): P
   const terms = waitTerms(structure, known);
   const samples: WaitSample[] = [];
   const lastEvent = subject.spent.events + EVENT_BUDGET;
-  for (const [run, [point, utilization, weight]] of plans.entries()) {
-    if (subject.spent.events > lastEvent && samples.length >= Math.min(SAMPLES, plans.length) / 2) break;
-    if (!(utilization > 0 && utilization <= HIGHEST_UTILIZATION)) continue;
+  const planned = plans.flatMap(([point, utilization, weight], run) => {
+    if (!(utilization > 0 && utilization <= HIGHEST_UTILIZATION)) return [];
     const expected = expectedAt(structure, known, point);
-    const rate = affordableRate(expected, utilization);
-    const latency = meanLatency(
-      screened,
+    return { point, weight, run, expected, rate: affordableRate(expected, utilization) };
+  });
+  const calls = planned.map(
+    ({ point, rate, expected, run, weight }): CallOf<typeof LATENCY_JOB> => [
       point,
       rate,
       expected,
       run,
       weight === 1 ? { precision: ROUGH_PRECISION } : {},
-    );
-    await subject.pause();
-    if (latency === null || !(latency.mean > 0)) continue;
-    const values = valuesAt(structure, known, point, rate);
-    // Trust noisy samples less, and keep one that collapsed under contention from deciding the fit.
-    const trust = 1 / Math.hypot(1, latency.halfWidth / latency.mean / 0.04);
-    samples.push({
-      terms: terms.map((term) => evaluated(term, values)),
-      idleLatency: expected.idleLatency,
-      latency: latency.mean,
-      weight: weight * trust,
-    });
+    ],
+  );
+  for await (const [index, latency] of resultsOf(LATENCY_JOB, screened, calls)) {
+    const { point, rate, expected, weight } = planned[index];
+    if (latency !== null && latency.mean > 0) {
+      const values = valuesAt(structure, known, point, rate);
+      // Trust noisy samples less, and keep one that collapsed under contention from deciding the fit.
+      const trust = 1 / Math.hypot(1, latency.halfWidth / latency.mean / 0.04);
+      samples.push({
+        terms: terms.map((term) => evaluated(term, values)),
+        idleLatency: expected.idleLatency,
+        latency: latency.mean,
+        weight: weight * trust,
+      });
+    }
+    if (subject.spent.events > lastEvent && samples.length >= Math.min(SAMPLES, plans.length) / 2) break;
   }
   return fittedWait(terms, samples);
 }

@@ -16,6 +16,13 @@ export interface HandlerCost {
   readonly value: number;
   /** Returns the durations to scale at a point, if others come from settings. Null to scale every duration. */
   readonly only: ((subject: Subject, point: Point) => ReadonlySet<number>) | null;
+  /** The durations to scale at the operating point, and the probe that found them. `only` follows from these. */
+  readonly fixed?: {
+    readonly durations: readonly number[];
+    readonly point: Point;
+    readonly gap: number;
+    readonly requests: number;
+  };
 }
 
 /** Returns a copy of a protocol in which every duration of `compute` and `work` passes through `change`. */

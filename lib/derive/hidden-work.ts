@@ -33,6 +33,19 @@ function fixedDurations(subject: Subject, point: Point, gap: number, requests: n
   return durations.map((own) => own.filter((seconds) => others.has(seconds)));
 }
 
+/** Completes a cost that scales only some durations. The code may compute them from the cluster size, a count, or the payload. */
+export function withScaledDurations(cost: HandlerCost): HandlerCost {
+  if (cost.fixed === undefined) return cost;
+  const { durations, point, gap, requests } = cost.fixed;
+  const known = new Memo<Set<number>>(256);
+  const only: HandlerCost["only"] = (own, { shape, payload }) =>
+    known.get(JSON.stringify([shape, payload]), () => {
+      const there = fixedDurations({ ...own, handler: null }, { ...point, shape, payload }, gap, requests);
+      return new Set([...durations, ...there.flat()]);
+    });
+  return { ...cost, only };
+}
+
 /**
  * Returns the CPU time that the protocol's code fixes, or null if there is none. Its value is the duration of
  * one call if every request causes equal calls, and otherwise the busiest node's mean time per request.
@@ -49,19 +62,8 @@ export function handlerCostOf(subject: Subject, point: Point, latency: number): 
   };
   const [value, durations] = unitAt(point.payload);
   if (value === 0) return null;
-  // The code may compute its durations from the cluster size, a count, or the payload.
-  const known = new Memo<Set<number>>(256);
-  const only: HandlerCost["only"] = (own, { shape, payload }) =>
-    known.get(JSON.stringify([shape, payload]), () => {
-      const there = fixedDurations(
-        { ...own, handler: null },
-        { ...point, shape, payload },
-        latency / 4,
-        requests,
-      );
-      return new Set([...durations, ...there.flat()]);
-    });
-  if (hasSettings) return { name: HANDLER_TIME, value, only };
+  const fixed = { durations: [...durations], point, gap: latency / 4, requests };
+  if (hasSettings) return withScaledDurations({ name: HANDLER_TIME, value, only: null, fixed });
   const isPerByte = point.payload > 0 && Math.abs(unitAt(2 * point.payload)[0] / value - 2) < 0.01;
   return isPerByte
     ? { name: HANDLER_PER_BYTE, value: value / point.payload, only: null }

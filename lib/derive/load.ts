@@ -7,6 +7,7 @@ import { atomValue, type Cost } from "./costs.ts";
 import { type Count, CountFinder, type Measured } from "./counts.ts";
 import { type Form, formOf, type MeasuredForm, summarized } from "./forms.ts";
 import { isLed, rolesAt } from "./items/roles.ts";
+import { type CallOf, resultsOf } from "./jobs.ts";
 import { clientsAtEntries } from "./layout.ts";
 import { evenGaps, inTurns, probe, type Reading, succeeded } from "./probe.ts";
 import type { Screened } from "./screening.ts";
@@ -52,6 +53,9 @@ const perRequest = (from: Reading, to: Reading, requests: number): number[] => [
 /** A way to measure work: the point to probe, and a function that returns one flat list per batch. */
 type Meter = readonly [point: Point, observe: (point: Point) => number[][]];
 
+const areAlike = ([first, ...others]: readonly (readonly number[])[]): boolean =>
+  others.every((work) => work.every((value, i) => Math.abs(value - first[i]) <= 1e-6 * first[i]));
+
 function oneAtATime({ subject, behavior, hasRareWork }: Screened, given: Point, run: number): Meter {
   const point = shrunk(subject, given);
   const gap = quietGap(subject, point);
@@ -61,15 +65,15 @@ function oneAtATime({ subject, behavior, hasRareWork }: Screened, given: Point, 
       ? [3, 2]
       : [BATCHES, run === 0 ? 160 : 40];
   const size = inTurns(least, turnsAt(subject, point));
-  const readAt = Array.from({ length: batches + 1 }, (_, i) => (WARM_UP + i * size + 1) * gap - gap / 64);
-  const plan = { gaps: evenGaps(WARM_UP + batches * size, gap), readAt, latency: gap, run };
-  return [
-    point,
-    (at) => {
-      const { readings } = probe(subject, at, plan);
-      return readings.slice(1).map((reading, i) => perRequest(readings[i], reading, size));
-    },
-  ];
+  const observe = (count: number, at: Point): number[][] => {
+    const readAt = Array.from({ length: count + 1 }, (_, i) => (WARM_UP + i * size + 1) * gap - gap / 64);
+    const gaps = evenGaps(WARM_UP + count * size, gap);
+    const { readings } = probe(subject, at, { gaps, readAt, latency: gap, run });
+    return readings.slice(1).map((reading, i) => perRequest(readings[i], reading, size));
+  };
+  // If all batches do the same work, one of them shows how that work changes with each cost.
+  const count = batches === BATCHES && areAlike(observe(batches, point)) ? 1 : batches;
+  return [point, (at) => observe(count, at)];
 }
 
 /** Makes every cost negligible beside the delay, so that changing one does not change what is batched. */
@@ -248,6 +252,12 @@ function saturated(screened: Screened, point: Point, run: number, grouping?: Rol
   return lessSavings(by(oneAtATime, screened), by(oneAtATime, direct), by(inBursts, direct));
 }
 
+export const SATURATED_JOB = {
+  name: "saturated",
+  run: (screened: Screened, point: Point, run: number, nodes?: ReturnType<RoleNodes>): MeasuredLoad =>
+    saturated(screened, point, run, nodes && (() => nodes)),
+};
+
 /** A protocol batches if a burst needs less than this fraction of the work per request. */
 const BATCHING_GAIN = 0.9;
 
@@ -301,11 +311,14 @@ export async function saturatedLoad(
   const { subject, typical } = screened;
   const measured = new Map<Shape, MeasuredLoad>();
   const lastEvent = subject.spent.events + BURST_BUDGET;
-  for (const [run, shape] of near.entries()) {
+  const calls = near.map((shape, run): CallOf<typeof SATURATED_JOB> => {
+    const point = { ...typical, shape, reads };
+    return [point, run, grouping?.(point)];
+  });
+  for await (const [run, load] of resultsOf(SATURATED_JOB, screened, calls)) {
+    measured.set(near[run], load);
     if (measured.size >= LEAST_SHAPES && subject.spent.events > lastEvent && screened.behavior !== "timed")
       break;
-    measured.set(shape, saturated(screened, { ...typical, shape, reads }, run, grouping));
-    await subject.pause();
   }
   const finderOf = (shapes: readonly Shape[]): CountFinder =>
     new CountFinder(shapes, subject.variables, all.swept);

@@ -315,17 +315,15 @@ function keysMatter(subject: Subject, point: Point, latency: number): boolean {
 function behaviorAt(subject: Subject, point: Point): Behavior {
   const sample = sampler(subject, point);
   const { latencies } = sample(subject, point);
-  const halved = sample(subject, { ...point, costs: mapValues(point.costs, (value) => value / 2) }).latencies;
   const known = succeeded(subject, latencies);
-  // A latency that is a sum of costs is halved with them. A wait for a timer is not.
-  if (
-    typicalChange(
-      latencies,
-      halved.map((value) => 2 * value),
-    ) >
-    1e-3 * mean(known)
-  )
-    return "timed";
+  const shrinksBy = (divisor: number): boolean => {
+    const costs = mapValues(point.costs, (value) => value / divisor);
+    const scaled = sample(subject, { ...point, costs }).latencies.map((value) => divisor * value);
+    return typicalChange(latencies, scaled) <= 1e-3 * mean(known);
+  };
+  // A latency that is a sum of costs shrinks with them. A wait for a timer does not. Half of a setting can equal a
+  // time that the code fixes, and is then scaled twice, so a second divisor must confirm it.
+  if (![2, 16].some(shrinksBy)) return "timed";
   const usual = median(known);
   const others = known.slice(2).filter((value) => Math.abs(value - usual) > 1e-6 * usual);
   // With several keys or client locations, requests can take equally long and still load different nodes.

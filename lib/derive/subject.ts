@@ -20,6 +20,7 @@ import type { RunResult } from "../simulation/timed/run.ts";
 import { type Cost, type CostValues, type FixedSizes, machineCosts, machineCostsOf } from "./costs.ts";
 import { type HandlerCost, withHandlerTimes } from "./handler-time.ts";
 import { NamedCounts } from "./items/named-counts.ts";
+import type { JobBackend } from "./jobs.ts";
 import { clientsAt, sitesAt } from "./layout.ts";
 import { inputName } from "./symbols.ts";
 
@@ -68,6 +69,8 @@ export interface Subject extends FixedSizes {
   readonly unsampledUse?: (system: SystemSpec, workload: WorkloadSpec, run: RunResult) => number;
   /** Reports progress and lets the event loop run. It throws if the derivation was canceled. */
   readonly pause: () => Promise<void>;
+  /** Runs the long probes. Without it, they run on this thread. */
+  readonly backend?: JobBackend | undefined;
 }
 
 const DEFAULT_HEADER = 64;
@@ -82,7 +85,7 @@ const DEFAULT_FIELD = 8;
 export function subjectOf(
   system: SystemSpec,
   workload: WorkloadSpec,
-  { seed, pause }: Pick<Subject, "seed" | "pause">,
+  { seed, pause, backend }: Pick<Subject, "seed" | "pause" | "backend">,
 ): Subject {
   const protocol = protocolNamed(system.protocol);
   requireHandlers(
@@ -125,6 +128,7 @@ export function subjectOf(
     counts: new NamedCounts(),
     spent: { events: 0 },
     pause,
+    backend,
   };
 }
 

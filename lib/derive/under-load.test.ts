@@ -86,32 +86,32 @@ test("a noisy latency gets six runs, and there is none if most requests fail", (
   assert.equal(dropping(6), null);
 });
 
-test("the capacity is the closed-loop throughput, if its messages fit the budget", () => {
+test("the capacity is the closed-loop throughput, if its messages fit the budget", async () => {
   const subject = subjectFor(LOCAL);
   const capacity = (budget: number) =>
     capacityOf(structureFor({}, subject), subject.at, { ...EXPECTED, capacity: 2, idleLatency: 1 }, budget);
   const messages = (3 * 2 + 24) * 6 * (5 + 5 / 4);
-  near(Number(capacity(messages)), 1 / 30e-6, 1e-6);
-  assert.equal(capacity(messages - 1), null);
+  near(Number(await capacity(messages)), 1 / 30e-6, 1e-6);
+  assert.equal(await capacity(messages - 1), null);
 });
 
-test("with batching, the capacity excludes the cost per batch", () => {
+test("with batching, the capacity excludes the cost per batch", async () => {
   const subject = subjectFor(rounds({ ...MACHINES, batch: 9999 }));
   const capacity = (budget: number) =>
     capacityOf(structureFor({ write: BATCHED }, subject), subject.at, EXPECTED, budget);
   const messages = 400 * 18 * (5 + 5 / 4);
-  near(Number(capacity(messages)), 1 / 30e-6, 0.05);
-  assert.equal(capacity(messages - 1), null);
+  near(Number(await capacity(messages)), 1 / 30e-6, 0.05);
+  assert.equal(await capacity(messages - 1), null);
 });
 
-test("a timed protocol has eight batches in time, and needs more users for each node", () => {
+test("a timed protocol has eight batches in time, and needs more users for each node", async () => {
   const subject = subjectFor(LOCAL);
   const screened = screenedFor(subject, { behavior: "timed" });
   assert.equal(meanLatency(screened, subject.at, 100, EXPECTED, 0)?.n, 8);
   const capacity = (budget: number) =>
     capacityOf(structureFor({ screened }), subject.at, { ...EXPECTED, capacity: 0 }, budget);
   const messages = 24 * 5 * 6 * (5 + 5 / 4);
-  assert.deepEqual([capacity(messages) === null, capacity(messages - 1)], [false, null]);
+  assert.deepEqual([(await capacity(messages)) === null, await capacity(messages - 1)], [false, null]);
 });
 
 slow("no run is added once the events exceed the budget", () => {

@@ -5,6 +5,7 @@ import type { ArrivalSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { OK } from "../simulation/timed/history.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { DEFAULT_LEVEL, type Interval, studentInterval } from "../statistics/interval.ts";
+import { allResultsOf } from "./jobs.ts";
 import { inTurns, type Probed, type ProbePlan, probe } from "./probe.ts";
 import { ifAllowed, type Screened } from "./screening.ts";
 import type { Structure } from "./structure.ts";
@@ -201,13 +202,15 @@ export function meanLatency(
   return interval;
 }
 
+export const LATENCY_JOB = { name: "latency", run: meanLatency };
+
 /** The fewest requests in a run that measures a capacity. */
 export const CYCLE_REQUESTS = 600;
 
 type Users = Extract<ArrivalSpec, { readonly process: "closed" }>;
 
 /** Returns the mean client latency of closed-loop users, counting only the requests that succeed. */
-function latencyOf(subject: Subject, point: Point, arrivals: Users, run = 0, rounds = 3): number {
+function latencyOf(subject: Subject, point: Point, arrivals: Users, run: number, rounds: number): number {
   const users = arrivals.clients;
   let seconds = 0;
   let served = 0;
@@ -230,21 +233,25 @@ function latencyOf(subject: Subject, point: Point, arrivals: Users, run = 0, rou
   return seconds / served;
 }
 
-const cycleTime = (subject: Subject, point: Point, clients: number): number =>
-  latencyOf(subject, point, {
-    process: "closed",
-    clients,
-    think: { distribution: "deterministic", value: 0 },
-  });
+/** Measures the time per request of users who never pause. It is null if the run failed. */
+function cycleTime({ subject }: Screened, point: Point, clients: number): number | null {
+  const users: Users = { process: "closed", clients, think: { distribution: "deterministic", value: 0 } };
+  // The first round of many users is long enough to fill every queue.
+  return ifAllowed(() => latencyOf(subject, point, users, 0, clients < CYCLE_REQUESTS ? 3 : 2));
+}
+
+export const CYCLE_JOB = { name: "cycle", run: cycleTime };
 
 /** Requests per user in a run of `closedLoopAt`, and about as many before it. Users need that long to spread out. */
 const ROUNDS = 12;
 
 /** Measures the mean client latency of some users. It is null if the run failed. */
-export function closedLoopAt(subject: Subject, point: Point, arrivals: Users, run: number): number | null {
+function closedLoopAt({ subject }: Screened, point: Point, arrivals: Users, run: number): number | null {
   const latency = ifAllowed(() => latencyOf(subject, point, arrivals, run, ROUNDS));
   return latency !== null && latency > 0 && Number.isFinite(latency) ? latency : null;
 }
+
+export const USERS_JOB = { name: "users", run: closedLoopAt };
 
 /**
  * Measures the highest throughput with enough closed-loop users to saturate the bottleneck. If the protocol
@@ -253,13 +260,12 @@ export function closedLoopAt(subject: Subject, point: Point, arrivals: Users, ru
  * @param budget the most messages to simulate
  * @returns null if the run would exceed the budget or failed
  */
-export function capacityOf(
+export async function capacityOf(
   { screened, finder, write }: Structure,
   point: Point,
   expected: Expected,
   budget: number,
-): number | null {
-  const { subject } = screened;
+): Promise<number | null> {
   const isBatched = write.alone !== write.saturated;
   const wanted =
     Math.ceil(3 * expected.capacity * expected.idleLatency) +
@@ -272,12 +278,12 @@ export function capacityOf(
     budget
   )
     return null;
-  const capacity = ifAllowed(() => {
-    const cycle = cycleTime(subject, point, users);
-    // By Little's law, throughput is users per cycle time.
-    return isBatched ? users / (cycleTime(subject, point, 2 * users) - cycle) : users / cycle;
-  });
-  return capacity !== null && capacity > 0 && Number.isFinite(capacity) ? capacity : null;
+  const calls = (isBatched ? [2 * users, users] : [users]).map((count): [Point, number] => [point, count]);
+  const [cycle, shorter = 0] = await allResultsOf(CYCLE_JOB, screened, calls);
+  if (cycle === null || shorter === null) return null;
+  // By Little's law, throughput is users per cycle time.
+  const capacity = users / (cycle - shorter);
+  return capacity > 0 && Number.isFinite(capacity) ? capacity : null;
 }
 
 /** Requests in the run that measures a utilization. */

@@ -1,4 +1,5 @@
 /** Tests a derived formula on points that its derivation did not use. */
+
 import { randomStreams } from "../core/random/random.ts";
 import type { Interval } from "../statistics/interval.ts";
 import { type Equations, mixesReads } from "./equations.ts";
@@ -6,13 +7,14 @@ import { expectedAt, valuesAt } from "./evaluation.ts";
 import { affordableRate } from "./fitting.ts";
 import { summarized } from "./forms.ts";
 import { inputsAt, type Values } from "./inputs.ts";
+import { type CallOf, resultsOf } from "./jobs.ts";
 import { evenGaps, probe, succeeded } from "./probe.ts";
 import { pointNear } from "./samples.ts";
 import { ifAllowed } from "./screening.ts";
 import { quietGap, shrunk } from "./slopes.ts";
 import type { Structure } from "./structure.ts";
 import type { Point } from "./subject.ts";
-import { capacityOf, meanLatency } from "./under-load.ts";
+import { capacityOf, LATENCY_JOB } from "./under-load.ts";
 
 /** Relative errors within which a derived formula counts as right. */
 export const LATENCY_TOLERANCE = 0.05;
@@ -86,12 +88,14 @@ export async function validate(structure: Structure, equations: Equations): Prom
   const latency: CheckedPoint[] = [];
   const capacity: CheckedCapacity[] = [];
   for (const shape of shapes) {
-    for (const load of UTILIZATIONS) {
+    const calls = UTILIZATIONS.map((load, i): CallOf<typeof LATENCY_JOB> => {
       const point = pointNear(screened, shape, random);
       const expected = expectedAt(structure, equations, point);
-      const rate = affordableRate(expected, load);
+      return [point, affordableRate(expected, load), expected, FIRST_RUN + latency.length + i];
+    });
+    for await (const [index, simulated] of resultsOf(LATENCY_JOB, screened, calls)) {
+      const [point, rate, expected] = calls[index];
       const predicted = valuesAt(structure, equations, point, rate)["commitLatency"];
-      const simulated = meanLatency(screened, point, rate, expected, FIRST_RUN + latency.length);
       const error = simulated === null ? null : simulated.mean / predicted - 1;
       const within = error !== null && Math.abs(error) <= LATENCY_TOLERANCE;
       const inputs = inputsAt(subject, point, rate);
@@ -104,11 +108,10 @@ export async function validate(structure: Structure, equations: Equations): Prom
         within,
         idleError: idleErrorAt(structure, equations, point),
       });
-      await subject.pause();
     }
     const point = pointNear(screened, shape, random);
     const expected = expectedAt(structure, equations, point);
-    const simulated = capacityOf(structure, point, expected, CAPACITY_BUDGET);
+    const simulated = await capacityOf(structure, point, expected, CAPACITY_BUDGET);
     if (simulated === null) continue;
     const error = simulated / expected.capacity - 1;
     const inputs = inputsAt(subject, point, 0);

@@ -14,7 +14,7 @@ export const codePath = (path = ""): string => fileURLToPath(new URL(`../../${pa
 /** Resolves a path from the folder that contains `package.json`, `data`, and `notebooks`. */
 export const packagePath = (path = ""): string => codePath(moduleExtension() === "js" ? `../${path}` : path);
 
-/** Resolves a module that is given without its extension, such as `lib/measure/estimation/worker`. */
+/** Resolves a module that is given without its extension, such as `lib/study/backends/worker`. */
 export const modulePath = (module: string): string => codePath(`${module}.${moduleExtension()}`);
 
 /**

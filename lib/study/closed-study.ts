@@ -2,6 +2,7 @@
 
 import { closedForms, type Group } from "../analyses/derive/closed/closed-forms.ts";
 import { tailsAmong } from "../analyses/derive/closed/wanted.ts";
+import { withProbeBackend } from "../analyses/derive/probe-backend.ts";
 import { defaultMetricsWithWorkload, withClientLatencies } from "../analyses/sweep/default-metrics.ts";
 import { keysIn } from "../core/collections/records.ts";
 import { LATENCIES } from "../derive/closed/short-forms.ts";
@@ -10,7 +11,8 @@ import type { CompareOptions, CompareSpec } from "../measure/comparison/comparis
 import { readCompare } from "../measure/comparison/read-compare.ts";
 import { UTILIZATION } from "../measure/metrics/load-metrics.ts";
 import { metricIn, referenceText } from "../measure/metrics/metrics.ts";
-import { type RunOptions, readRunOptions } from "../measure/planning/options.ts";
+import { readRunOptions } from "../measure/planning/options.ts";
+import type { PointPlan } from "../measure/planning/plan.ts";
 import { readSelector } from "../measure/planning/point-selector.ts";
 import { type PointShape, pointKey } from "../measure/planning/points.ts";
 import { noticesBeforeRuns } from "../measure/progress/progress.ts";
@@ -18,7 +20,9 @@ import { stopSignal } from "../measure/progress/stop-signal.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
 import { atOnce, yieldToEventLoop } from "../runs/yielding.ts";
 import { pointLabel } from "../views/plots/figure-text.ts";
-import { type OpenStudy, SweepRun } from "./sweep-run.ts";
+import { HeadStart } from "./head-start.ts";
+import type { StudyResult } from "./study-result.ts";
+import { type GivenExecutor, type Prepared, SweepRun } from "./sweep-run.ts";
 
 /**
  * Selects the points of a group, and the unswept points through which charts draw its formulas. Those lie between its
@@ -52,11 +56,15 @@ function sharedBy(own: readonly Case[], all: readonly Case[]): PointShape {
   );
 }
 
-/** Returns the study with its closed forms, and the options with the metrics on which they are judged. */
-export async function withClosedForms<P extends PointShape>(
-  { study, definition, parts, copy }: OpenStudy<P>,
-  options: RunOptions,
-): Promise<{ readonly open: OpenStudy<P>; readonly options: RunOptions }> {
+/**
+ * Returns the study with its closed forms, and the options with the metrics on which they are judged.
+ *
+ * @param meanwhile receives the study without models just before the derivation begins
+ */
+async function withClosedForms<P extends PointShape>(
+  { open: { study, definition, parts, copy }, options }: Prepared<P>,
+  meanwhile: (plain: Prepared<P>) => void,
+): Promise<Prepared<P>> {
   await new SweepRun(copy({ compared: [] })).check(options);
   const { where = () => true, ...stated } = parts.toDerive as CompareOptions<PointShape>;
   const unitOf = (name: string) => study.unitOf(name);
@@ -78,17 +86,20 @@ export async function withClosedForms<P extends PointShape>(
     await yieldToEventLoop();
     signal?.throwIfAborted();
   };
+  const wanted = all.filter(({ point }) => isWanted(point));
+  const protocols = [...new Set(wanted.map(({ system }) => system.protocol))];
   let groups: Group[] = [];
+  meanwhile({ open: copy({ compared: [] }), options: { ...options, measure: measures } });
   try {
-    groups = await closedForms(
-      all.filter(({ point }) => isWanted(point)),
-      {
+    groups = await withProbeBackend("study", protocols, options, (backend) =>
+      closedForms(wanted, {
         latencies: named.length > 0 ? named : [referenceText(latency)],
         measures,
         taken: parts.compared.map(({ model }) => model.id),
         pause,
+        backend,
         labelOf: (point, axes) => pointLabel(study, point, axes),
-      },
+      }),
     );
   } catch (error) {
     if (!options.signal?.aborted) throw error;
@@ -134,4 +145,28 @@ export async function withClosedForms<P extends PointShape>(
     }),
     options: { ...options, measure: measures },
   };
+}
+
+type OnPlanned = (plans: readonly PointPlan[]) => void;
+
+/** Derives the closed forms, and simulates on the workers that this leaves idle. The formulas then judge the runs. */
+export async function runWithClosedForms<P extends PointShape>(
+  run: (sweep: Prepared<P>, given: GivenExecutor, onPlanned: OnPlanned) => Promise<StudyResult<P>>,
+  sweep: Prepared<P>,
+  given: GivenExecutor,
+  onPlanned: OnPlanned,
+): Promise<StudyResult<P>> {
+  const start = new HeadStart();
+  let early: Promise<unknown> | undefined;
+  const ready = await withClosedForms(sweep, ({ open, options: { onProgress: _, ...options } }) => {
+    if (given !== null) return;
+    const quiet = { open, options: { ...options, progress: false, warn() {} } };
+    const keeping: GivenExecutor = (executor) => start.keeping(executor);
+    // The sweep itself meets any error again, and reports it.
+    early = run(quiet, keeping, () => {}).catch(() => {});
+  }).finally(() => {
+    start.end();
+    return early;
+  });
+  return run(ready, given ?? ((executor) => start.resuming(executor)), onPlanned);
 }

@@ -3,6 +3,7 @@
 import { Derivation, type DerivationParts, type OperatingPoint } from "../analyses/derive/derivation.ts";
 import { deriveForecast } from "../analyses/derive/derive-forecast.ts";
 import { type PerRequest, perRequestOf } from "../analyses/derive/per-request.ts";
+import { withProbeBackend } from "../analyses/derive/probe-backend.ts";
 import { largestMiss, siteLatencies, siteRuns } from "../analyses/derive/sites.ts";
 import { percent, type Validation, validationOf } from "../analyses/derive/summary.ts";
 import { distributionFrom } from "../core/distributions.ts";
@@ -21,6 +22,7 @@ import { definitionOf, modelOf } from "../derive/definition.ts";
 import { type Equations, exactEquations, UNLIMITED_RATE } from "../derive/equations.ts";
 import { valuesAt } from "../derive/evaluation.ts";
 import { allEquations, anywhere, inFlightLimit } from "../derive/fitting.ts";
+import type { JobBackend } from "../derive/jobs.ts";
 import { screen } from "../derive/screening.ts";
 import { type Structure, structureOf } from "../derive/structure.ts";
 import { type Subject, subjectOf } from "../derive/subject.ts";
@@ -293,8 +295,8 @@ export async function deriveFrom(
   const started = new Date();
   const seed = checkedSeed(options);
   const { counter, ahead, watch, pause } = progressOf(`derive ${system.protocol}`, options);
-  try {
-    const subject = subjectOf(system, workload, { seed, pause });
+  const derive = async (backend: JobBackend): Promise<Derivation> => {
+    const subject = subjectOf(system, workload, { seed, pause, backend });
     const rate = "rate" in workload.arrivals ? workload.arrivals.rate : null;
     const { causal, caveats } = learnCausal(subject);
     const runs = causal ? siteRuns(system, workload) : {};
@@ -324,12 +326,11 @@ export async function deriveFrom(
     counter.finished(100);
     return withResultOrigin(result, {
       name: "derivation",
-      facts: factsSince(started, { seed, workers: 1 }),
+      facts: factsSince(started, { seed, workers: backend.workers }),
       cases: [{ system, workload }],
     });
-  } finally {
-    counter.end();
-  }
+  };
+  return withProbeBackend("derive", [system.protocol], options, derive).finally(() => counter.end());
 }
 
 /** Derives only the load formulas and the capacity, and simulates both. */

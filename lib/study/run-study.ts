@@ -18,12 +18,7 @@ import { profileOf, withOwnLengths } from "../simulation/profile.ts";
 import type { Variant } from "./calibrate-study.ts";
 import type { Parts, StudyDefinition } from "./study-grid.ts";
 import type { StudyResult } from "./study-result.ts";
-import { type GivenExecutor, type OpenStudy, SweepRun } from "./sweep-run.ts";
-
-interface Prepared<P extends PointShape> {
-  readonly open: OpenStudy<P>;
-  readonly options: RunOptions;
-}
+import { type GivenExecutor, type OpenStudy, type Prepared, SweepRun } from "./sweep-run.ts";
 
 /** Copies a study without its pending calibrations. */
 function variantOf<P extends PointShape>(
@@ -185,6 +180,14 @@ function withLengths<P extends PointShape>(
   return point ? withOwnLengths(options, study.systemAt(point)) : options;
 }
 
+function runSweep<P extends PointShape>(
+  { open, options }: Prepared<P>,
+  given: GivenExecutor,
+  onPlanned: (plans: readonly PointPlan[]) => void,
+): Promise<StudyResult<P>> {
+  return new SweepRun(withMetrics(open, options)).run(withLengths(open, options), given, onPlanned);
+}
+
 /** Implements `Study.runWith`. Each step of the preparation returns a copy of the study. */
 export async function runStudy<P extends PointShape>(
   open: OpenStudy<P>,
@@ -198,10 +201,8 @@ export async function runStudy<P extends PointShape>(
   const fitted = open.parts.toFit?.length ? await calibrated(chosen.open, chosen.options) : chosen.open;
   const preset = await withDefaults(fitted, chosen.options);
   const named = withEachRole(preset);
-  const ready = open.parts.toDerive
-    ? await (await import("./closed-study.ts")).withClosedForms(named.open, named.options)
-    : named;
-  const sweep = new SweepRun(withMetrics(ready.open, ready.options));
-  const result = await sweep.run(withLengths(ready.open, ready.options), given, onPlanned);
+  const result = open.parts.toDerive
+    ? await (await import("./closed-study.ts")).runWithClosedForms(runSweep, named, given, onPlanned)
+    : await runSweep(named, given, onPlanned);
   return withSource(result, preset.source?.());
 }

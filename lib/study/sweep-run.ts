@@ -77,6 +77,12 @@ export interface OpenStudy<P extends PointShape> {
   readonly copy: (parts: Partial<Parts>, definition?: StudyDefinition<P>) => OpenStudy<P>;
 }
 
+/** A study and its options, after some step of their preparation. */
+export interface Prepared<P extends PointShape> {
+  readonly open: OpenStudy<P>;
+  readonly options: RunOptions;
+}
+
 export class SweepRun<P extends PointShape> {
   private readonly study: Study<P>;
   private readonly definition: StudyDefinition<P>;

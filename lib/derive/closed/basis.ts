@@ -118,14 +118,23 @@ function expectedIn(system: System, { inputs }: Situation): Expected {
   return { idleLatency: idleLatency + clientTrip, capacity, fullRate: capacity, messages: 0 };
 }
 
-function capacityRatioOf(structure: Structure, system: System, situations: readonly Situation[]): number {
+async function capacityRatioOf(
+  structure: Structure,
+  system: System,
+  situations: readonly Situation[],
+): Promise<number> {
   const byCapacity = situations
     .map((one) => ({ ...one, expected: expectedIn(system, one) }))
     .sort((a, b) => a.expected.capacity - b.expected.capacity);
-  for (const { point, inputs, expected } of new Set([byCapacity[0], byCapacity[byCapacity.length - 1]])) {
+  const ends = [...new Set([byCapacity[0], byCapacity[byCapacity.length - 1]])];
+  const measured = await Promise.all(
+    ends.map(({ point, expected }) =>
+      expected.capacity > UNLIMITED_RATE ? null : capacityOf(structure, point, expected, CAPACITY_BUDGET),
+    ),
+  );
+  for (const [i, { inputs, expected }] of ends.entries()) {
     if (expected.capacity > UNLIMITED_RATE) return Number.NaN;
-    const ratio =
-      (capacityOf(structure, point, expected, CAPACITY_BUDGET) ?? expected.capacity) / expected.capacity;
+    const ratio = (measured[i] ?? expected.capacity) / expected.capacity;
     // Users who wait only for a majority can outrun the window of a distant replica, whose backlog then grows.
     const outrunsWindow = ratio > 1 && solved(system, inputs)["windowDemand"] * expected.capacity > 0.999;
     if (Math.abs(ratio - 1) > CAPACITY_TOLERANCE && !outrunsWindow) return ratio;
@@ -186,7 +195,7 @@ export async function basisOf(
     capacity,
   });
   const limited = window ? call("min", [ofMachines, window]) : ofMachines;
-  const capacityRatio = capacityRatioOf(structure, systemWith(limited), situations);
+  const capacityRatio = await capacityRatioOf(structure, systemWith(limited), situations);
   // An unconfirmed limit may still shape the wait, but it must not declare a swept point overloaded.
   const isOverloaded = ({ inputs }: Situation): boolean =>
     inputs["rate"] >= solved(systemWith(limited), inputs)["capacity"];

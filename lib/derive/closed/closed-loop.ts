@@ -1,8 +1,9 @@
 /** Completes the equations for closed-loop users: the two bounds of operational analysis, and the waits between them. */
 import { average } from "../../core/math/sum.ts";
 import type { Values } from "../inputs.ts";
+import { type CallOf, resultsOf } from "../jobs.ts";
 import { inputName } from "../symbols.ts";
-import { closedLoopAt } from "../under-load.ts";
+import { USERS_JOB } from "../under-load.ts";
 import { call, number, product, substituted, sum, symbol, type Term, termOf } from "./algebra.ts";
 import type { Completed } from "./basis.ts";
 import { type Basis, weighted } from "./basis.ts";
@@ -135,18 +136,21 @@ export async function closedLoopOf(basis: Basis): Promise<Completed> {
   const { screened } = basis.structure;
   const { subject } = screened;
   const samples: { readonly inputs: Values; readonly gap: number; readonly latency: number }[] = [];
-  for (const [run, { swept, near, factor }] of nearby(subject, basis.situations, PROBES).entries()) {
+  const planned = nearby(subject, basis.situations, PROBES).flatMap(({ swept, near, factor }, run) => {
     const { arrivals } = swept.subject.workload;
-    if (arrivals.process !== "closed") continue;
-    const clients = Math.max(1, Math.round(factor * arrivals.clients));
-    const latency = closedLoopAt(subject, near.point, { ...arrivals, clients }, run);
+    if (arrivals.process !== "closed") return [];
+    const users = { ...arrivals, clients: Math.max(1, Math.round(factor * arrivals.clients)) };
+    return { swept, near, users, run };
+  });
+  const calls = planned.map(({ near, users, run }): CallOf<typeof USERS_JOB> => [near.point, users, run]);
+  for await (const [index, latency] of resultsOf(USERS_JOB, screened, calls)) {
+    const { swept, near, users } = planned[index];
     if (latency !== null)
       samples.push({
-        inputs: withInputs(near, { userCount: clients }).inputs,
+        inputs: withInputs(near, { userCount: users.clients }).inputs,
         gap: basis.idleGaps.at(swept, near),
         latency,
       });
-    await subject.pause();
   }
   const errorOf = (variant: Variant): number => {
     const system = systemOf(basis, variant);

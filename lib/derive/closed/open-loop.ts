@@ -1,7 +1,8 @@
 import { median } from "simple-statistics";
 import { affordableRate, HIGHEST_UTILIZATION } from "../fitting.ts";
 import type { Values } from "../inputs.ts";
-import { type Expected, meanLatency, utilizationAt } from "../under-load.ts";
+import { type CallOf, resultsOf } from "../jobs.ts";
+import { type Expected, LATENCY_JOB, utilizationAt } from "../under-load.ts";
 import { call, sum, symbol, termOf, valueAt } from "./algebra.ts";
 import type { Completed } from "./basis.ts";
 import { type Basis, weighted } from "./basis.ts";
@@ -113,25 +114,27 @@ async function samplesOf(basis: Basis, system: System): Promise<Probe[]> {
   const { subject } = screened;
   const lastEvent = subject.spent.events + EVENT_BUDGET;
   const samples: (Omit<Probe, "weight"> & { readonly noise: number })[] = [];
-  for (const [run, { swept, near }] of loadedNearby(basis, system, PROBES).entries()) {
-    if (subject.spent.events > lastEvent && samples.length >= PROBES / 2) break;
+  const planned = loadedNearby(basis, system, PROBES);
+  const calls = planned.map(({ near }, run): CallOf<typeof LATENCY_JOB> => {
     const expected = expectedIn(basis, system, near);
     const rate = affordableRate(expected, near.inputs["rate"] / expected.fullRate);
-    const found = meanLatency(screened, near.point, rate, expected, run, {
-      precision: PRECISION,
-      isAtClient: basis.isAtClient,
-    });
-    await subject.pause();
-    if (found === null || !(found.mean > 0)) continue;
-    const values = solved(system, { ...near.inputs, rate });
-    const base = values["idleLatency"] + (basis.isAtClient ? values["clientTrip"] : 0);
-    samples.push({
-      values,
-      latency: found.mean,
-      wait: found.mean - base - basis.idleGaps.at(swept, near),
-      swept,
-      noise: found.halfWidth / found.mean,
-    });
+    return [near.point, rate, expected, run, { precision: PRECISION, isAtClient: basis.isAtClient }];
+  });
+  for await (const [run, found] of resultsOf(LATENCY_JOB, screened, calls)) {
+    if (found !== null && found.mean > 0) {
+      const { swept, near } = planned[run];
+      const [, rate] = calls[run];
+      const values = solved(system, { ...near.inputs, rate });
+      const base = values["idleLatency"] + (basis.isAtClient ? values["clientTrip"] : 0);
+      samples.push({
+        values,
+        latency: found.mean,
+        wait: found.mean - base - basis.idleGaps.at(swept, near),
+        swept,
+        noise: found.halfWidth / found.mean,
+      });
+    }
+    if (subject.spent.events > lastEvent && samples.length >= PROBES / 2) break;
   }
   // A run that met a long queue is both higher and noisier, so trusting each by its own noise would lower the wait.
   // Only one that collapsed under contention is trusted less than the others near its point.

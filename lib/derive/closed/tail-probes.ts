@@ -41,8 +41,29 @@ export function controlledQuantile(
   return quantile([...latencies], p) - slope * (quantile([...waits], p) - known);
 }
 
+/** The measured requests of a probe. */
+export interface TailSample {
+  readonly latencies: readonly number[];
+  readonly clientLatencies: readonly number[];
+  /** The waits of the same arrivals in an ideal queue. */
+  readonly waits: readonly number[];
+  /** That queue's service time and utilization. */
+  readonly service: number;
+  readonly utilization: number;
+}
+
 /** Gives the quantile of the commit latency, or of the client's. */
 export type Quantiles = (p: number, isAtClient: boolean) => number;
+
+export const quantilesOf =
+  ({ latencies, clientLatencies, waits, service, utilization }: TailSample): Quantiles =>
+  (p, isAtClient) =>
+    controlledQuantile(
+      isAtClient ? clientLatencies : latencies,
+      waits,
+      p,
+      service * md1WaitQuantile(utilization, p),
+    );
 
 /**
  * Sends requests as a Poisson stream.
@@ -50,14 +71,14 @@ export type Quantiles = (p: number, isAtClient: boolean) => number;
  * @param highest the highest percentile that will be read
  * @returns null if the probe would be too long, or if a request failed
  */
-export function quantilesAt(
+function sampleAt(
   screened: Screened,
   point: Point,
   rate: number,
   expected: Expected,
   run: number,
   highest: number,
-): Quantiles | null {
+): TailSample | null {
   const count = requestsForTail(expected, rate, highest);
   if (count === null) return null;
   const random = randomStreams(screened.subject.seed).child(run).stream("tails");
@@ -70,12 +91,13 @@ export function quantilesAt(
   if (probed === null || probed.clientLatencies.some(Number.isNaN)) return null;
   const service = 1 / expected.fullRate;
   const measured = (all: readonly number[]): number[] => all.slice(margin, -margin);
-  const waits = measured(idealWaits(gaps, service));
-  return (p, isAtClient) =>
-    controlledQuantile(
-      measured(isAtClient ? probed.clientLatencies : probed.latencies),
-      waits,
-      p,
-      service * md1WaitQuantile(rate * service, p),
-    );
+  return {
+    latencies: measured(probed.latencies),
+    clientLatencies: measured(probed.clientLatencies),
+    waits: measured(idealWaits(gaps, service)),
+    service,
+    utilization: rate * service,
+  };
 }
+
+export const TAIL_JOB = { name: "tail", run: sampleAt };

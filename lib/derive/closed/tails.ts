@@ -4,6 +4,7 @@ import { groupBy } from "../../core/collections/records.ts";
 import { percent } from "../../core/words.ts";
 import { type Symbols, sub, symbolsFrom } from "../../formula/field-symbols.ts";
 import type { Values } from "../inputs.ts";
+import { type CallOf, resultsOf } from "../jobs.ts";
 import { sum, symbol, valueAt } from "./algebra.ts";
 import { type Basis, type Completed, weighted } from "./basis.ts";
 import { chooseTerms } from "./choose-terms.ts";
@@ -11,7 +12,7 @@ import { expectedIn, loadedNearby } from "./open-loop.ts";
 import { type System, solved } from "./shorten.ts";
 import type { Situation } from "./situation.ts";
 import { TAIL_WAITS, WAITS } from "./symbols.ts";
-import { type Quantiles, quantilesAt } from "./tail-probes.ts";
+import { type Quantiles, quantilesOf, TAIL_JOB } from "./tail-probes.ts";
 import { tailTermsOf } from "./tail-terms.ts";
 
 /** A percentile of a latency. */
@@ -47,16 +48,24 @@ interface Probe {
 async function probesOf(basis: Basis, system: System, highest: number): Promise<Probe[] | null> {
   const { screened } = basis.structure;
   const probes: Probe[] = [];
-  for (const [run, { swept, near }] of loadedNearby(basis, system, PROBES).entries()) {
-    const expected = expectedIn(basis, system, near);
-    const quantiles = quantilesAt(screened, near.point, near.inputs["rate"], expected, run, highest);
-    await screened.subject.pause();
-    if (quantiles === null) return null;
+  const planned = loadedNearby(basis, system, PROBES);
+  const calls = planned.map(
+    ({ near }, run): CallOf<typeof TAIL_JOB> => [
+      near.point,
+      near.inputs["rate"],
+      expectedIn(basis, system, near),
+      run,
+      highest,
+    ],
+  );
+  for await (const [run, sample] of resultsOf(TAIL_JOB, screened, calls)) {
+    if (sample === null) return null;
+    const { swept, near } = planned[run];
     probes.push({
       swept,
       values: solved(system, near.inputs),
       idleGap: basis.idleGaps.at(swept, near),
-      quantiles,
+      quantiles: quantilesOf(sample),
     });
   }
   return probes.length > 0 ? probes : null;

@@ -30,7 +30,7 @@ export {
   unavailable as simulateStaged,
   unavailable as stageDay,
   unavailable as deriveFrom,
-  unavailable as withClosedForms,
+  unavailable as runWithClosedForms,
   unavailable as explainGap,
   unavailable as findCrossover,
   unavailable as findPlacements,

@@ -53,7 +53,7 @@ export function runSeed(task: StudyTask, seed: number, index?: number): Outcome<
 
 /** Tells an executor how to run a study's tasks, in process or on a worker. */
 export const studyRuns: Work<StudyTask, RunSummary | Pilot> = {
-  module: "lib/measure/estimation/worker",
+  module: "lib/study/backends/worker",
   name: "runTask",
   where: "study",
   run: runTask,

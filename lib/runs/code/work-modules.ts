@@ -1,6 +1,6 @@
 /** The worker entry modules, which threads and remote workers load and which the built package bundles. */
 export const WORK_MODULES = [
-  "lib/measure/estimation/worker",
+  "lib/study/backends/worker",
   "lib/fuzzing/campaign-part",
   "lib/analyses/experiments/election-run",
   "lib/analyses/experiments/availability-run",

@@ -49,7 +49,7 @@ describe("a study on the Redis backend", { skip: NO_REDIS }, () => {
     const stop = new AbortController();
     const serving = serveRedis(redis.url, {
       threads: 1,
-      modules: ["lib/measure/estimation/worker"],
+      modules: ["lib/study/backends/worker"],
       signal: stop.signal,
     });
     try {

@@ -43,7 +43,7 @@ async function refuseToBegin(url: string, words: string): Promise<void> {
   await assert.rejects(load.run({ ...asked, on: url, warn: assert.fail }), refusal("study"));
   const options = {
     threads: 1,
-    modules: ["lib/measure/estimation/worker"],
+    modules: ["lib/study/backends/worker"],
     signal: AbortSignal.timeout(120_000),
   };
   await assert.rejects(serveRedis(url, options), refusal("worker"));
@@ -105,7 +105,7 @@ describe("a Redis server that rejects commands", { skip: NO_REDIS }, () => {
       const stop = new AbortController();
       const serving = serveRedis(redis.url, {
         threads: 1,
-        modules: ["lib/measure/estimation/worker"],
+        modules: ["lib/study/backends/worker"],
         signal: stop.signal,
         say: (line) => said.push(line),
       });

@@ -18,7 +18,7 @@ const folder = mkdtempSync(join(tmpdir(), "protolab-bundle-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 after(closeWorkers);
 const require = createRequire(import.meta.url);
-const WORKER = codePath("lib/measure/estimation/worker.ts");
+const WORKER = codePath("lib/study/backends/worker.ts");
 
 const TASK: StudyTask = {
   kind: "measure",

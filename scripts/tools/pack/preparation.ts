@@ -6,4 +6,4 @@ export { writeSources } from "../docs/write-sources.ts";
 export { needsBuild } from "./needs-build.ts";
 
 /** Builds the bundle that the threads of a study run. */
-export const bundleWorker = (): unknown => workerBundle(modulePath("lib/measure/estimation/worker"));
+export const bundleWorker = (): unknown => workerBundle(modulePath("lib/study/backends/worker"));

@@ -56,9 +56,9 @@ const without = (cases: readonly Case[], reason: string): Group => ({
 });
 
 /** Returns the subject of a point, or the reason why it cannot have closed forms. */
-function subjectAt({ system, workload }: Case, pause: Subject["pause"]): Subject | string {
+function subjectAt({ system, workload }: Case, { pause, backend }: Request): Subject | string {
   try {
-    const subject = subjectOf(system, workload, { seed: SEED, pause });
+    const subject = subjectOf(system, workload, { seed: SEED, pause, backend });
     if (breaksCapacity(system))
       return "the formulas assume identical, healthy nodes whose cores share all work";
     return withFreeSize(subject);
@@ -68,7 +68,7 @@ function subjectAt({ system, workload }: Case, pause: Subject["pause"]): Subject
   }
 }
 
-export interface Request extends Pick<Naming, "labelOf"> {
+export interface Request extends Pick<Naming, "labelOf">, Pick<Subject, "pause" | "backend"> {
   /** The latencies to write formulas for. Without any, an open load gets no wait, which is much quicker. */
   readonly latencies: readonly string[];
   /** All metrics in question. The percentiles and the loads of roles and nodes among them get formulas too. */
@@ -77,7 +77,6 @@ export interface Request extends Pick<Naming, "labelOf"> {
   readonly traced?: ReadonlySet<Case>;
   /** The IDs of the study's other models. */
   readonly taken: readonly string[];
-  readonly pause: Subject["pause"];
 }
 
 const hasListedCapacity = ({ system, listed }: ShortForms): boolean =>
@@ -210,7 +209,7 @@ export async function closedForms(cases: readonly Case[], request: Request): Pro
   const stated = new Map<Subject, Case>();
   const excluded = new Map<string, Case[]>();
   for (const one of cases) {
-    const subject = subjectAt(one, request.pause);
+    const subject = subjectAt(one, request);
     if (typeof subject === "string") excluded.set(subject, [...(excluded.get(subject) ?? []), one]);
     else stated.set({ ...subject, unsampledUse: busiestUnsampled }, one);
   }

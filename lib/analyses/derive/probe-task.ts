@@ -1,0 +1,27 @@
+/** Runs one long probe of a derivation on a worker. */
+import { TAIL_JOB } from "../../derive/closed/tail-probes.ts";
+import { type Job, type JobResult, type PackedJob, runJob } from "../../derive/jobs.ts";
+import { SATURATED_JOB } from "../../derive/load.ts";
+import { CYCLE_JOB, LATENCY_JOB, USERS_JOB } from "../../derive/under-load.ts";
+import { outcomeOfTask, protocolOf, type SystemTask } from "../../measure/estimation/protocol-run.ts";
+import { withProtocols } from "../../protocols/registry.ts";
+import { loadProtocol } from "../../runs/code/load-protocol.ts";
+import { raiseUsualBudget } from "../../runs/long-runs.ts";
+import type { Outcomes } from "../../runs/task.ts";
+
+export interface ProbeTask extends SystemTask {
+  readonly job: PackedJob;
+}
+
+const JOBS: ReadonlyMap<string, Job<never, unknown>> = new Map(
+  [CYCLE_JOB, LATENCY_JOB, SATURATED_JOB, TAIL_JOB, USERS_JOB].map((job) => [job.name, job]),
+);
+
+export function runProbeTask(task: ProbeTask): Outcomes<JobResult> {
+  raiseUsualBudget();
+  const job = JOBS.get(task.job.name) as Job<never, unknown>;
+  const run = (): JobResult => runJob(job, protocolOf(task), task.job);
+  // Probes build systems, and so look the protocol up by its name.
+  const { code } = task;
+  return [outcomeOfTask(task, () => (code === undefined ? run() : withProtocols([loadProtocol(code)], run)))];
+}

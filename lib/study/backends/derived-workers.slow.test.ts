@@ -1,0 +1,42 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { defineProtocol, scenario, study } from "../../index.ts";
+import { inThisThread } from "../../runs/executor.ts";
+
+const QUIET = { seed: 1, progress: false, warn() {} } as const;
+
+/** Spends a time that its code fixes and one that is a setting, so that probes must scale only the first. */
+const checker = defineProtocol({
+  name: "checker",
+  answers: "none",
+  parameters: { checkTime: { dimension: "time", default: 1e-4, meaning: "time to check a request" } },
+  boot: () => ({}),
+  request(_node, operation, context) {
+    context.compute(5e-5);
+    context.compute(context.settings.checkTime);
+    context.send(1, { kind: "ping", operation });
+  },
+  messages: {
+    ping: (_node, message, from, context) => context.send(from, { ...message, kind: "pong" }),
+    pong: (_node, { operation }, _from, context) => context.reply(operation, 0),
+  },
+});
+
+for (const [name, described, measure] of [
+  ["a protocol that batches", scenario("raft", { batchMax: 8, fsync: "0.2 ms" }), "commitLatency"],
+  ["a user's protocol", scenario(checker, { clients: "node 0" }), "commitLatency.p90"],
+] as const)
+  test(`the formulas and rows of ${name} are the same on any number of workers, and without a head start`, async () => {
+    const sweep = study(described)
+      .sweep({ rate: [500, 3000] })
+      .compareWith("derived");
+    const options = { ...QUIET, measure };
+    const results = [
+      await sweep.runWith({ ...options, workers: 1 }, inThisThread, () => {}),
+      await sweep.run({ ...options, workers: 3 }),
+    ];
+    const [alone, together] = results.map(({ closedForms, rows }) => [closedForms[0].text, rows]);
+    assert.match(String(alone[0]), /commitLatency/);
+    assert.ok(results[0].closedForms[0].items, "the steps are listed");
+    assert.deepEqual(together, alone);
+  });
