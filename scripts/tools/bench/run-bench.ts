@@ -91,6 +91,7 @@ function realWorld(signal: AbortSignal | undefined): World {
     command: (engine) => commandOf(engine.tool, signal),
     async run(engine, command, workload, operations, seed) {
       const words = [...command.first, ...engine.first, ...[workload.size, operations, seed].map(String)];
+      const begun = performance.now();
       const result = await runProgram(command.file, words, {
         cwd: ROOT,
         timeout: RUN_TIMEOUT_MS,
@@ -100,7 +101,9 @@ function realWorld(signal: AbortSignal | undefined): World {
         const reason = result.err.trim().split("\n").at(-1) ?? "";
         throw new DataError(`bench: ${engine.engine}: exit code must be 0, got ${result.code} (${reason})`);
       }
-      return readReport(engine.engine, result.out);
+      const seconds = (performance.now() - begun) / 1000;
+      const report = readReport(engine.engine, result.out);
+      return workload.includesStartup ? { ...report, seconds, rate: report.operations / seconds } : report;
     },
   };
 }

@@ -19,6 +19,22 @@ export const processes = (wait: number): Workload => ({
   ],
 });
 
+/** @param wait the exact mean wait */
+export const wholeScript = (name: string, customers: number, wait: number): Workload => ({
+  name,
+  title: `a script that simulates ${customers.toLocaleString("en-US")} customers of an M/M/1 queue as processes, including startup`,
+  settings: "The load is 80%. Protolab runs a study of five runs on one thread.",
+  unit: "customers/s",
+  size: 1,
+  operations: customers,
+  includesStartup: true,
+  mean: { of: "waiting times, in units of the mean service time", expected: wait },
+  engines: [
+    { engine: "SimPy", tool: SIMPY, first: ["mmc"], pace: 1e5 },
+    ours("protolab processes", "processes.ts", "processes", 1e6),
+  ],
+});
+
 export const sleepers: Workload = {
   name: "memory-processes",
   title: "peak memory for 100,000 processes that sleep 100 times each",

@@ -21,7 +21,7 @@ import {
 } from "./workloads-balancing.ts";
 import { validatorMessages, validators } from "./workloads-ledger.ts";
 import { messages } from "./workloads-messages.ts";
-import { processes, sleepers } from "./workloads-processes.ts";
+import { processes, sleepers, wholeScript } from "./workloads-processes.ts";
 import { reuse } from "./workloads-reuse.ts";
 import { chain, recordedDay } from "./workloads-services.ts";
 import { sizings } from "./workloads-sizing.ts";
@@ -75,6 +75,8 @@ export interface Workload {
    * MB.
    */
   readonly reading?: "rate" | "time" | "peak";
+  /** Whether a run's time is that of its whole process, instead of the one that the program reports. */
+  readonly includesStartup?: true;
   /** A fixed target. If set, ratios are relative to it instead of to a baseline engine. */
   readonly limit?: { readonly name: string; readonly value: number };
   /** A target for the result itself. Unlike with `limit`, ratios stay relative to the baseline engine. */
@@ -169,6 +171,19 @@ const multiPaxos: Workload = {
     // Run for 20 s to amortize the startup cost of the study and its five runs.
     ours("protolab", "multi-paxos.ts", "study", 1e6, 20),
     ours("protolab, histories off", "multi-paxos.ts", "bare", 1e6, 20),
+  ],
+};
+
+const overTcp: Workload = {
+  name: "W3-tcp",
+  title: "the same Multi-Paxos over TCP",
+  settings: `${W3_SETTINGS.study} Over TCP, links have 1 Gbit/s and keep their order, and writes have 1 KiB and a million keys.`,
+  unit: "operations/s",
+  size: 5,
+  mean: { of: "the fraction of requests that succeeded", expected: 1 },
+  engines: [
+    ours("datagrams", "multi-paxos.ts", "datagrams", 5e5, 6),
+    ours("TCP", "multi-paxos.ts", "tcp", 2e5, 6),
   ],
 };
 
@@ -351,9 +366,12 @@ export const WORKLOADS: readonly Workload[] = [
   hold("W1", 10_000, [1e7, 5e5, 1e7, 4e6, 6e6]),
   mmc("W2", 1, erlangWait(1)),
   multiPaxos,
+  overTcp,
   hold("W1-100", 100, [1.8e7, 1e6, 1.7e7, 6e6, 8e6]),
   mmc("W2-8", 8, erlangWait(8)),
   processes(erlangWait(4)),
+  wholeScript("script-short", 1e5, erlangWait(1)),
+  wholeScript("script-long", 1e6, erlangWait(1)),
   sleepers,
   balancing,
   memory,

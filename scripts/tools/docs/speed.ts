@@ -135,5 +135,10 @@ export function engineTable(): string {
     "SimPy 4.1.2",
   ];
   const rows = engines.map((engine) => [engine, ...["W1", "W2", "W3"].map((name) => ratioOf(name, engine))]);
-  return table(["engine", ">event loop (`W1`)", ">M/M/1 queue (`W2`)", ">Multi-Paxos (`W3`)"], rows);
+  const scripts = ["script-short", "script-long"].map((name) => ratioOf(name, "protolab processes"));
+  return [
+    table(["engine", ">event loop (`W1`)", ">M/M/1 queue (`W2`)", ">Multi-Paxos (`W3`)"], rows),
+    `\`W3\` has ideal links and one key. Over TCP, with 1 KiB writes and a million keys, it runs at ${ratioOf("W3-tcp", "TCP")} times that speed (\`W3-tcp\`).`,
+    `With startup, a script that has an M/M/1 queue as processes runs at ${scripts[0]} times SimPy's speed for 100,000 customers, and at ${scripts[1]} times for a million (\`script-short\`, \`script-long\`).`,
+  ].join("\n\n");
 }

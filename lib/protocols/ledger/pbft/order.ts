@@ -83,7 +83,8 @@ export function accept(node: Replica, { proposal, vote }: PrePrepare, context: C
   node.accepted.set(batch.slot, proposal);
   node.unsaved.accepted.push(proposal);
   addToMempool(node, batch.writes, context);
-  if (batch.slot > slotOf(node.last)) for (const write of batch.writes) node.proposed.add(write);
+  if (isPrimary(node) && batch.slot > slotOf(node.last))
+    for (const write of batch.writes) node.proposed.add(write);
   node.prepares.add(vote);
   save(node, context);
   if (vote.by !== context.self) {

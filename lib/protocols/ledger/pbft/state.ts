@@ -157,11 +157,9 @@ export interface Replica {
   readonly changes: Map<NodeId, Vote<ViewChange>>;
   /** The last executed batch, or null if there is none. */
   last: Batch | null;
-  /**
-   * The slot for the next batch. The `proposed` field holds the operations that have been proposed
-   * but not executed.
-   */
+  /** The slot for the next batch. */
   next: number;
+  /** At the primary, the operations that have been proposed but not executed. */
   proposed: IdMap<Operation>;
   made: number;
   hasRequestedSync: boolean;
