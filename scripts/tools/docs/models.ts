@@ -132,7 +132,7 @@ function section(model: AnyModel, page: string, once: StatedOnce): string {
   const facts: readonly (readonly [string, readonly string[]])[] = [
     ["Source", model.cites.map(plain)],
     ["Assumes", once.list(link, model.assumes).map(itemText)],
-    ["Covers", (model.covers ?? []).map(plain)],
+    ["Covers", model.covers?.length ? [once.text(link, model.covers.map(plain).join("; "))] : []],
     ["Applies to protocols", model.reads ?? []],
   ];
   return [

@@ -24,3 +24,10 @@ test("a long run of items refers to the list that states it, and a short one is 
   assert.deepEqual(once.list("C", ["c", p, q, r]), ["c", { link: "A", items: [p, q, r] }]);
   assert.deepEqual(once.list("D", [p, r]), [p, r]);
 });
+
+test("a long text refers to its first section, and a short one is repeated", () => {
+  const once = new StatedOnce();
+  const long = "p".repeat(150);
+  const texts = ["A", "B", "C"].flatMap((link) => [once.text(link, long), once.text(link, "q")]);
+  assert.deepEqual(texts, [long, "q", "the same as in A", "q", "the same as in A", "q"]);
+});

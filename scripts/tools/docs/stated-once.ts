@@ -20,10 +20,17 @@ const formatted = (label: string, head: Row, rows: readonly Row[]): string =>
     : `${label}:\n\n${rows.map(([name, meaning]) => `- ${name}${meaning && `: ${meaning}`}`).join("\n")}`;
 
 export class StatedOnce {
-  /** The link to the section that states each row. */
+  /** The link to the section that states each row or text. */
   readonly #links = new Map<string, string>();
   /** The lists so far, with null for each item that is stated elsewhere. */
   readonly #lists: { readonly link: string; readonly items: readonly (string | null)[] }[] = [];
+
+  /** Returns a text, or a reference if it is long and an earlier section has it. */
+  text(link: string, text: string): string {
+    const earlier = this.#links.get(text);
+    if (earlier === undefined && text.length >= MIN_REPEAT) this.#links.set(text, link);
+    return earlier === undefined ? text : `the same as in ${earlier}`;
+  }
 
   /** Returns a list in which each long run of items that an earlier list states is one entry. */
   list(link: string, items: readonly string[]): (string | Repeat)[] {
@@ -65,7 +72,9 @@ export class StatedOnce {
       ...(own.length === 0 ? [] : [formatted(label, head, own)]),
       ...(others.length === 0
         ? []
-        : [`${own.length === 0 ? label : `Further ${label.toLowerCase()}`}: ${others.join("; ")}.`]),
+        : [
+            `${own.length === 0 ? label : `Further ${label.toLowerCase()}`}: ${this.text(link, others.join("; "))}.`,
+          ]),
     ];
   }
 }
