@@ -6,6 +6,7 @@ import { greatestDivisor } from "../core/math/divisor.ts";
 import type { NumberParameter } from "../core/settings/parameters.ts";
 import { occupiedSites } from "../core/spec/real-sites.ts";
 import { canonicalJson } from "../core/spec/system.ts";
+import { smallestFixedPart, TRACED_PAYLOAD } from "../protocols/header-bytes.ts";
 import { protocolIndex } from "../protocols/index.ts";
 import { type Cost, machineCostsOf } from "./costs.ts";
 import { HANDLER_PER_BYTE } from "./handler-time.ts";
@@ -154,15 +155,12 @@ function withHandlerCost(subject: Subject, point: Point, latency: number): [Subj
 /** Returns the `headerBytes` setting or, without one, the smallest fixed part of any message that a request causes. */
 export function headerOf(subject: Subject, point: Point): number {
   if (Number(subject.system.settings["headerBytes"]) > 0) return subject.header;
-  const payload = 2 ** 14;
   const { delay } = point.costs;
   const plan = { gaps: [delay], latency: 100 * delay, record: true };
-  const messages = ifAllowed(() => probe(subject, { ...point, payload }, plan).trace?.messages) ?? [];
-  const sizes = messages
-    .filter(({ from, to }) => Math.max(from, to) < point.shape.nodes)
-    .map(({ bytes }) => bytes % payload);
-  const smallest = sizes.reduce((least, size) => (size > 0 && size < least ? size : least), payload);
-  return smallest < payload && Number.isInteger(smallest) ? smallest : subject.header;
+  const messages = ifAllowed(
+    () => probe(subject, { ...point, payload: TRACED_PAYLOAD }, plan).trace?.messages,
+  );
+  return smallestFixedPart(messages ?? [], point.shape.nodes) ?? subject.header;
 }
 
 /** Returns the largest size that divides what a request's messages have besides payloads and headers, at two sizes. */

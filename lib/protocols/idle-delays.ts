@@ -44,7 +44,8 @@ const MANY_REQUESTS = 1000;
 /** Most times that the wait for a reply doubles. */
 const MAX_DOUBLINGS = 24;
 
-function withDelaysAlone({ protocol, settings, network, cpu }: SystemSpec): SystemSpec {
+/** Returns a system whose machines and links cost nothing. */
+export function withDelaysAlone({ protocol, settings, network, cpu }: SystemSpec): SystemSpec {
   const { sites, placement, partOf, oneWay, pairDelays, order } = network;
   return {
     protocol,
@@ -150,7 +151,7 @@ const known = new WeakMap<object, Memo<IdleDelays>>();
 
 const rounded = (seconds: number): number => Number(seconds.toFixed(10));
 
-function oneAtATime(load: WorkloadSpec, payload: number): WorkloadSpec {
+export function oneAtATime(load: WorkloadSpec, payload: number): WorkloadSpec {
   const { retry: _, load: __, by: ___, ...others } = load;
   return {
     ...others,

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { relayTree } from "../derive/items/protocols.fixture.ts";
 import { formula, scenario, study } from "../index.ts";
 import { SETUP_SYMBOLS } from "./setup-symbols.ts";
 
@@ -53,6 +54,11 @@ test("the packets' factor counts whole packets", () => {
   const framed = { framing: "100B/1000B", headerBytes: 0 };
   assertNear(symbolAt("packetFactor", "raft", { ...framed, payload: 3000 }), 1.1);
   assertNear(symbolAt("packetFactor", "raft", { ...framed, payload: 2500 }), 1.12);
+});
+
+test("the packets' factor has the header of a protocol that has no setting for it", () => {
+  const one = study(scenario(relayTree, { rate: 100, payload: 100 })).sweep({});
+  assertNear(SETUP_SYMBOLS.packetFactor.valueAt(one.systemAt({}), one.workloadAt({})), 254 / 164);
 });
 
 test("a timer's batch has the first request and those that follow in time", () => {

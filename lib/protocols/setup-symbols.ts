@@ -11,6 +11,7 @@ import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { canonicalJson } from "../core/spec/system.ts";
 import type { Dimension } from "../core/units.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { headerBytesOf } from "./header-bytes.ts";
 import { idleDelays, windowDelay } from "./idle-delays.ts";
 import { protocolNamed } from "./index.ts";
 
@@ -20,9 +21,11 @@ interface SetupSymbol {
   valueAt(system: SystemSpec, workload: WorkloadSpec): number | undefined;
 }
 
-function packetFactor({ network: { framing }, settings }: SystemSpec, { payload }: WorkloadSpec): number {
-  const bytes = meanOf(payload) + Number(settings.headerBytes ?? 0);
-  if (framing === undefined || bytes === 0) return 1;
+function packetFactor(system: SystemSpec, workload: WorkloadSpec): number {
+  const { framing } = system.network;
+  if (framing === undefined) return 1;
+  const bytes = meanOf(workload.payload) + headerBytesOf(system, workload);
+  if (bytes === 0) return 1;
   return 1 + (Math.ceil(bytes / framing.payload) * framing.overhead) / bytes;
 }
 
