@@ -4,7 +4,14 @@ import type { Values } from "../inputs.ts";
 import { termOf, valueAt } from "./algebra.ts";
 import { withPackets } from "./packets.ts";
 
-const LARGE = { payload: 900, header: 100, bandwidth: 1, setupPackets: 1.125, cpuPerByte: 1 };
+const LARGE = {
+  payload: 900,
+  header: 100,
+  bandwidth: 1,
+  setupPackets: 1.125,
+  cpuPerByte: 1,
+  packetOverhead: 125,
+};
 const SMALL = { ...LARGE, packetHeader: 125 };
 
 function bytesOf(demand: string, points: readonly Values[], term = demand): number {
@@ -15,9 +22,11 @@ test("messages without a value get their own packets if they share the busiest l
   const mixed = "(payload + 4 * header) / bandwidth";
   assert.equal(bytesOf(mixed, [SMALL]), 900 + 4 * 225);
   assert.equal(bytesOf(mixed, [SMALL], "header * cpuPerByte + header / bandwidth"), 100 + 225);
-  assert.equal(bytesOf(mixed, [SMALL, LARGE]), Math.round(1300 * 1.125));
+  assert.equal(bytesOf(mixed, [SMALL, LARGE]), 1125 + 3 * 225);
 });
 
-test("one factor serves a link that carries only values", () => {
-  assert.equal(bytesOf("(payload + header) / bandwidth", [SMALL], "8 * header / bandwidth"), 900);
+test("one factor serves a link that carries mostly values, but not the votes on another link", () => {
+  const values = "(40 * payload + 41 * header) / bandwidth";
+  assert.equal(bytesOf(values, [SMALL]), Math.round(40_100 * 1.125));
+  assert.equal(bytesOf(values, [SMALL], "8 * header / bandwidth"), 8 * 225);
 });

@@ -1,7 +1,8 @@
 /** Writes the lists behind a sweep's closed forms in the names of its settings. */
 import { mapValues } from "../../../core/collections/records.ts";
 import { latexText } from "../../../core/latex-text.ts";
-import { namesIn, number, product, substituted, symbol, textOf } from "../../../derive/closed/algebra.ts";
+import { namesIn, number, substituted, symbol, type Term, textOf } from "../../../derive/closed/algebra.ts";
+import { withOwnPackets } from "../../../derive/closed/packets.ts";
 import type { ShortForms } from "../../../derive/closed/short-forms.ts";
 import { collected } from "../../../derive/closed/shorten.ts";
 import { inBytes } from "../../../derive/closed/situation.ts";
@@ -29,7 +30,8 @@ export function itemsInSettings(
   const isFree = (name: string): boolean =>
     forms.inputs.every((one) => (BANDWIDTHS.includes(name) ? one[name] >= UNLIMITED : one[name] === 0)) &&
     forms.symbols[name].dimension !== "one";
-  const hasPackets = forms.inputs.some((one) => one["setupPackets"] > 1);
+  const hasPackets = forms.inputs.some((one) => one["setupPackets"] > 1) && !isFree("bandwidth");
+  const onWire = (term: Term): Term => (hasPackets ? withOwnPackets(term) : term);
   const tex: Record<string, string> = mapValues(FIELD, ([, own]) => own);
   const latexOf = (text: string): string =>
     paperLatex(text, { symbol: (name) => tex[name] ?? `\\mathrm{${name}}`, call: () => "" });
@@ -46,19 +48,18 @@ export function itemsInSettings(
     const { meaning } = forms.symbols[name];
     if (term.kind === "symbol") tex[term.name] ??= forms.symbols[name].tex;
     if (setting !== undefined) meanings.set(setting, name === "delay" ? FIELD.rtt[3] : meaning);
-    if (name === "bandwidth" && hasPackets) meanings.set("packetFactor", FIELD.packetFactor[3]);
     if (constant !== undefined) values.set(constant[0], [meaning, constant[1]]);
     if (binding === undefined) {
       const all = forms.inputs.map((one) => one[name]);
       values.set(name, [`mean ${meaning}`, rangeText(all, forms.symbols[name].dimension)]);
     }
-    return name === "bandwidth" && hasPackets ? product([term], [symbol("packetFactor")]) : term;
+    return term;
   };
   const print: Printer = (expression) => {
     const listed = [...counts.all.values()].find(
       (one) => counts.isListed(one.name) && definitionText(one) === expression,
     );
-    const term = listed ? null : inBytes(expression);
+    const term = listed ? null : onWire(inBytes(expression));
     const renamed =
       term && substituted(term, Object.fromEntries(namesIn(term).map((name) => [name, inSettings(name)])));
     const isCount = (name: string): boolean => (forms.symbols[name]?.dimension ?? "time") === "one";
