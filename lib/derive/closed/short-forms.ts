@@ -34,6 +34,8 @@ export interface ShortForms {
   readonly capacityRatio: Basis["capacityRatio"];
   /** The idle latency of probes over that of the equations, where they differ the most. */
   readonly idleRatio: number;
+  /** The inputs of the equations before their negligible terms were dropped. */
+  readonly considered: readonly string[];
   /** The parts of the setup that have no term. */
   readonly leftOut: readonly string[];
   /** For each percentile without a formula, the reason. */
@@ -160,6 +162,9 @@ export async function shortForms(
     capacityRatio: basis.capacityRatio,
     idleRatio: basis.idleGaps.worstRatio(),
     missing: roles.missing,
+    considered: [...new Set(Object.values(whole).flatMap(namesIn))].filter(
+      (name) => name in situations[0].inputs,
+    ),
     leftOut: [...new Set(covered.flatMap((one) => leftOutOf(one.subject)))],
     refused: ofTails.refused,
   };

@@ -25,6 +25,7 @@ function rewritten(texts: Record<string, string>, ...inputs: Values[]): InSettin
     listed: {},
     capacityRatio: 1,
     idleRatio: 1,
+    considered: [],
     leftOut: [],
     refused: {},
     inputs: inputs.map((one) => ({ rate: 100, bandwidth: 1e6, ...one })),

@@ -31,6 +31,7 @@ function written(texts: Record<string, string>): WrittenForm {
     listed: {},
     capacityRatio: 1,
     idleRatio: 1,
+    considered: [],
     leftOut: [],
     refused: {},
   };

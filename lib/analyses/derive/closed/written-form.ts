@@ -24,7 +24,7 @@ import { findProtocol } from "../../../protocols/index.ts";
 import { isSetupSymbol } from "../../../protocols/setup-symbols.ts";
 import type { ClosedForm } from "../../../results/closed-forms.ts";
 import { fitsColumn, linesOf, partToName } from "./column-latex.ts";
-import { type InSettings, inSettings } from "./in-settings.ts";
+import { bindingOf, type InSettings, inSettings } from "./in-settings.ts";
 
 /** Most equations that a short formula for the latency may need, besides fitted factors and parts of wide lines. */
 export const MAX_EQUATIONS = 12;
@@ -228,7 +228,10 @@ export function writtenForm(
       isSetupSymbol(name) && { values: valuesOf(name, dimensions[name], cases, naming) }),
   }));
   return {
-    model: Object.assign(model, { latex: (name?: string) => (name === undefined ? latex : ownLatex(name)) }),
+    model: Object.assign(model, {
+      latex: (name?: string) => (name === undefined ? latex : ownLatex(name)),
+      considers: forms.considered.flatMap((name) => bindingOf(name, forms, cases)?.setting ?? []),
+    }),
     text: statementsOf(written).join("\n"),
     latex,
     symbols,
