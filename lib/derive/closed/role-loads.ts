@@ -2,24 +2,14 @@
 import { groupBy } from "../../core/collections/records.ts";
 import { type SymbolCells, type Symbols, sub, symbolsFrom } from "../../formula/field-symbols.ts";
 import { demandOf, mixed } from "../equations.ts";
-import { negated, sumOfCounts } from "../items/count-sums.ts";
+import { sumOfCounts } from "../items/count-sums.ts";
 import { rolesAt } from "../items/roles.ts";
 import { RESOURCES, type Resource } from "../load.ts";
 import type { Structure } from "../structure.ts";
-import {
-  call,
-  number,
-  product,
-  substituted,
-  sum,
-  symbol,
-  type Term,
-  termOf,
-  textOf,
-  valueAt,
-} from "./algebra.ts";
+import { call, number, product, sum, symbol, type Term, termOf, textOf, valueAt } from "./algebra.ts";
 import type { Basis } from "./basis.ts";
 import { perBatchOf } from "./demands.ts";
+import { bytesOnWire } from "./packets.ts";
 import { type System, solved } from "./shorten.ts";
 import { inBytes } from "./situation.ts";
 
@@ -44,6 +34,30 @@ function partsFor({ screened, swept, parts }: Structure, { role, node }: NodeMet
     );
   });
   return [...new Set(names)];
+}
+
+/** Whether a node does the work that was counted for its kind, which is that of the busiest one, in every swept cluster. */
+function isCounted({ screened, swept, write, read }: Structure, part: string, node: number): boolean {
+  const kinds = read !== null && screened.subject.at.reads > 0 ? [write, read] : [write];
+  return kinds.every(({ items, saturated }) => {
+    const listed = items?.roles.find(({ role }) => role === part);
+    if (listed === undefined)
+      return saturated.roles.every(({ role, isUniform }) => role !== part || isUniform);
+    return swept.every((shape) => node >= shape.nodes || listed.busiest.get(shape)?.includes(node));
+  });
+}
+
+/** Returns the reason why the work of some kinds of nodes does not give a metric, if there is one. */
+function obstacleOf(
+  structure: Structure,
+  { node }: NodeMetric,
+  parts: readonly string[],
+): string | undefined {
+  if (node === undefined) return undefined;
+  if (parts.length > 1) return "the node's work changes in kind within the sweep";
+  return isCounted(structure, parts[0], node)
+    ? undefined
+    : "other nodes of its role do more work, and only the busiest is counted";
 }
 
 const isZero = (term: Term): boolean => textOf(term) === "0";
@@ -84,22 +98,11 @@ class RoleWriter {
     return highest([...own, ...(hasWindow ? [symbol("windowDemand")] : [])]);
   }
 
-  /** A message without a payload has one packet's headers, whatever the factor of the larger ones is. */
   bytes(part: string, resource: Resource): Term {
     const hasPackets = this.basis.situations.every(({ inputs }) => "packetOverhead" in inputs);
     return this.perRequest(part, resource, (time) => {
       const bytes = product([time, symbol("bandwidth")]);
-      if (!hasPackets) return bytes;
-      const [payloads, headers] = [1, 0].map((payload) =>
-        sumOfCounts([
-          substituted(bytes, { payload: number(payload), header: number(1 - payload), fieldSize: number(0) }),
-        ]),
-      );
-      return sum([
-        product([payloads, termOf("(payload + header) * setupPackets")]),
-        product([sumOfCounts([headers, negated(payloads)]), termOf("header + packetOverhead")]),
-        substituted(bytes, { payload: number(0), header: number(0) }),
-      ]);
+      return hasPackets ? bytesOnWire(bytes) : bytes;
     });
   }
 
@@ -151,11 +154,9 @@ export function roleLoadsOf(
       (part) => (traffic ? writer.traffic(part, traffic) : writer.demand(part)) ?? [],
     );
     if (parts.length === 0) continue;
-    if (terms.length === 0 || (node !== undefined && parts.length > 1)) {
-      const cause =
-        terms.length === 0
-          ? "requests share their messages"
-          : "the node's work changes in kind within the sweep";
+    const cause =
+      terms.length === 0 ? "requests share their messages" : obstacleOf(basis.structure, metric, parts);
+    if (cause !== undefined) {
       missing.push(`No short formula gives ${name}, because ${cause}.`);
       continue;
     }

@@ -35,6 +35,8 @@ export interface RoleItems {
   readonly gate: Term;
   /** The probed shapes that have the role. */
   readonly shapes: readonly Shape[];
+  /** The nodes that do this work at each of those shapes. */
+  readonly busiest: ReadonlyMap<Shape, readonly number[]>;
 }
 
 /** Returns the resource that a use keeps busy. Delays keep none busy, and with group commit neither do fsyncs. */
@@ -133,7 +135,7 @@ const EVEN_KEYS = 50;
 interface Work {
   readonly roles: ReadonlyMap<
     string,
-    { readonly tally: Tally; readonly members: number; readonly isUniform: boolean }
+    { readonly tally: Tally; readonly members: readonly number[]; readonly isUniform: boolean }
   >;
   /** The messages between nodes. */
   readonly messages: Tally;
@@ -169,7 +171,7 @@ function workAt(traces: Traces, splitter: Splitter, parts: Parts, shape: Shape):
     const members = sharesEqually ? all : busiestAmong(all, workOf);
     const samples = byNode.map((turn) => members.flatMap((node) => turn[node]));
     const tally = tallyOf(samples, traces.loadVaries, size * members.length);
-    return [name, { tally, members: members.length, isUniform: members.length === all.length }] as const;
+    return [name, { tally, members, isUniform: members.length === all.length }] as const;
   });
   const between = turns.map((uses) =>
     uses.flatMap((use) =>
@@ -181,7 +183,7 @@ function workAt(traces: Traces, splitter: Splitter, parts: Parts, shape: Shape):
 
 export function loadOfRole(
   subject: Subject,
-  { role, isUniform, items, gate }: Omit<RoleItems, "isSingle" | "shapes">,
+  { role, isUniform, items, gate }: Omit<RoleItems, "isSingle" | "shapes" | "busiest">,
 ): RoleLoad {
   const gated = scaledItems(items, gate);
   const syncs = gated.flatMap(({ cost, count }) => (cost === "fsync" ? count : []));
@@ -227,7 +229,7 @@ export async function itemLoad(
     const tallies = new Map(own.map(({ shape, tally }) => [shape, tally]));
     const wholeAt = (shape: Shape): number =>
       Math.max(...RESOURCES.map((one) => totalOf(tallies.get(shape), one)));
-    const members = own.map((one) => one.members);
+    const members = own.map((one) => one.members.length);
     const where = `per request by the busiest ${role}`;
     const lacking = finder.shapes.filter((shape) => !all.get(shape)?.roles.has(role));
     const wish = {
@@ -238,12 +240,13 @@ export async function itemLoad(
     return {
       role,
       isUniform: own.every(({ isUniform }) => isUniform),
-      isSingle: own.every(({ isUniform, members }) => isUniform && members === 1),
+      isSingle: own.every(({ isUniform, members }) => isUniform && members.length === 1),
       items: itemsOf(subject, laws, { tallies, wholeAt, point: typical, where, members }),
       gate: lacking.some((shape) => swept.includes(shape))
         ? laws.gate([...tallies.keys()], lacking, wish)
         : number(1),
       shapes: [...tallies.keys()],
+      busiest: new Map(own.map((one) => [one.shape, one.members])),
     };
   });
   const sent = new Map(
