@@ -102,3 +102,14 @@ test("traced requests contradict a formula where the protocol changes beyond its
   );
   assert.match(staticSvg(chart), /Traced requests contradict/);
 });
+
+test("traced requests confirm no latency whose wait matters, but they confirm the load there", async () => {
+  const result = await study(scenario(relayTree, { payload: "4 kB", rate: 1000 }))
+    .sweep({ nodes: [7, 10] })
+    .compareWith("derived")
+    .run({ ...RUN, measure: ["commitLatency", "utilization"] });
+  const lastLine = (y: string) => linesIn(result.plot({ x: "nodes", y, along: [7, 10, 13, 76] })).at(-1);
+  // The busiest link is 14% busy with 13 nodes, and 83% with 76.
+  assert.deepEqual(lastLine("commitLatency")?.x, [13, 76]);
+  assert.deepEqual(lastLine("utilization")?.x, [10, 13, 76]);
+});

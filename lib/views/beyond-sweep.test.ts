@@ -25,6 +25,11 @@ test("traces go outward in steps, until one misses or would cost too much", () =
   assert.equal(beyondSweep([10, 20], [10, 15], failsAbove(0)), undefined);
 });
 
+test("a wait that traces do not show counts against the tolerance, but refutes nothing", () => {
+  const traceAt = (value: number) => ({ error: 0.05, unchecked: value / 4000, events: 1 });
+  assert.deepEqual(confirmedReach(10, FAR, traceAt), { to: 160, isRefuted: false });
+});
+
 test("work that moves between the nodes of a role is spread over them", () => {
   const roles = ["leader", "other", "other", "other"];
   assert.deepEqual(

@@ -3,7 +3,7 @@ import type { Support } from "../charts/figures/series-input.ts";
 import { extent } from "../charts/ticks.ts";
 import type { Traced } from "../measure/comparison/comparison.ts";
 
-/** Largest relative gap between a formula and traced requests that confirms it. */
+/** Largest relative gap between a formula and traced requests that confirms it, including any wait that they do not show. */
 const TOLERANCE = 0.1;
 /** Each traced value is up to this factor beyond the previous one, unless the curve has no value between them. */
 const STEP = 4;
@@ -40,6 +40,7 @@ export function confirmedReach(
     const traced = traceAt(value);
     if (traced === undefined) break;
     if (traced.error > TOLERANCE) return { to: last.value, isRefuted: true };
+    if (traced.error + (traced.unchecked ?? 0) > TOLERANCE) break;
     growth = Math.log(traced.events / last.events) / Math.log(ratio) || 0;
     last = { value, events: traced.events };
   }

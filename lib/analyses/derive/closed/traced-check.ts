@@ -12,23 +12,47 @@ import { IDLE_RATE } from "../../../measure/comparison/operational-laws.ts";
 import { UTILIZATION } from "../../../measure/metrics/load-metrics.ts";
 import { metricIn } from "../../../measure/metrics/metrics.ts";
 import { membersOf, readNodeSet } from "../../../measure/metrics/node-sets.ts";
+import { possibleWait } from "./unchecked-wait.ts";
+import { tailsAmong } from "./wanted.ts";
 
 /** The number of traces that a formula keeps. */
 const KEPT = 64;
 
-/** Returns the metrics that a formula gives for a request that is alone, and the rate at which it gives them. */
-function aloneAt(model: EquationModel, at: Case): Readonly<Record<string, number | undefined>> {
-  const light = Object.entries({ rate: IDLE_RATE, users: 1 }).filter(([name]) => name in model.inputs);
-  const answer = model.evaluate({ ...boundInputs(model, at, null), ...Object.fromEntries(light) });
+type Metrics = Readonly<Record<string, number | undefined>>;
+
+/** Returns the metrics that a formula gives with some other inputs. */
+function metricsAt(model: EquationModel, at: Case, changes: Readonly<Record<string, number>> = {}): Metrics {
+  const own = Object.entries(changes).filter(([name]) => name in model.inputs);
+  const answer = model.evaluate({ ...boundInputs(model, at, null), ...Object.fromEntries(own) });
   const metrics = Object.entries(model.predicts ?? {}).map(([name, output]) => [
     name,
     answer.stable ? answer.outputs[output] : undefined,
   ]);
-  return { throughput: IDLE_RATE, ...Object.fromEntries(metrics) };
+  return Object.fromEntries(metrics);
+}
+
+/** Returns the metrics that a formula gives for a request that is alone, and the rate at which it gives them. */
+const aloneAt = (model: EquationModel, at: Case): Metrics => ({
+  throughput: IDLE_RATE,
+  ...metricsAt(model, at, { rate: IDLE_RATE, users: 1 }),
+});
+
+/** Returns a latency's wait as a fraction of the idle one. It is the formula's wait or the traced demand's, whichever is longer. */
+function uncheckedIn(model: EquationModel, at: Case, metric: string, traced: TracedCosts): number {
+  const measure = metricIn(metric);
+  if (measure !== "commitLatency" && measure !== "clientLatency") return 0;
+  const [tail] = tailsAmong([metric]);
+  const loaded = metricsAt(model, at)[tail?.name ?? measure] ?? Number.POSITIVE_INFINITY;
+  const alone = { latency: traced.clientLatency, demand: largest(traced.demands) };
+  const waits = [
+    loaded - Number(aloneAt(model, at)[measure]),
+    possibleWait(at.workload.arrivals, alone, tail?.p),
+  ];
+  return largest(waits) / traced[measure];
 }
 
 /** Returns the traced value over the formula's, for each cost behind a metric. A latency has its path and its bottleneck. */
-function ratiosOf(metric: string, alone: ReturnType<typeof aloneAt>, traced: TracedCosts): number[] {
+function ratiosOf(metric: string, alone: Metrics, traced: TracedCosts): number[] {
   const ofLoad = (name: string): number => {
     const demand = largest(membersOf(readNodeSet(name), traced.roles).map((node) => traced.demands[node]));
     return (demand * Number(alone["throughput"])) / Number(alone[name]);
@@ -51,7 +75,7 @@ export function tracerOf(model: EquationModel, seed: number): NonNullable<Compar
       });
       const errors = ratiosOf(metric, aloneAt(model, at), traced).map((ratio) => Math.abs(ratio - 1));
       return errors.length > 0 && errors.every(Number.isFinite)
-        ? { error: largest(errors), events }
+        ? { error: largest(errors), unchecked: uncheckedIn(model, at, metric, traced), events }
         : undefined;
     });
 }
