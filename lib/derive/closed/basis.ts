@@ -8,6 +8,7 @@ import type { Form } from "../forms.ts";
 import type { Load } from "../load.ts";
 import { byResource } from "../load.ts";
 import type { RequestKind, Structure } from "../structure.ts";
+import type { Point } from "../subject.ts";
 import { inputName } from "../symbols.ts";
 import { capacityOf, type Expected, utilizationAt } from "../under-load.ts";
 import {
@@ -118,8 +119,29 @@ function expectedIn(system: System, { inputs }: Situation): Expected {
   return { idleLatency: idleLatency + clientTrip, capacity, fullRate: capacity, messages: 0 };
 }
 
+/**
+ * Measures the capacity. If it differs from the expected one, the users may have been too few to fill the batches, so
+ * a second probe has enough for several.
+ *
+ * @param batch the most requests in a batch
+ */
+async function probedCapacity(
+  structure: Structure,
+  point: Point,
+  expected: Expected,
+  batch: number,
+): Promise<number | null> {
+  const first = await capacityOf(structure, point, expected, CAPACITY_BUDGET);
+  const batchTime = batch / expected.capacity;
+  const isClose = first === null || Math.abs(first / expected.capacity - 1) <= CAPACITY_TOLERANCE;
+  if (isClose || batchTime <= expected.idleLatency) return first;
+  const full = { ...expected, idleLatency: expected.idleLatency + batchTime };
+  return (await capacityOf(structure, point, full, CAPACITY_BUDGET)) ?? first;
+}
+
 async function capacityRatioOf(
   structure: Structure,
+  batching: Batching | null,
   system: System,
   situations: readonly Situation[],
 ): Promise<number> {
@@ -128,8 +150,10 @@ async function capacityRatioOf(
     .sort((a, b) => a.expected.capacity - b.expected.capacity);
   const ends = [...new Set([byCapacity[0], byCapacity[byCapacity.length - 1]])];
   const measured = await Promise.all(
-    ends.map(({ point, expected }) =>
-      expected.capacity > UNLIMITED_RATE ? null : capacityOf(structure, point, expected, CAPACITY_BUDGET),
+    ends.map(({ point, inputs, expected }) =>
+      expected.capacity > UNLIMITED_RATE
+        ? null
+        : probedCapacity(structure, point, expected, batching?.limit ? inputs[inputName(batching.limit)] : 0),
     ),
   );
   for (const [i, { inputs, expected }] of ends.entries()) {
@@ -195,7 +219,7 @@ export async function basisOf(
     capacity,
   });
   const limited = window ? call("min", [ofMachines, window]) : ofMachines;
-  const capacityRatio = await capacityRatioOf(structure, systemWith(limited), situations);
+  const capacityRatio = await capacityRatioOf(structure, batching, systemWith(limited), situations);
   // An unconfirmed limit may still shape the wait, but it must not declare a swept point overloaded.
   const isOverloaded = ({ inputs }: Situation): boolean =>
     inputs["rate"] >= solved(systemWith(limited), inputs)["capacity"];
