@@ -53,6 +53,8 @@ export interface Solved extends Choice, Range {
   readonly optimum?: Optimum;
   readonly model?: ComparableModel;
   readonly equation: Meeting | null;
+  /** The end to which the range must grow, because the formula still improves beyond the present one. */
+  readonly needed?: number;
 }
 
 interface Found extends Goal {
@@ -171,19 +173,24 @@ export class BestResult extends SearchResult implements Result<BestRow> {
       : `The optimum is not confirmed${this.at(open)}.`;
   }
 
-  private reasonsOf(row: BestRow): string[] {
+  private reasonsOf(row: BestRow, finding: Finding | undefined): string[] {
     const { parameter } = this;
     const subject = `At ${this.label(row) || "this point"}`;
     if (row.value === null) return [`${subject}, the formula is overloaded or does not apply.`];
     const overruled = `${subject}, the formula prefers ${parameter} = ${this.valueText(row.preferred)}, which is worse in simulation.`;
-    const open = `${subject}, the runs or the formula are too coarse to rule out a value that is over ${percent(this.tolerance)} better; sweep ${parameter}.`;
+    const open = finding?.isCutOff
+      ? `${subject}, the metric still improves at the highest ${parameter} that was searched; give a range.`
+      : `${subject}, the runs or the formula are too coarse to rule out a value that is over ${percent(this.tolerance)} better; sweep ${parameter}.`;
     return [...(isOverruled(row) ? [overruled] : []), ...(row.status === "confirmed" ? [] : [open])];
   }
 
   private detailTexts(): string[] {
     const { rows, parameter } = this;
-    const { solved } = this.found;
-    const atEnd = rows.filter(({ value }, i) => value === solved[i].values.at(-1));
+    const { solved, findings } = this.found;
+    const atEnd = rows.filter(
+      ({ value, neighbors }, i) =>
+        value !== null && !findings[i]?.isCutOff && neighbors.every((other) => other.value < value),
+    );
     const partial = rows.filter((row) =>
       [row, ...row.neighbors].some(({ predicted, simulated }) => predicted === null && simulated !== null),
     );
@@ -198,7 +205,7 @@ export class BestResult extends SearchResult implements Result<BestRow> {
     );
     const titles = new Set(solved.flatMap(({ model }) => model?.title ?? []));
     return [
-      ...rows.flatMap((row) => this.reasonsOf(row)),
+      ...rows.flatMap((row, i) => this.reasonsOf(row, findings[i])),
       ...(atEnd.length > 0 ? [`The best value is the highest that was searched${this.at(atEnd)}.`] : []),
       ...(partial.length > 0
         ? [`The formula does not cover every value of ${parameter}${this.at(partial)}.`]

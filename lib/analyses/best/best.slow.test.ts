@@ -89,3 +89,12 @@ test("a crossover of two written formulas has their equation and its solution", 
   assert.match(result.headline, /above payload = 62\.5 kB/);
   assert.match(String(result), /The solution gives 62\.5 kB: payload = rtt \* bandwidth \/ 2$/m);
 });
+
+const raft = study(scenario("raft", { nodes: 5, payload: "100 B" }));
+
+test("the range of a count grows until the metric levels off", async () => {
+  const { rows, confirmed } = await raft.best("batchMax", RUN);
+  // However large a batch is, each request takes 10 us of the leader's CPU.
+  near(Number(rows[0].simulated?.mean), 1e5, 0.03);
+  assert.ok(confirmed && rows[0].neighbors.some(({ value }) => value > Number(rows[0].value)));
+});

@@ -27,7 +27,8 @@ import { caseAt, predictorOf, type Subject } from "../where-it-holds/subject.ts"
 import { BestResult, type Solved } from "./best-result.ts";
 import { candidatesAt, WHERE } from "./candidates.ts";
 import { type Choice, type Formulas, formulasOf, predictedBy, type Question } from "./formulas.ts";
-import { optimumOf, withOptimum } from "./optimum.ts";
+import { reachOf } from "./open-end.ts";
+import { type Optimum, optimumOf, withOptimum } from "./optimum.ts";
 import { searchFrom } from "./search.ts";
 import { type Goal, signOf, trialOf } from "./trial.ts";
 
@@ -71,6 +72,23 @@ function choicesOf(from: Subject, given: Span): Choice[] {
   return [...points.values()].map((point) => ({ point, ...candidatesAt(from, point, span) }));
 }
 
+/** Finds a formula's optimum. At an end that Protolab chose, it is the value from which the formula has leveled off. */
+function optimumIn(
+  { values, end }: Choice,
+  costAt: (value: number) => number | null,
+  tolerance: number,
+): { readonly optimum: Optimum | undefined; readonly needed?: number } {
+  const costs = values.map(costAt);
+  const optimum = optimumOf(costs);
+  const top = values.length - 1;
+  if (optimum?.last !== top || end?.above(values[top]) === undefined) return { optimum };
+  const { enough, highest } = reachOf(values, end, costAt, tolerance);
+  if (highest > values[top]) return { optimum, needed: highest };
+  if (optimum.first < top) return { optimum };
+  const level = Number(costAt(enough));
+  return { optimum: optimumOf(costs.map((cost) => (cost === null ? null : Math.max(cost, level)))) };
+}
+
 /** Evaluates the formula of one point at every value, and between those around its optimum. */
 function solve(question: Question, choice: Choice, specAt: Formulas[number], goal: Goal): Solved {
   const { from, name, reference } = question;
@@ -86,8 +104,8 @@ function solve(question: Question, choice: Choice, specAt: Formulas[number], goa
     return predicted && signOf(goal.better) * predicted;
   };
   const values = withOptimum(choice.values, choice.between, costAt, goal.tolerance);
-  const curve = { ...choice, values, predict, predicted: values.map(predict) };
-  const optimum = optimumOf(values.map(costAt));
+  const { optimum, needed } = optimumIn({ ...choice, values }, costAt, goal.tolerance);
+  const curve = { ...choice, values, predict, predicted: values.map(predict), ...(needed && { needed }) };
   const spec = optimum && specAt(values[optimum.first]);
   if (optimum === undefined || spec === undefined) return { ...curve, equation: null };
   const { first, last } = optimum;
@@ -99,6 +117,24 @@ function solve(question: Question, choice: Choice, specAt: Formulas[number], goa
     ? optimumEquation({ spec, output, at: caseAt(from, at(values[first])) }, bracket)
     : null;
   return { ...curve, optimum, equation, model: spec.model };
+}
+
+/** Solves every point. It starts again with wider ranges while a formula improves beyond an end that Protolab chose. */
+async function solveAll(
+  question: Question,
+  span: Span,
+  goal: Goal,
+  formulasFor: (question: Question) => Promise<Formulas>,
+): Promise<Solved[]> {
+  const formulas = await formulasFor(question);
+  const solved = question.choices.map((choice, i) => solve(question, choice, formulas[i], goal));
+  if (solved.every(({ needed }) => needed === undefined)) return solved;
+  const choices = solved.map(({ point, needed }, i) =>
+    needed === undefined
+      ? question.choices[i]
+      : { point, ...candidatesAt(question.from, point, span, needed) },
+  );
+  return solveAll({ ...question, choices }, span, goal, formulasFor);
 }
 
 /** @throws DomainError if the formula prefers no value at any point */
@@ -138,11 +174,11 @@ export async function findBest(from: Subject, span: Span, options: BestOptions):
   const settings = settingsOf(WHERE, { level: 0.95, ...options }, measured, MIN_RUNS, cases[0].system);
   const signal = stopSignal(options.signal);
   const question = { from, name, reference, choices };
-  const formulas = await formulasOf(question, options.model, async () => {
+  const pause = async (): Promise<void> => {
     await yieldToEventLoop();
     signal?.throwIfAborted();
-  });
-  const solved = choices.map((choice, i) => solve(question, choice, formulas[i], goal));
+  };
+  const solved = await solveAll(question, span, goal, (asked) => formulasOf(asked, options.model, pause));
   requireOptimum(question, solved);
   const pointsOf = ({ point }: Solved, values: readonly number[]): PointShape[] =>
     values.map((value) => ({ ...point, [name]: value }));

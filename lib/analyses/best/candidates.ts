@@ -1,9 +1,10 @@
 /** Lists the values of a setting among which `best` chooses at one point of a sweep. */
 import { REJECTIONS, succeeds, UsageError } from "../../core/errors.ts";
-import { numericSetting, settingAt } from "../../measure/comparison/bound-inputs.ts";
+import { type Case, numericSetting, settingAt } from "../../measure/comparison/bound-inputs.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import { axisOf, type Span } from "../where-it-holds/axis.ts";
 import { caseAt, type Subject } from "../where-it-holds/subject.ts";
+import type { OpenEnd } from "./open-end.ts";
 import { type Between, betweenIn } from "./optimum.ts";
 
 export const WHERE = "best";
@@ -11,10 +12,12 @@ export const WHERE = "best";
 /** A range with up to this many integers has them all. Any other gets a grid. */
 const MAX_INTEGERS = 1000;
 const GRID = { grid: 33, refine: 1 };
-/** A count that is not below the cluster's size is searched up to this multiple of its value. */
+/** The search of a count begins with the values below the cluster's size, or up to this multiple of a higher one. */
 const REACH = 4;
+/** The highest value to which the range of a count grows. */
+const CEILING = 4096;
 
-/** Returns the ends for a count without a range: from 1 to one less than the nodes, within the setting's own limits. */
+/** Returns the ends with which the search of a count without a range begins, within the setting's own limits. */
 function usualEnds(from: Subject, point: PointShape, name: string): number[] {
   // A scenario rejects an unknown name here, and lists the known ones.
   const at = caseAt(from, point);
@@ -26,8 +29,9 @@ function usualEnds(from: Subject, point: PointShape, name: string): number[] {
     );
   const nodes = at.system.network.placement.length;
   const own = settingAt(at, name, "one") ?? 0;
-  const highest = own < nodes ? nodes - 1 : REACH * own;
-  return [Math.max(1, declared.min ?? 1), Math.min(highest, declared.max ?? highest)];
+  const lowest = Math.max(1, declared.min ?? 1);
+  const highest = Math.max(lowest + 1, own < nodes ? nodes - 1 : REACH * own);
+  return [lowest, Math.min(highest, declared.max ?? highest)];
 }
 
 export interface Candidates {
@@ -35,13 +39,32 @@ export interface Candidates {
   readonly values: readonly number[];
   /** Finds further ones, if those are only a grid. */
   readonly between: Between;
+  /** Absent if the user gave the range. */
+  readonly end?: OpenEnd;
 }
 
-/** @param span has no values if the user gave no range */
-export function candidatesAt(from: Subject, point: PointShape, span: Span): Candidates {
+function openEndOf(
+  values: readonly number[],
+  accepts: (value: number) => boolean,
+  build: (value: number) => Case,
+): OpenEnd {
+  const top = values[values.length - 1];
+  const above = (value: number): number | undefined =>
+    Array.from({ length: value }, (_, i) => 2 * value - i).find(accepts);
+  // A count that adds nodes can raise the capacity without limit, and makes each run more expensive.
+  const sizes = [values[0], top].map((value) => build(value).system.network.placement.length);
+  return { above, ceiling: sizes[0] === sizes[1] ? CEILING : top };
+}
+
+/**
+ * @param span has no values if the user gave no range
+ * @param highest replaces the usual end of such a range
+ */
+export function candidatesAt(from: Subject, point: PointShape, span: Span, highest?: number): Candidates {
   const { name, isList } = span;
-  const values = span.values.length > 0 ? span.values : usualEnds(from, point, name);
-  const build = (value: number): unknown => caseAt(from, { ...point, [name]: value });
+  const usual = span.values.length > 0 ? undefined : usualEnds(from, point, name);
+  const values = usual ? [usual[0], highest ?? usual[1]] : span.values;
+  const build = (value: number): Case => caseAt(from, { ...point, [name]: value });
   const accepts = (value: number): boolean => succeeds(REJECTIONS, () => build(value));
   const [low, high] = values;
   const dimension = from.unitOf(name);
@@ -61,5 +84,5 @@ export function candidatesAt(from: Subject, point: PointShape, span: Span): Cand
     const middle = isList ? undefined : middleOf(...gap);
     return middle !== undefined && accepts(middle) ? middle : undefined;
   };
-  return { values: accepted, between };
+  return { values: accepted, between, ...(usual && { end: openEndOf(accepted, accepts, build) }) };
 }

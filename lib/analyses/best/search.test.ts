@@ -65,3 +65,24 @@ test("wide intervals, overload everywhere, and too many open values leave the se
   );
   assert.ok(!long.isConfirmed && long.count <= 32);
 });
+
+test("the search passes an end that the user did not give, and confirms none at which the metric improves", async () => {
+  const above = (value: number): number => 2 * value;
+  const falling = (value: number): number => 1 / value;
+  const found = await search(falling, bowl(80), { end: { above, ceiling: 1000 } });
+  assert.deepEqual([found.value, found.isConfirmed], [80, true]);
+  const cut = await search(falling, falling, { end: { above, ceiling: 80 } });
+  assert.deepEqual([cut.value, cut.isConfirmed], [80, false]);
+  const limited = await search(falling, falling, { end: { above: () => undefined, ceiling: 80 } });
+  assert.deepEqual([limited.value, limited.isConfirmed], [20, true]);
+});
+
+test("an end that is a little better than the formula's choice is passed too", async () => {
+  const end = { above: (value: number) => 2 * value, ceiling: 160 };
+  const found = await search(
+    () => 1,
+    (value) => 1000 - value,
+    { end },
+  );
+  assert.deepEqual([found.value, found.isConfirmed], [160, false]);
+});

@@ -1,6 +1,7 @@
 /** Simulates a formula's optimum against other values, and goes on by simulation wherever the formula proves wrong. */
 import type { Warning } from "../../core/warning.ts";
 import type { Bounds, Contest } from "../crossover/duel.ts";
+import { LEVEL, type OpenEnd } from "./open-end.ts";
 import type { Between } from "./optimum.ts";
 import { type Goal, leadsIn, signOf } from "./trial.ts";
 
@@ -19,6 +20,7 @@ export interface Range {
   /** In ascending order. */
   readonly values: readonly number[];
   readonly between: Between;
+  readonly end?: OpenEnd;
   predict(value: number): number | null;
 }
 
@@ -27,6 +29,8 @@ export interface Finding {
   /** In ascending order. */
   readonly others: readonly TriedValue[];
   readonly isConfirmed: boolean;
+  /** Whether the metric still improves at the highest tried value, although the system accepts higher ones. */
+  readonly isCutOff: boolean;
   readonly warnings: readonly Warning[];
 }
 
@@ -77,6 +81,14 @@ export function probesOf(range: Range, tried: readonly TriedValue[], best: numbe
   });
 }
 
+/** Returns the next value beyond an end that Protolab chose, if the metric still improves there. */
+function beyondEnd({ end }: Range, last: TriedValue, best: TriedValue, aim: Aim): number | undefined {
+  if (last.simulated === null || best.simulated === null) return undefined;
+  const lead = signOf(aim.better) * (best.simulated.mean - last.simulated.mean);
+  const improves = last.value === best.value || lead > LEVEL * aim.tolerance * Math.abs(best.simulated.mean);
+  return improves ? end?.above(last.value) : undefined;
+}
+
 /**
  * @param start the formula's optimum, and then its first rivals
  * @param contestOf simulates some values, and compares each with the first
@@ -95,6 +107,7 @@ export async function searchFrom(
   /** The values that may beat the best one by more than the tolerance. */
   const open = new Set<number>();
   let [best, ...rivals] = start;
+  let further: number | undefined;
   for (let size = start.length; rivals.length > 0 && size <= MAX_TRIED; ) {
     const values = [best, ...rivals];
     const contest = await contestOf(values);
@@ -116,13 +129,16 @@ export async function searchFrom(
     open.delete(best);
     const { simulated } = at(best);
     const probes = simulated === null ? [] : probesOf(range, inOrder(), simulated.mean, aim);
+    further = beyondEnd(range, at(Math.max(...tried.keys())), at(best), aim);
+    if (further !== undefined && further <= Number(range.end?.ceiling)) probes.push(further);
     rivals = [...(winner === undefined ? [] : open), ...probes];
     size = tried.size + probes.length;
   }
   return {
     best: at(best),
     others: inOrder().filter(({ value }) => value !== best),
-    isConfirmed: open.size === 0 && rivals.length === 0,
+    isConfirmed: open.size === 0 && rivals.length === 0 && further === undefined,
+    isCutOff: further !== undefined,
     warnings: warnings.get(best) ?? [],
   };
 }
