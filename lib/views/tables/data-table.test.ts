@@ -64,3 +64,13 @@ test("a table in LaTeX names the fonts that its text needs", () => {
   assert.match(latex("東京"), /^% The document needs LuaLaTeX.* for 東 京/);
   assert.doesNotMatch(latex("São Paulo ± 5 µs"), /needs/);
 });
+
+test("nines never read as 1 or as 100%, whatever else their column has", () => {
+  const rows = [
+    { availability: 0.99999, percent: 99.9999, share: 1 - 1e-15 },
+    { availability: 0.999, percent: 12.5, share: 0.5 },
+  ];
+  for (const table of [dataTable, rowTable])
+    for (const some of [rows, rows.slice(0, 1)])
+      assert.deepEqual(table(some).cells[0], ["0.99999", "99.9999", "1"]);
+});

@@ -60,7 +60,7 @@ function cellText(cell: DataCell, heading: string, format: (value: number) => st
  * numbers that are in milliseconds already, write `latency (ms)`.
  *
  * Numbers are rounded to three significant digits, or to whole numbers from 1000 up. A column gets more digits if
- * its values would look alike, and CSV has all digits. An estimate is rounded to the precision of its confidence interval.
+ * its values would look alike, 0.99999 never becomes 1, and CSV has all digits. An estimate is rounded to the precision of its confidence interval.
  *
  * @throws DomainError if there are no rows, or if a number is infinite. NaN prints as a dash.
  * @example

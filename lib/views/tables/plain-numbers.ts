@@ -9,6 +9,13 @@ function rounded(value: number, significant: number): string {
   return size >= 1000 && size >= 10 ** (significant - 1) ? value.toFixed(0) : digits(value, significant);
 }
 
+/** Rounds a number, with more digits if it would otherwise be rounded up to 1, or to 100%. */
+function withNines(value: number, significant: number): string {
+  const text = rounded(value, significant);
+  const hidesNines = ["1", "100"].includes(text) && value < Number(text);
+  return hidesNines && significant < MAX_DIGITS ? withNines(value, significant + 1) : text;
+}
+
 /** Returns a column's format. It has `least` significant digits, or as many as tell the column's values apart. */
 export function columnFormat(values: readonly number[], least: number): (value: number) => string {
   const distinct = new Set(
@@ -17,10 +24,8 @@ export function columnFormat(values: readonly number[], least: number): (value: 
   const collide = (significant: number): boolean =>
     new Set([...distinct].map((value) => Number(rounded(value, significant)))).size < distinct.size;
   let needed = least;
-  // In a column of nines, the value with the most must not read as 1, or as 100%.
-  if (collide(least)) distinct.add(1).add(100);
   while (needed < MAX_DIGITS && collide(needed)) needed++;
-  return (value) => rounded(value, needed);
+  return (value) => withNines(value, needed);
 }
 
 /** Returns a value in a unit with all its digits, except for the noise of the conversion. */
