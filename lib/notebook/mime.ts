@@ -11,7 +11,7 @@ import { staticSvg } from "../charts/svg/svg.ts";
 import { orElse, REJECTIONS } from "../core/errors.ts";
 import { escapeHtml } from "../core/html-text.ts";
 import { isRows, type Row } from "../views/rows/columns.ts";
-import { rowTable } from "../views/rows/row-table.ts";
+import { pageTable, rowTable } from "../views/rows/row-table.ts";
 import { derivativeBundle, isModel, modelBundle } from "./model-text.ts";
 
 /** One output in several formats, keyed by MIME type. A viewer shows the richest format that it supports. */
@@ -76,14 +76,12 @@ function rowsBundle(value: object): MimeBundle | undefined {
     ? [...(value instanceof Map ? value : Object.entries(value))]
     : [["", value]];
   if (groups.length === 0 || !groups.every(([, rows]) => isRows(rows))) return undefined;
-  const tables = groups.map(
-    ([key, rows]) => [isGrouped ? String(key) : "", rowTable(rows as Row[])] as const,
-  );
+  const lists = groups.map(([key, rows]) => [isGrouped ? String(key) : "", rows as Row[]] as const);
   return {
-    "text/html": tables
-      .map(([key, table]) => `${key && `<p><b>${escapeHtml(key)}</b></p>\n`}${table.html()}`)
+    "text/html": lists
+      .map(([key, rows]) => `${key && `<p><b>${escapeHtml(key)}</b></p>\n`}${pageTable(rows).html()}`)
       .join("\n"),
-    "text/plain": tables.map(([key, table]) => `${key && `${key}:\n`}${table}`).join("\n\n"),
+    "text/plain": lists.map(([key, rows]) => `${key && `${key}:\n`}${rowTable(rows)}`).join("\n\n"),
   };
 }
 

@@ -23,8 +23,10 @@ import {
 } from "./columns.ts";
 import { isInUnit, meaningAt, meaningOf } from "./meanings.ts";
 
-/** Number of rows that are shown at each end of a long list. */
+/** Number of rows that plain text shows at each end of a long list. */
 const ENDS = 20;
+/** The most rows of a list that a page has. The limit keeps a notebook small if a cell ends with raw data. */
+const MAX_PAGE_ROWS = 2000;
 
 const hasValues = (rows: readonly Row[], name: string): boolean =>
   rows.some((row) => !Number.isNaN(row[name] ?? Number.NaN));
@@ -170,4 +172,11 @@ export function rowTable(
   }
   const table = new TextTable(headings, cells, rows, [...notes, ...emptyNotes(rows, names)]);
   return TextTable.withLatexLayouts(table, () => recordLayouts(table, names));
+}
+
+/** Builds the table of some rows for a notebook, an app, or a report, whose saved files have the same rows. */
+export function pageTable(rows: readonly Row[]): TextTable {
+  if (rows.length <= MAX_PAGE_ROWS) return rowTable(rows, {});
+  const note = `Only the first ${MAX_PAGE_ROWS} of ${rows.length} rows are shown and saved; dataTable(rows) has all`;
+  return rowTable(rows.slice(0, MAX_PAGE_ROWS), { notes: [note] });
 }

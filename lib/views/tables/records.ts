@@ -29,7 +29,7 @@ import { simulatedAt } from "../../results/row-estimates.ts";
 import { metricBehind } from "../../results/row-parts.ts";
 import type { AnyPoint } from "../plots/sweep-options.ts";
 import { Replayer } from "../replay/replayer.ts";
-import { rowTable } from "../rows/row-table.ts";
+import { pageTable, rowTable } from "../rows/row-table.ts";
 import { estimateText } from "./format.ts";
 import { type RecordMethods, withMethods } from "./record-methods.ts";
 import { shownAs } from "./text-table.ts";
@@ -214,7 +214,11 @@ export function longRecords<P>(result: ResultData, options: RecordOptions<P>): R
       ),
     ),
   );
-  return shownAs(records, () => rowTable(records as never));
+  return shownAs(
+    records,
+    () => rowTable(records as never),
+    () => pageTable(records as never),
+  );
 }
 
 /** Returns the IDs of the models that a claim is about, and the metrics on which they have a verdict. */

@@ -82,13 +82,17 @@ function readFileOptions(
   return { points: POINTS_PER_PIXEL * pixelsOf(where, width), note };
 }
 
-/** Makes an array display as a table in consoles and notebooks. It otherwise remains a plain array. */
-export function shownAs<Row>(rows: Row[], table: () => TextTable): Row[] {
+/**
+ * Makes an array display as a table in consoles and notebooks. It otherwise remains a plain array.
+ *
+ * @param forPage builds the table for HTML, if it differs from the one for text
+ */
+export function shownAs<Row>(rows: Row[], table: () => TextTable, forPage: () => TextTable = table): Row[] {
   const text = (): string => table().toString();
   return Object.defineProperties(rows, {
     toString: { value: text },
     [inspect.custom]: { value: text },
-    [RICH_DISPLAY]: { value: () => ({ "text/html": table().html(), "text/plain": text() }) },
+    [RICH_DISPLAY]: { value: () => ({ "text/html": forPage().html(), "text/plain": text() }) },
   });
 }
 
