@@ -5,6 +5,7 @@ import type { CrashRun } from "../messages.ts";
 import { axisName, sliderPoint } from "./axis.ts";
 import { type Knob, LOCATIONS, placement, TOLERANCE, type Values } from "./knobs.ts";
 import { settingsOf } from "./settings.ts";
+import { stayingClients } from "./single-run.ts";
 import { targetOf } from "./sizing.ts";
 import { sizesOf } from "./sizing-figure.ts";
 import { stormRun } from "./storm.ts";
@@ -219,9 +220,13 @@ export function crashCode(state: ExploreState, { seconds, rate, lasts, retry }: 
   const checks = Object.entries(healthChecks(state)).map(([name, value]) => `${name}: ${value}`);
   const settings = checks.length === 0 ? "" : `settings: { ...system.settings, ${checks.join(", ")} }, `;
   const retryOption = retry === null ? "" : `, retry: ${retry}`;
+  const staying = stayingClients(new Explored(state))?.map(
+    ({ at, share }) => `{ at: ${JSON.stringify(at)}, share: ${share} }`,
+  );
+  const clientsOption = staying === undefined ? "" : `, clients: [${staying.join(", ")}]`;
   return `const crashes = [${crashedNodes(state).join(", ")}].map((node) => fault.crash({ node, at: crash, lasts: ${lasts} }));
 const withCrashes = { ...system, ${settings}faults: crashes };
-const clients = { ...study(described).workloadAt({ rate: ${rate} }), timeout: ${seconds}${retryOption} };
+const clients = { ...study(described).workloadAt({ rate: ${rate} })${clientsOption}, timeout: ${seconds}${retryOption} };
 const options = { seed, operations: ${Math.ceil(rate * seconds)}, history: "keep" } as const;
 const { history, faults } = simulateRun(protocolNamed(system.protocol), withCrashes, clients, options);
 const slowest = Array.from({ length: ${BUCKETS} }, (_, part) => {

@@ -5,10 +5,11 @@ import { seriesFigure } from "../../charts/figures/series.ts";
 import { svgWithTips } from "../../charts/svg/svg.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import type { ClientSpec, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { parseQuantity } from "../../core/units.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { forbidsWriteRetry } from "../../simulation/protocol.ts";
+import { placeOf } from "../../simulation/timed/clients/places.ts";
 import { type RunResult, simulateRun } from "../../simulation/timed/run.ts";
 import type { CrashRun, TimeLine } from "../messages.ts";
 import { Explored } from "./study.ts";
@@ -53,6 +54,17 @@ export function lightLatency(explored: Explored, seed: number): number {
 }
 
 /**
+ * Returns the clients of a run with faults, or null if they are the workload's own. Clients near the leader would
+ * move to the site of each new leader. They stay at the first leader's site instead, where the animation draws them.
+ */
+export function stayingClients({ system, workload }: Explored): ClientSpec[] | null {
+  const { sites } = system.network;
+  if (sites.length === 1 || workload.clients.every(({ at }) => at !== "leader")) return null;
+  const site = sites[placeOf(system, "leader", "leader").site];
+  return workload.clients.map(({ at, share }) => ({ at: at === "leader" ? site : at, share }));
+}
+
+/**
  * Returns the system and the workload of a run with faults. Clients time out after `seconds`. Those that get
  * no reply retry at the next node, unless a load balancer retries for them or a retry could apply a write
  * twice.
@@ -68,10 +80,14 @@ export function faultTolerant(
     state.system.crashes === null ||
     system.protocol === "balancer" ||
     forbidsWriteRetry(protocolNamed(system.protocol), system.settings);
-  const retry = waits ? null : Math.max(0.02, seconds / 250);
+  const staying = stayingClients(explored);
+  const clients = staying ?? explored.workload.clients;
+  // A write then takes a round trip to the leader, and one to its quorum. An earlier retry would leave a healthy leader.
+  const remote = staying === null ? 0 : Number((2.5 * longestRtt(system.network, "nodes")).toPrecision(2));
+  const retry = waits ? null : Math.max(0.02, seconds / 250, remote);
   return {
     system,
-    load: { ...explored.load(rate), timeout: seconds, ...(retry === null ? {} : { retry }) },
+    load: { ...explored.load(rate), clients, timeout: seconds, ...(retry === null ? {} : { retry }) },
     retry,
   };
 }

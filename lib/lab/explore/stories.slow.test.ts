@@ -7,6 +7,7 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { Scene } from "../pages/motion/scene.ts";
 import { storyPicture } from "../site/story-cards.ts";
+import { crashCode } from "./explored-notebook.ts";
 import { measuredRoundTrips } from "./measured-regions.ts";
 import { motion } from "./motion.ts";
 import { toggleFault } from "./motion-faults.ts";
@@ -85,6 +86,28 @@ test("no request fails when a server or the leader dies, but some are slow", () 
   for (const { operations } of [server, leader]) assert.equal(operations.timedOut + operations.rejected, 0);
   assert.ok(server.worst !== null && server.worst > 1 && server.worst < 2.5, `${server.worst} s`);
   assert.ok(leader.successor !== null && leader.worst !== null && leader.worst > 0.8 * leader.successor);
+});
+
+test("the clients stay in the dead leader's region, so writes take longer under the new leader", () => {
+  const state = stateOf("dead-leader");
+  const { run, at, system, load, operations } = crashPlan(state);
+  const faults = [fault.crash({ node: 0, at, lasts: run.lasts })];
+  const options = { seed: state.seed, operations, history: "keep" } as const;
+  const { history } = simulateRun(protocolNamed(system.protocol), { ...system, faults }, load, options);
+  const between = (from: number, to: number): number[] =>
+    history.filter(({ invoked }) => invoked > from && invoked < to).map((one) => one.completed - one.invoked);
+  const before = Math.max(...between(1, at - 0.1));
+  const after = Math.min(...between(at + 1, run.seconds - 1));
+  assert.ok(after > 1.25 * before, `${before} s, then ${after} s`);
+  assert.ok(
+    Math.max(...between(at + 1, run.seconds - 1)) < Number(run.retry),
+    "no client leaves the new leader",
+  );
+  const { processes, spans } = motion(state, null).trace;
+  const leaders = spans.filter(({ kind }) => kind === "leads").map(({ process }) => processes[process]);
+  assert.deepEqual(leaders, ["node 0 (Frankfurt)", "node 1 (London)"]);
+  assert.equal(processes.at(-1), "clients (Frankfurt)");
+  assert.match(crashCode(state, run), /clients: \[\{ at: "Frankfurt", share: 1 \}\]/);
 });
 
 test("with two retries, the backlog drains", () => {
