@@ -36,7 +36,7 @@ import { download } from "./outputs/save-figure.ts";
 import { pointTable, rateText, savedTable, verdictLine } from "./points.ts";
 import { sizingForm } from "./sizing-form.ts";
 import { StormView } from "./storm.ts";
-import { storyText } from "./story.ts";
+import { StoryView } from "./story.ts";
 import { TimeLineView } from "./time-line.ts";
 import { loadSystems, startWorker } from "./workers.ts";
 
@@ -99,6 +99,7 @@ const messagePart = element(
   messages,
   figureButtons(messages, "messages"),
 );
+const storyView = story && new StoryView(story, state);
 const atControl = new ControlProblem();
 
 /** Returns the page's address for a state, which keeps the story. */
@@ -108,6 +109,7 @@ const queryFor = (shown: ExploreState): string =>
 function update(changed: Partial<ExploreState>): void {
   state = { ...state, ...changed };
   storeInUrl(queryFor(state));
+  storyView?.follow(state);
 }
 
 /** Says why the current values have no result, at the control that was changed and above the chart. */
@@ -395,7 +397,7 @@ function layOut(): void {
   );
   const key = { curve: curvePart, crash: faultPart, storm: storm.box, size: sizingView.box }[subject];
   const heading = element("h1", {}, story?.question ?? system.question);
-  const answer = element("div", { class: "answer" }, heading, storyText(story), problem, key);
+  const answer = element("div", { class: "answer" }, heading, storyView?.box ?? null, problem, key);
   if (isEmbedded) {
     const link = { href: exploreUrl(stateText(state)), target: "_blank" };
     document.body.append(

@@ -84,11 +84,28 @@ describe("the state of a page", { skip }, () => {
     await page.close();
   });
 
+  test("a story says when its text describes other settings, and leads back to them", async () => {
+    const page = await lab.open("/explore?system=raft&place=europe&nodes=3&crash=3s&story=dead-leader");
+    const back = page.getByRole("link", { name: "Restore them" });
+    await page.waitForSelector(".story");
+    assert.equal(await back.count(), 0);
+    await type(page, "#nodes", "5");
+    await back.waitFor();
+    await type(page, "#nodes", "3");
+    await back.waitFor({ state: "hidden" });
+    await page.selectOption("#place", "here");
+    await back.click();
+    await page.waitForURL(/place=europe/);
+    await page.waitForSelector(".story");
+    assert.equal(await back.count(), 0);
+    await page.close();
+  });
+
   test("a story stays through its experiment, and a stranger's browser learns how to get in", async () => {
-    const page = await lab.open("/explore?system=epaxos&place=regions&story=no-leader");
+    const page = await lab.open("/explore?system=epaxos&place=regions&vs=system:raft&story=no-leader");
     await page.selectOption("#place", "lan");
     await page.waitForURL(/place=lan.*story=no-leader/);
-    await page.waitForSelector(".story");
+    await page.waitForSelector(".story:not(.left)");
     const stranger = await lab.browser.newPage();
     await stranger.goto(page.url());
     assert.match(await textOf(stranger, "body"), /open the address with "\?token="/);
