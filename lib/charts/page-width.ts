@@ -10,6 +10,9 @@ export type FigureWidth = number | string;
 /** Width of a figure that has none of its own, in pixels. */
 export const DEFAULT_WIDTH = 860;
 
+/** The width between the margins of a report on A4 paper, less some slack for rounding, in pixels. Letter is wider. */
+export const PAPER_WIDTH = 660;
+
 const INCH = 96;
 const UNITS: Readonly<Record<string, number>> = {
   px: 1,

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { inScript, jsonInScript } from "../../charts/export/html.ts";
+import { PAPER_WIDTH } from "../../charts/page-width.ts";
 import { withNotices } from "../../files/license-notices.ts";
 import { cachePath, codePath } from "../../files/package-paths.ts";
 import { attempt } from "../../files/written-files.ts";
@@ -48,8 +49,14 @@ export function reportScript(): string {
 export const figureData = (id: string, figure: object): string =>
   `<script type="application/json" id="${id}-data">${jsonInScript(figure)}</script>`;
 
-/** The width between the margins of A4 paper, less some slack for rounding, in pixels. Letter is wider. */
-const PAPER_WIDTH = 660;
+/** Returns the rules that show each row of some tables as a card. */
+const cardStyle = (
+  table: string,
+): string => `${table}, ${table} tbody, ${table} caption { display: block; zoom: 1; }
+  ${table} thead, ${table} td:empty { display: none; }
+  ${table} tr { display: flex; flex-wrap: wrap; gap: 0.15rem 0.9rem; padding: 0.5rem 0; border-bottom: 1px solid #8c959f; }
+  ${table} tr > * { padding: 0; border: 0; text-align: left !important; white-space: normal !important; overflow-wrap: anywhere; }
+  ${table} .card-name { display: block; font-size: 0.85em; color: color-mix(in srgb, currentColor 75%, transparent); }`;
 
 /** The rules for charts, tables, formulas, and their buttons. `lab/pages/outputs/fitting.ts` sets their variables. */
 export const OUTPUT_STYLE = `
@@ -59,14 +66,10 @@ export const OUTPUT_STYLE = `
 .live-chart > div { transform-origin: 0 0; }
 .katex-display { white-space: normal; }
 .katex-display.fleqn > .katex { padding-left: 0; }
+.card-name { display: none; }
 @media screen {
   table, .katex-display { zoom: var(--scale, 1); }
-  .stacked, .stacked tbody, .stacked caption { display: block; }
-  .stacked thead { display: none; }
-  .stacked tr { display: flex; flex-wrap: wrap; gap: 0.15rem 0.9rem; padding: 0.5rem 0; border-bottom: 1px solid #8c959f; }
-  .stacked tr > * { padding: 0; border: 0; text-align: left !important; white-space: normal !important; overflow-wrap: anywhere; }
-  .stacked tr > ::before { content: attr(data-name); display: block; font-size: 0.85em; opacity: 0.75; }
-  .stacked td:empty { display: none; }
+  ${cardStyle(".stacked")}
 }
 @media screen and (max-width: 36rem) {
   /* A picture without a layout for phones stays legible, and scrolls. */
@@ -76,6 +79,7 @@ export const OUTPUT_STYLE = `
 @page { margin: 18mm 16mm; }
 @media print {
   table, .katex-display, .live-chart > div, .plot.fixed { zoom: min(1, calc(${PAPER_WIDTH} / var(--width, 1))); }
+  ${cardStyle(".stacked-on-paper")}
   .live-chart > div, .plot.fixed { transform: none !important; margin: 0 !important; }
   .protolab-figure > div { zoom: 0.55; }
   .downloads, .series, .modebar { display: none !important; }

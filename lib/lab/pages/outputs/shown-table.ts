@@ -1,6 +1,8 @@
 /** Reads a table from the page, and writes it as CSV or LaTeX. */
+import { fontComments } from "../../../core/latex-text.ts";
 import { latexTable } from "../../../views/tables/latex-layout.ts";
 import { csvTable } from "../../../views/tables/table-text.ts";
+import { packagesFor, portableTex } from "../../portable-tex.ts";
 
 export interface ShownTable {
   readonly columns: readonly {
@@ -32,14 +34,14 @@ function textOf(node: Node, formulas: string[]): string {
   const parts = (one: Node): string => {
     if (!(one instanceof Element)) return one.textContent ?? "";
     if (one.matches(".katex")) return String.fromCodePoint(FIRST_PLACEHOLDER + formulas.push(texOf(one)) - 1);
-    if (one.matches("br, .downloads")) return " ";
+    if (one.matches("br, .downloads, .card-name")) return " ";
     return [...one.childNodes].map(parts).join("");
   };
   return parts(node).replace(/\s+/g, " ").trim();
 }
 
 /** Returns the cells of some rows by position. A cell that spans several positions is at each of them. */
-function gridOf(rows: readonly HTMLTableRowElement[]): HTMLTableCellElement[][] {
+export function gridOf(rows: readonly HTMLTableRowElement[]): HTMLTableCellElement[][] {
   const grid = rows.map((): HTMLTableCellElement[] => []);
   for (const [i, { cells }] of rows.entries()) {
     let at = 0;
@@ -84,7 +86,7 @@ export function readTable(table: HTMLTableElement): ShownTable {
 }
 
 /** Puts the formulas back into a text. */
-export const withFormulas = (text: string, { formulas = [] }: ShownTable): string =>
+const withFormulas = (text: string, { formulas = [] }: ShownTable): string =>
   text.replace(PLACEHOLDERS, (sign) => {
     const tex = formulas[Number(sign.codePointAt(0)) - FIRST_PLACEHOLDER];
     return tex === undefined ? sign : `$${tex.replace(/\s+/g, " ")}$`;
@@ -106,6 +108,7 @@ export function csvOf(table: ShownTable): string {
 /** Returns the table for `\input`. Its warnings are printed below it, and its other notes are comments. */
 export function latexOf(table: ShownTable): string {
   const body = [...latexTable(table, table.warnings.join(" "), PAGE_POINTS)].join("");
-  const packages = table.formulas?.length ? "amsmath,amssymb,booktabs" : "booktabs";
-  return `% The document needs \\usepackage{${packages}}.\n${withFormulas(body, table)}\n`;
+  const formulas = (table.formulas ?? []).map(portableTex);
+  const packages = [...(formulas.length > 0 ? packagesFor(formulas) : []), "booktabs"];
+  return `% The document needs \\usepackage{${packages}}.\n${fontComments(formulas)}${withFormulas(body, { ...table, formulas })}\n`;
 }
