@@ -23,7 +23,7 @@ const DROPPED = new Set(
   ),
 );
 const ATTRIBUTES = new Set(
-  "abbr align alt class colspan datetime dir height href id lang open rowspan scope span src start style title valign width".split(
+  "abbr align alt class colspan data-value datetime dir height href id lang open rowspan scope span src start style title valign width".split(
     " ",
   ),
 );

@@ -15,6 +15,7 @@ import { writeSite } from "../../../lib/lab/site/site.ts";
 import { asMimeBundle, type MimeBundle } from "../../../lib/notebook/mime.ts";
 import { writeNotebook } from "../../../lib/notebook/notebook-file.fixture.ts";
 import type { Cell } from "../../../lib/notebook/notebook-file.ts";
+import { notebookReport } from "../../../lib/notebook/report/report.ts";
 import { choose, LabInBrowser, skip } from "./lab.fixture.ts";
 
 const copies = formula(
@@ -33,6 +34,8 @@ const wide = dataTable(
     Object.fromEntries(Array.from({ length: 16 }, (_, i) => [`column${i}`, 100_000 + 100 * row + i])),
   ),
 );
+
+const ROWS = Array.from({ length: 150 }, (_, i) => ({ x: i === 0 ? 1234567.891 : 1000.125 + i }));
 
 interface Saved {
   readonly name: string;
@@ -95,18 +98,23 @@ async function checkOutputs(page: Page): Promise<void> {
   await checkTable(page.locator("table + .downloads").first());
 }
 
-/** Prints a report, and checks that the PDF has each row of its tables and each of their notes. */
+/** Prints a report, and checks that the PDF has each row of its tables and each of their notes, in a legible size. */
 async function checkPrinted(page: Page): Promise<void> {
+  const pdf = await page.pdf({ format: "A4" });
   const wanted: string[] =
     await page.evaluate(`[...document.querySelectorAll("tbody tr, p.note:not(:has(.katex))")]
     .map((part) => part.textContent)`);
   const bare = (text: string): string => text.normalize("NFKC").replace(/\s/g, "");
-  const printed = bare(textIn(await page.pdf({ format: "A4" })));
+  const printed = bare(textIn(pdf));
   assert.ok(wanted.length > result.rows.length);
   assert.deepEqual(
     wanted.filter((text) => !printed.includes(bare(text))),
     [],
   );
+  const boxes = spawnSync("pdftotext", ["-bbox", "-", "-"], { input: pdf, encoding: "utf8", maxBuffer: 1e8 });
+  // The numbers of six digits are those of the wide table.
+  for (const [, top, bottom] of boxes.stdout.matchAll(/yMin="([\d.]+)" \S+ yMax="([\d.]+)">1[01]\d{4}</g))
+    assert.ok(Number(bottom) - Number(top) > 7, `a line is ${Number(bottom) - Number(top)} pt high`);
 }
 
 /** Returns the tables and formulas of which a part is out of view. */
@@ -119,6 +127,8 @@ describe("saving outputs", { skip: skip || lacksPoppler }, () => {
   let lab: LabInBrowser;
   const pathOf = (...parts: string[]): string => join(lab.folder, ...parts);
   const fromDisk = (...parts: string[]): Promise<Page> => lab.open(pathToFileURL(pathOf(...parts)).href);
+
+  const rowsReport = (): string => pathToFileURL(pathOf("rows.html")).href;
 
   before(async () => {
     lab = await LabInBrowser.start();
@@ -147,6 +157,13 @@ describe("saving outputs", { skip: skip || lacksPoppler }, () => {
         { ...cells[1], outputs } as Cell,
       ]),
     );
+    const headings = `| wait $W_q$ |${" a_long_heading |".repeat(6)}\n|${"---|".repeat(7)}\n| 1 |${" 2 |".repeat(6)}`;
+    const listed = newNotebook([
+      { cell_type: "markdown", id: "text", source: headings, metadata: {} },
+      { ...cells[1], outputs: [{ ...outputs[0], data: asMimeBundle(ROWS) as MimeBundle }] } as Cell,
+    ]);
+    writeNotebook(pathOf("rows.ipynb"), listed);
+    writeFileSync(pathOf("rows.html"), notebookReport(listed));
     await writeSite(pathOf("site"), { pages: lab.pages, notebooks: [pathOf("sweep.ipynb")] });
     await lab.logIn();
   });
@@ -177,6 +194,24 @@ describe("saving outputs", { skip: skip || lacksPoppler }, () => {
       assert.equal((await saved(tables.last(), "CSV")).text, `config,share\r\n"Quorum (2, 3)",${1 / 3}\r\n`);
       await page.close();
     }
+  });
+
+  test("a notebook, an app, and a report save every row of a list, with all digits", async () => {
+    const csv = `x\r\n${ROWS.map(({ x }) => `${x}\r\n`).join("")}`;
+    for (const address of ["/notebook?path=rows.ipynb", "/app?path=rows.ipynb", rowsReport()]) {
+      const page = await lab.open(address);
+      assert.equal((await saved(page.locator("table + .downloads").last(), "CSV")).text, csv, address);
+      await page.close();
+    }
+  });
+
+  test("a card has its typeset heading, which a saved table does not repeat", async () => {
+    const page = await lab.open(rowsReport());
+    await page.setViewportSize({ width: 390, height: 800 });
+    await page.waitForSelector(".stacked td .katex");
+    const { text } = await saved(page.locator("table + .downloads").first(), "CSV");
+    assert.match(text, /^wait \$W_q\$,.*\r\n1,2,2,2,2,2,2\r\n$/);
+    await page.close();
   });
 
   test("an app saves them, in the workbench and on a site", async () => {
