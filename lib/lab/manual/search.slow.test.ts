@@ -61,3 +61,13 @@ test("the prose of a lesson is searchable", () => {
   assert.ok(lesson.length > 2);
   assert.equal(pathsFor(longest.text.slice(0, 200))[0], longest.path);
 });
+
+test("a lesson's list of sources does not come before the sections that explain a subject", () => {
+  for (const query of [
+    "What is the tail at scale?",
+    "Where is the Raft paper's election explained?",
+    "queueing theory",
+    "How does the Dynamo quorum work?",
+  ])
+    assert.doesNotMatch(pathsFor(query).join(" "), /notebooks\S*sources/, query);
+});

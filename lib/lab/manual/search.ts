@@ -17,6 +17,8 @@ const COMMON = new Set(
 
 /** The weight of a section by the start of its path. A guide comes before a list of names on the same subject. */
 const WEIGHTS: readonly (readonly [RegExp, number])[] = [
+  // The titles of cited papers have the words of a question, but do not answer it.
+  [/^notebooks\/.*#(?:section-)?sources$/, 0.15],
   [/^(?:changelog|index|gallery|architecture|recipes|reference\/(?:library|models\/|benchmarks))/, 0.25],
   [/^(?:notebooks|readme)/, 0.5],
   [/^(?:reference|systems|speed|accuracy)/, 0.6],
