@@ -157,3 +157,12 @@ test("the labels of a narrow axis differ", () => {
     }
   assert.ok(linearTicks([1.7e18, 1.7e18 + 256]).length < 9);
 });
+
+test("an axis of results has evenly spaced ticks, even if its values are a few integers", () => {
+  const values = [5, 10, 15, 20, 25, 30, 40, 50, 60];
+  const { ticks } = makeAxis("t", { name: "y" }, values, { fromZero: true });
+  assert.deepEqual(
+    ticks.map(({ at }) => at),
+    [0, 10, 20, 30, 40, 50, 60],
+  );
+});

@@ -170,7 +170,7 @@ export function makeAxis(
           options.fromZero ?? (dimension === "rate" && startsLow(shown)),
         );
   const few =
-    dimension === "rate"
+    dimension === "rate" || (options.fromZero && areScattered(shown))
       ? undefined
       : fewIntegers(shown, dimension === "one" && !options.fromZero && !input.range ? 1 : 2);
   // Without any value the range is arbitrary, and ticks would give a value to the marks on its edge.
@@ -321,6 +321,13 @@ function linearRange(values: readonly number[], pad: number, fromZero: boolean):
   }
   const room = (high - low) * pad;
   return [zero ? 0 : low - room, high + room];
+}
+
+/** Whether values have unequal gaps, and reach so far that round ticks are integers. */
+function areScattered(values: readonly number[]): boolean {
+  const distinct = [...new Set(values)].sort((a, b) => a - b);
+  const gaps = new Set(distinct.slice(1).map((value, i) => value - distinct[i]));
+  return gaps.size > 1 && distinct[distinct.length - 1] >= 10;
 }
 
 /** Returns the distinct values if they are a few well-spaced integers, such as node counts. */
