@@ -27,8 +27,8 @@ import { caseAt, predictorOf, type Subject } from "../where-it-holds/subject.ts"
 import { BestResult, type Solved } from "./best-result.ts";
 import { candidatesAt, WHERE } from "./candidates.ts";
 import { type Choice, type Formulas, formulasOf, predictedBy, type Question } from "./formulas.ts";
-import { reachOf } from "./open-end.ts";
-import { type Optimum, optimumOf, withOptimum } from "./optimum.ts";
+import { optimumIn } from "./open-end.ts";
+import { withOptimum } from "./optimum.ts";
 import { searchFrom } from "./search.ts";
 import { type Goal, signOf, trialOf } from "./trial.ts";
 
@@ -72,23 +72,6 @@ function choicesOf(from: Subject, given: Span): Choice[] {
   return [...points.values()].map((point) => ({ point, ...candidatesAt(from, point, span) }));
 }
 
-/** Finds a formula's optimum. At an end that Protolab chose, it is the value from which the formula has leveled off. */
-function optimumIn(
-  { values, end }: Choice,
-  costAt: (value: number) => number | null,
-  tolerance: number,
-): { readonly optimum: Optimum | undefined; readonly needed?: number } {
-  const costs = values.map(costAt);
-  const optimum = optimumOf(costs);
-  const top = values.length - 1;
-  if (optimum?.last !== top || end?.above(values[top]) === undefined) return { optimum };
-  const { enough, highest } = reachOf(values, end, costAt, tolerance);
-  if (highest > values[top]) return { optimum, needed: highest };
-  if (optimum.first < top) return { optimum };
-  const level = Number(costAt(enough));
-  return { optimum: optimumOf(costs.map((cost) => (cost === null ? null : Math.max(cost, level)))) };
-}
-
 /** Evaluates the formula of one point at every value, and between those around its optimum. */
 function solve(question: Question, choice: Choice, specAt: Formulas[number], goal: Goal): Solved {
   const { from, name, reference } = question;
@@ -104,7 +87,7 @@ function solve(question: Question, choice: Choice, specAt: Formulas[number], goa
     return predicted && signOf(goal.better) * predicted;
   };
   const values = withOptimum(choice.values, choice.between, costAt, goal.tolerance);
-  const { optimum, needed } = optimumIn({ ...choice, values }, costAt, goal.tolerance);
+  const { optimum, needed } = optimumIn(values, choice.end, costAt, goal.tolerance);
   const curve = { ...choice, values, predict, predicted: values.map(predict), ...(needed && { needed }) };
   const spec = optimum && specAt(values[optimum.first]);
   if (optimum === undefined || spec === undefined) return { ...curve, equation: null };

@@ -4,7 +4,7 @@ import { type Case, numericSetting, settingAt } from "../../measure/comparison/b
 import type { PointShape } from "../../measure/planning/points.ts";
 import { axisOf, type Span } from "../where-it-holds/axis.ts";
 import { caseAt, type Subject } from "../where-it-holds/subject.ts";
-import type { OpenEnd } from "./open-end.ts";
+import { type OpenEnd, openEndOf } from "./open-end.ts";
 import { type Between, betweenIn } from "./optimum.ts";
 
 export const WHERE = "best";
@@ -14,8 +14,6 @@ const MAX_INTEGERS = 1000;
 const GRID = { grid: 33, refine: 1 };
 /** The search of a count begins with the values below the cluster's size, or up to this multiple of a higher one. */
 const REACH = 4;
-/** The highest value to which the range of a count grows. */
-const CEILING = 4096;
 
 /** Returns the ends with which the search of a count without a range begins, within the setting's own limits. */
 function usualEnds(from: Subject, point: PointShape, name: string): number[] {
@@ -43,19 +41,6 @@ export interface Candidates {
   readonly end?: OpenEnd;
 }
 
-function openEndOf(
-  values: readonly number[],
-  accepts: (value: number) => boolean,
-  build: (value: number) => Case,
-): OpenEnd {
-  const top = values[values.length - 1];
-  const above = (value: number): number | undefined =>
-    Array.from({ length: value }, (_, i) => 2 * value - i).find(accepts);
-  // A count that adds nodes can raise the capacity without limit, and makes each run more expensive.
-  const sizes = [values[0], top].map((value) => build(value).system.network.placement.length);
-  return { above, ceiling: sizes[0] === sizes[1] ? CEILING : top };
-}
-
 /**
  * @param span has no values if the user gave no range
  * @param highest replaces the usual end of such a range
@@ -66,6 +51,7 @@ export function candidatesAt(from: Subject, point: PointShape, span: Span, highe
   const values = usual ? [usual[0], highest ?? usual[1]] : span.values;
   const build = (value: number): Case => caseAt(from, { ...point, [name]: value });
   const accepts = (value: number): boolean => succeeds(REJECTIONS, () => build(value));
+  const nodesAt = (value: number): number => build(value).system.network.placement.length;
   const [low, high] = values;
   const dimension = from.unitOf(name);
   const isCount = dimension === "one" && values.every(Number.isInteger) && !accepts(low + 0.5);
@@ -84,5 +70,5 @@ export function candidatesAt(from: Subject, point: PointShape, span: Span, highe
     const middle = isList ? undefined : middleOf(...gap);
     return middle !== undefined && accepts(middle) ? middle : undefined;
   };
-  return { values: accepted, between, ...(usual && { end: openEndOf(accepted, accepts, build) }) };
+  return { values: accepted, between, ...(usual && { end: openEndOf(accepted, accepts, nodesAt) }) };
 }
