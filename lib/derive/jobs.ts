@@ -64,7 +64,7 @@ export function runJob<Given extends readonly unknown[]>(
 export async function* resultsOf<Given extends readonly unknown[], Value>(
   job: Job<Given, Value>,
   screened: Screened,
-  calls: readonly NoInfer<Given>[],
+  calls: readonly Given[],
 ): AsyncGenerator<readonly [index: number, value: Value]> {
   const { backend, protocol, spent, pause } = screened.subject;
   const ahead = backend === undefined || backend.workers === 1 ? 0 : backend.workers;
@@ -89,7 +89,7 @@ export async function* resultsOf<Given extends readonly unknown[], Value>(
 export async function allResultsOf<Given extends readonly unknown[], Value>(
   job: Job<Given, Value>,
   screened: Screened,
-  calls: readonly NoInfer<Given>[],
+  calls: readonly Given[],
 ): Promise<Value[]> {
   const values: Value[] = [];
   for await (const [, value] of resultsOf(job, screened, calls)) values.push(value);
