@@ -8,7 +8,8 @@
  * distribution, and the result of a user's simulation. `a37526f7` has a calibration of format 2, a result with closed
  * forms, and a recovery copy of the executed notebook. `7044cb0a` has a result with closed forms, its journal, an
  * executed notebook, and results and calibrations with keys that have since been renamed. The last four have
- * `experiments.json`, for `stored-calibrations.slow.test.ts`.
+ * `experiments.json`, for `stored-calibrations.slow.test.ts`. `0.7.0` has a result with an equation, listed steps, and
+ * a role's load, its journal, and an executed notebook.
  */
 import assert from "node:assert/strict";
 import {
@@ -276,6 +277,24 @@ test("a result of version 0.6.0 keeps its rows and closed forms, and its journal
   const { places, damaged, isCut } = readJournal(journal, null);
   const done = [...places.values()].filter((place) => storedRunAt(journal, place).is === "done");
   assert.deepEqual([done.length, damaged, isCut], [10, 0, false]);
+});
+
+test("a result of version 0.7.0 keeps its equation, its steps, and a role's load; so do its journal and a notebook", () => {
+  const path = join(STORED, "0.7.0", "result.json");
+  const result = readStoredResult(path);
+  holds(JSON.parse(JSON.stringify(result)), readJson(path), "result");
+  assert.match(
+    String(result.table()),
+    /utilization of the busiest follower[\s\S]*formula: commitLatency = rtt/,
+  );
+  assert.equal(result.closedForms[0].items?.sections[0].title, "Steps of a write");
+  const journal = join(STORED, "0.7.0", "whole.journal");
+  const { places, damaged, isCut } = readJournal(journal, null);
+  const done = [...places.values()].filter((place) => storedRunAt(journal, place).is === "done");
+  assert.deepEqual([done.length, damaged, isCut], [10, 0, false]);
+  const notebook = join(STORED, "0.7.0", "executed.ipynb");
+  assert.equal(notebookText(readNotebook(notebook)), readFileSync(notebook, "utf8"));
+  assert.match(notebookReport(readNotebook(notebook), { folder: STORED }), /<table[\s\S]*<svg/);
 });
 
 test("results and calibrations with former keys get the present names, and their runs repeat", async () => {
