@@ -98,3 +98,11 @@ test("the range of a count grows until the metric levels off", async () => {
   near(Number(rows[0].simulated?.mean), 1e5, 0.03);
   assert.ok(confirmed && rows[0].neighbors.some(({ value }) => value > Number(rows[0].value)));
 });
+
+test("a capacity that saturated probes do not reach still guides the search", async () => {
+  const pig = study(scenario("pig-paxos", { nodes: 21, payload: "2 kB" })).sweep({ groups: [1, 2, 3] });
+  const [{ value, status, simulated }] = (await pig.best("groups", RUN)).rows;
+  assert.deepEqual([value, status], [1, "confirmed"]);
+  // The leader handles four messages per request, at 5 us each.
+  near(Number(simulated?.mean), 50_000, 0.1);
+});

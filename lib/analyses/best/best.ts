@@ -19,6 +19,7 @@ import { type PointShape, pointKey } from "../../measure/planning/points.ts";
 import { stopSignal } from "../../measure/progress/stop-signal.ts";
 import { factsSince, withResultOrigin } from "../../results/origin.ts";
 import { yieldToEventLoop } from "../../runs/yielding.ts";
+import { withProbeBackend } from "../derive/probe-backend.ts";
 import { optimumEquation } from "../meeting/meeting.ts";
 import type { Span } from "../where-it-holds/axis.ts";
 import { requireRate } from "../where-it-holds/capacity.ts";
@@ -161,7 +162,9 @@ export async function findBest(from: Subject, span: Span, options: BestOptions):
     await yieldToEventLoop();
     signal?.throwIfAborted();
   };
-  const solved = await solveAll(question, span, goal, (asked) => formulasOf(asked, options.model, pause));
+  const solved = await withProbeBackend(WHERE, protocols, options, (backend) =>
+    solveAll(question, span, goal, (asked) => formulasOf(asked, options.model, { pause, backend })),
+  );
   requireOptimum(question, solved);
   const pointsOf = ({ point }: Solved, values: readonly number[]): PointShape[] =>
     values.map((value) => ({ ...point, [name]: value }));

@@ -60,7 +60,10 @@ function tracedValue({ from, name }: Question, { point, values }: Choice): numbe
   return usable.find((value) => value === own) ?? usable[Math.floor(Math.sqrt(usable.length)) - 1];
 }
 
-async function derivedFormulas(question: Question, pause: Request["pause"]): Promise<Formulas> {
+/** Where a derivation runs its probes, and how it is interrupted. */
+type Probing = Pick<Request, "pause" | "backend">;
+
+async function derivedFormulas(question: Question, probing: Probing): Promise<Formulas> {
   const { from, name, reference, choices } = question;
   const metric = referenceText(reference);
   const traced = new Set<Case>();
@@ -75,7 +78,7 @@ async function derivedFormulas(question: Question, pause: Request["pause"]): Pro
   const latencies = isLatency(reference.measure) ? [reference.measure] : [];
   const groups = await closedForms(
     asked.flat().map(({ at }) => at),
-    { latencies, measures: [metric], traced, taken: [], pause, labelOf: () => "" },
+    { latencies, measures: [metric], traced, isGuide: true, taken: [], ...probing, labelOf: () => "" },
   );
   const specs = new Map<Case, CompareSpec>();
   for (const { model, cases } of groups.filter(({ metrics }) => metrics.includes(metric))) {
@@ -98,11 +101,11 @@ async function derivedFormulas(question: Question, pause: Request["pause"]): Pro
 export async function formulasOf(
   question: Question,
   stated: ComparableModel | string | undefined,
-  pause: Request["pause"],
+  probing: Probing,
 ): Promise<Formulas> {
   const { from, name, reference, choices } = question;
   if (stated === DERIVED || (stated === undefined && from.compared.length === 0))
-    return derivedFormulas(question, pause);
+    return derivedFormulas(question, probing);
   const given = stated === undefined ? from.compared : [specOf(WHERE, stated, from.units, reference.measure)];
   const usable = given.filter((spec) => isCapacity(reference) || predictorOf(spec, reference));
   if (usable.length === 0)

@@ -75,6 +75,8 @@ export interface Request extends Pick<Naming, "labelOf">, Pick<Subject, "pause" 
   readonly measures?: readonly string[];
   /** The only points at which requests are traced. The others get the formulas that cover them, or none. */
   readonly traced?: ReadonlySet<Case>;
+  /** Whether the formulas only show where to simulate. They then keep a capacity that probes did not reach. */
+  readonly isGuide?: boolean;
   /** The IDs of the study's other models. */
   readonly taken: readonly string[];
 }
@@ -149,7 +151,7 @@ async function formsAt(
 
 /** Derives at one of the open points, and returns the group of those that the result covers. */
 async function nextGroup(open: ReadonlyMap<Subject, Case>, request: Request): Promise<Group> {
-  const { latencies, measures, traced, taken, labelOf } = request;
+  const { latencies, measures, traced, isGuide, taken, labelOf } = request;
   const tails = tailsAmong(measures);
   const caseOf = (subject: Subject): Case => open.get(subject) as Case;
   const seeds = [...open.keys()].filter((one) => traced?.has(caseOf(one)) ?? true);
@@ -175,9 +177,10 @@ async function nextGroup(open: ReadonlyMap<Subject, Case>, request: Request): Pr
     );
     const cases = covered.map((index) => caseOf(alike[index]));
     const known = latencies.filter((name) => name in forms.system);
+    const hasCapacity = isGuide ? Number.isFinite(forms.capacityRatio) : forms.capacityRatio === 1;
     const wanted = [
       UTILIZATION,
-      ...(forms.capacityRatio === 1 ? ["capacity"] : []),
+      ...(hasCapacity ? ["capacity"] : []),
       ...(known.length > 0 ? known : LATENCIES.slice(0, Math.min(1, latencies.length))),
       ...tails.flatMap(({ name }) => (name in forms.system ? name : [])),
       ...("throughput" in forms.system ? ["throughput"] : []),
