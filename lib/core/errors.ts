@@ -86,6 +86,9 @@ export class UsageError extends LocatedError {
   override readonly name = "UsageError";
 }
 
+/** Thrown if a list or a range stands where one value belongs. */
+export class SeveralValuesError extends UsageError {}
+
 /** Thrown if a data file, notebook, or journal has invalid content. The message starts with `path:line:`. */
 export class DataError extends LocatedError {
   override readonly name = "DataError";

@@ -9,7 +9,7 @@
  * decision.
  */
 
-import { DomainError, nearest, show, UsageError } from "./errors.ts";
+import { DomainError, nearest, SeveralValuesError, show, UsageError } from "./errors.ts";
 import { LIMITS } from "./limits.ts";
 import { rateFactor } from "./rates.ts";
 
@@ -213,9 +213,6 @@ function exampleOf(dimension: Dimension): string {
 }
 
 const RATE_EXAMPLES = ["/s", "/min", "/h", "k/s", "req/s", "rps"];
-
-/** Thrown if a list or a range stands where one value belongs. */
-export class SeveralValuesError extends UsageError {}
 
 /** Describes a text with a comma or a range, and corrects a comma within one number. */
 function severalValuesText(text: string): string {

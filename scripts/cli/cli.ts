@@ -5,8 +5,7 @@
  * `EXIT_CODES` documents the exit codes.
  */
 import { Command, CommanderError, Help, type Option } from "commander";
-import { DataError } from "../../lib/core/errors.ts";
-import { SeveralValuesError } from "../../lib/core/units.ts";
+import { DataError, SeveralValuesError } from "../../lib/core/errors.ts";
 import type { FileSource } from "../../lib/files/file-source.ts";
 import { useKillable } from "../../lib/runs/killable.ts";
 import type { ModelQuery } from "../../lib/scenario/model-query.ts";
