@@ -3,6 +3,7 @@
  * comparison.
  */
 
+import { mapValues } from "../core/collections/records.ts";
 import { hasClients } from "../core/spec/no-clients.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import type { Warning } from "../core/warning.ts";
@@ -278,16 +279,20 @@ function adjusted(measured: Estimates, { control, summaries }: PointOutcome, lev
   return better.length === 0 ? measured : { ...measured, ...Object.fromEntries(better) };
 }
 
-/** Widens the mean latencies of a single run, because its batches share the phases of the disks. */
+/** Widens the latencies of a single run and their quantiles, because its batches share the phases of the disks. */
 function withPhaseError(measured: Estimates, { plan, wholes }: PointOutcome): Estimates {
   const error = wholes?.length === 1 ? phaseErrorOf(plan) : 0;
   if (error === 0) return measured;
-  const wider = LATENCY_NAMES.map((name) => {
-    const { mean, halfWidth: own, quantiles } = measured[name];
-    const halfWidth = Math.hypot(own, error);
-    const interval = { ...measured[name], halfWidth, low: mean - halfWidth, high: mean + halfWidth };
-    return [name, estimateOf(interval, quantiles)];
+  const widened = (interval: Interval): Interval => ({
+    ...interval,
+    halfWidth: Math.hypot(interval.halfWidth, error),
+    low: interval.mean - Math.hypot(interval.mean - interval.low, error),
+    high: interval.mean + Math.hypot(interval.high - interval.mean, error),
   });
+  const wider = LATENCY_NAMES.map((name) => [
+    name,
+    estimateOf(widened(measured[name]), mapValues(measured[name].quantiles, widened)),
+  ]);
   return { ...measured, ...Object.fromEntries(wider) };
 }
 

@@ -159,15 +159,17 @@ test("disks that keep random phases for a whole run get independent runs, and th
   assert.deepEqual([far.replications, far.batches, far.operations], [5, undefined, 5000]);
 });
 
-test("a path of 100 fsyncs warms up once, and its interval allows for one fsync", async () => {
+test("a path of 100 fsyncs warms up once, and its intervals allow for one fsync", async () => {
   const row = await rowOf("epaxos", { rtt: "100 ms", fsync: "0.9 ms", rate: 9000, keys: 1e6 });
   assert.equal(row.replications, 1);
-  for (const { halfWidth = 0, high = 0, mean = 0 } of [
+  for (const { halfWidth = 0, low = 0, high = 0, mean = 0 } of [
     row.measures.commitLatency ?? {},
     row.measures.clientLatency ?? {},
+    row.measures.commitLatency?.quantiles["p50"] ?? {},
+    row.measures.clientLatency?.quantiles["p99"] ?? {},
   ] as Partial<Interval>[]) {
     assert.ok(halfWidth >= 0.0009 && halfWidth < 0.001, String(halfWidth));
-    assert.equal(high, mean + halfWidth);
+    for (const side of [mean - low, high - mean]) assert.ok(side >= 0.0009 && side < 0.001, String(side));
   }
 });
 
