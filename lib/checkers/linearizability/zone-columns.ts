@@ -13,6 +13,9 @@ const INITIAL_CAPACITY = 1024;
 const FEW_KEYS = 16;
 const MANY_KEYS = 4096;
 
+/** Permutes the low 32 bits of a key. Popular keys are neighbors, and would otherwise form one cluster in an `IdTable`. */
+const scattered = (key: number): number => key - (key >>> 0) + (Math.imul(key, 0x9e3779b1) >>> 0);
+
 export class ZoneColumns {
   /**
    * Earliest completion time of an operation on the zone's value, in seconds. Infinity until such an
@@ -99,11 +102,12 @@ export class KeyColumns {
 
   /** Returns the index of a key, assigning one if needed. */
   indexOf(key: number): number {
-    const index = this.indexes.get(key);
+    const id = scattered(key);
+    const index = this.indexes.get(id);
     if (index !== NONE) return index;
     if (this.used === this.key.length) this.grow();
     this.key[this.used] = key;
-    this.indexes.add(key, this.used);
+    this.indexes.add(id, this.used);
     return this.used++;
   }
 

@@ -31,6 +31,7 @@ test("writes that nothing has read keep their order, in the store and in its cop
   const copy = store.copy();
   store.set(5000, 3);
   copy.set(6000, 4);
+  assert.equal(store.copy().copy().get(5000), 3);
   assert.deepEqual(store.entries(), [[5000, 3]]);
   assert.deepEqual([copy.get(5000), copy.get(6000)], [2, 4]);
 });

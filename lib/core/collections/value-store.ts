@@ -9,6 +9,12 @@ const ARRAY_KEYS = 1024;
 /** Most numbers in the list of writes that no read has needed yet. */
 const MAX_PENDING = 2 ** 19;
 
+const NOTHING: readonly never[] = [];
+
+function write(values: Map<number, number>, writes: readonly number[]): void {
+  for (let at = 0; at < writes.length; at += 2) values.set(writes[at], writes[at + 1]);
+}
+
 export class ValueStore {
   /**
    * Values of the small keys. This is a plain array because a typed array is slower to create, and many
@@ -18,6 +24,10 @@ export class ValueStore {
   private others: Map<number, number> | null = null;
   /** Later writes to the other keys, as key, value, key, and so on. Hashing them is costly, so it waits for a read. */
   private pending: number[] | null = null;
+  /** Such lists from before the last copy, oldest first. Copies share them, so they never change. */
+  private shared: readonly (readonly number[])[] = NOTHING;
+  /** The numbers in `pending` and `shared`. */
+  private unhashed = 0;
 
   /** Returns the value of a key, or −1 if it has never been written. */
   get(key: number): number {
@@ -28,7 +38,9 @@ export class ValueStore {
   set(key: number, value: number): void {
     if (key >= ARRAY_KEYS) {
       this.pending ??= [];
-      if (this.pending.push(key, value) >= MAX_PENDING) this.hashed();
+      this.pending.push(key, value);
+      this.unhashed += 2;
+      if (this.unhashed >= MAX_PENDING) this.hashed();
       return;
     }
     while (this.values.length <= key) this.values.push(-1);
@@ -47,17 +59,24 @@ export class ValueStore {
     const copy = new ValueStore();
     copy.values = this.values.slice();
     if (this.others !== null) copy.others = new Map(this.others);
-    if (this.pending !== null) copy.pending = this.pending.slice();
+    if (this.pending?.length) this.shared = [...this.shared, this.pending];
+    this.pending = null;
+    copy.shared = this.shared;
+    copy.unhashed = this.unhashed;
     return copy;
   }
 
   /** Returns the values of the other keys, with all pending writes. */
   private hashed(): Map<number, number> | null {
-    const { pending } = this;
-    if (pending === null || pending.length === 0) return this.others;
+    if (this.unhashed === 0) return this.others;
     this.others ??= new Map();
-    for (let at = 0; at < pending.length; at += 2) this.others.set(pending[at], pending[at + 1]);
-    pending.length = 0;
+    for (const writes of this.shared) write(this.others, writes);
+    if (this.pending !== null) {
+      write(this.others, this.pending);
+      this.pending.length = 0;
+    }
+    this.shared = NOTHING;
+    this.unhashed = 0;
     return this.others;
   }
 }
