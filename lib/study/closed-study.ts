@@ -12,17 +12,18 @@ import { readCompare } from "../measure/comparison/read-compare.ts";
 import { UTILIZATION } from "../measure/metrics/load-metrics.ts";
 import { metricIn, referenceText } from "../measure/metrics/metrics.ts";
 import { readRunOptions } from "../measure/planning/options.ts";
-import type { PointPlan } from "../measure/planning/plan.ts";
 import { readSelector } from "../measure/planning/point-selector.ts";
 import { type PointShape, pointKey } from "../measure/planning/points.ts";
 import { noticesBeforeRuns } from "../measure/progress/progress.ts";
 import { stopSignal } from "../measure/progress/stop-signal.ts";
+import { ownProtocol } from "../protocols/registry.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
+import type { Executor } from "../runs/executor.ts";
 import { atOnce, yieldToEventLoop } from "../runs/yielding.ts";
 import { pointLabel } from "../views/plots/figure-text.ts";
 import { HeadStart } from "./head-start.ts";
 import type { StudyResult } from "./study-result.ts";
-import { type GivenExecutor, type Prepared, SweepRun } from "./sweep-run.ts";
+import { type Execution, type Prepared, SweepRun } from "./sweep-run.ts";
 
 /**
  * Selects the points of a group, and the unswept points through which charts draw its formulas. Those lie between its
@@ -64,6 +65,7 @@ function sharedBy(own: readonly Case[], all: readonly Case[]): PointShape {
 async function withClosedForms<P extends PointShape>(
   { open: { study, definition, parts, copy }, options }: Prepared<P>,
   meanwhile: (plain: Prepared<P>) => void,
+  start: HeadStart,
 ): Promise<Prepared<P>> {
   await new SweepRun(copy({ compared: [] })).check(options);
   const { where = () => true, ...stated } = parts.toDerive as CompareOptions<PointShape>;
@@ -81,8 +83,11 @@ async function withClosedForms<P extends PointShape>(
   const notice = noticesBeforeRuns(all.length, options);
   const signal = stopSignal(options.signal);
   let steps = 0;
+  const report = (): void =>
+    notice(`${study.title}: deriving closed forms, ${steps} probes and ${start.runs} runs done`);
   const pause = async (): Promise<void> => {
-    notice(`${study.title}: deriving closed forms, ${++steps} probes done`);
+    steps++;
+    report();
     await yieldToEventLoop();
     signal?.throwIfAborted();
   };
@@ -90,6 +95,8 @@ async function withClosedForms<P extends PointShape>(
   const protocols = [...new Set(wanted.map(({ system }) => system.protocol))];
   let groups: Group[] = [];
   meanwhile({ open: copy({ compared: [] }), options: { ...options, measure: measures } });
+  // A probe on a worker can take many seconds.
+  const timer = setInterval(report, 1000);
   try {
     groups = await withProbeBackend("study", protocols, options, (backend) =>
       closedForms(wanted, {
@@ -103,6 +110,8 @@ async function withClosedForms<P extends PointShape>(
     );
   } catch (error) {
     if (!options.signal?.aborted) throw error;
+  } finally {
+    clearInterval(timer);
   }
   const specs: CompareSpec[] = [];
   const forms = groups.map(({ cases, model, ...form }): ClosedForm => {
@@ -147,26 +156,36 @@ async function withClosedForms<P extends PointShape>(
   };
 }
 
-type OnPlanned = (plans: readonly PointPlan[]) => void;
-
 /** Derives the closed forms, and simulates on the workers that this leaves idle. The formulas then judge the runs. */
 export async function runWithClosedForms<P extends PointShape>(
-  run: (sweep: Prepared<P>, given: GivenExecutor, onPlanned: OnPlanned) => Promise<StudyResult<P>>,
+  run: (sweep: Prepared<P>, execution: Execution) => Promise<StudyResult<P>>,
   sweep: Prepared<P>,
-  given: GivenExecutor,
-  onPlanned: OnPlanned,
+  execution: Execution,
 ): Promise<StudyResult<P>> {
   const start = new HeadStart();
   let early: Promise<unknown> | undefined;
-  const ready = await withClosedForms(sweep, ({ open, options: { onProgress: _, ...options } }) => {
-    if (given !== null) return;
+  let isAnnounced = false;
+  const onPlanned: Execution["onPlanned"] = (plans) => {
+    if (!isAnnounced) execution.onPlanned(plans);
+    isAnnounced = true;
+  };
+  const meanwhile = ({ open, options: { onProgress: _, ...options } }: Prepared<P>): void => {
+    if (execution.given !== null) return;
     const quiet = { open, options: { ...options, progress: false, warn() {} } };
-    const keeping: GivenExecutor = (executor) => start.keeping(executor);
-    // The sweep itself meets any error again, and reports it.
-    early = run(quiet, keeping, () => {}).catch(() => {});
-  }).finally(() => {
+    early = run(quiet, {
+      ...execution,
+      given: (executor) => start.keeping(executor),
+      // Until the plans are announced, Ctrl-C ends the process at once. Only that stops a user's handler in a probe.
+      onPlanned(plans) {
+        if (plans.every(({ protocol }) => ownProtocol(protocol) === undefined)) onPlanned(plans);
+      },
+      // The sweep itself meets any error again, and reports it.
+    }).catch(() => {});
+  };
+  const ready = await withClosedForms(sweep, meanwhile, start).finally(() => {
     start.end();
     return early;
   });
-  return run(ready, given ?? ((executor) => start.resuming(executor)), onPlanned);
+  const given = execution.given ?? ((executor: Executor) => start.resuming(executor));
+  return run(ready, { ...execution, given, onPlanned, ...(execution.given === null && { earlier: start }) });
 }

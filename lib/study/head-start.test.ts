@@ -28,7 +28,9 @@ test("a head start fills each worker once, and the sweep repeats none of its run
   start.end();
   await Promise.all([first, second, assert.rejects(third, NotDoneError)]);
   const resuming = start.resuming(executor);
-  for (const seed of [2, 3, 1])
+  for (const seed of [2, 3, 1]) {
     assert.deepEqual(await resuming.run(SEED, taskOf(seed)), [{ is: "done", value: seed }]);
-  assert.deepEqual(ran, [1, 2, 3]);
+    assert.equal(start.isReplaying, seed === 2);
+  }
+  assert.deepEqual([ran, start.runs], [[1, 2, 3], 2]);
 });

@@ -10,6 +10,13 @@ const nameOf = ({ name }: Pick<Work<never, unknown>, "name">, task: Task): strin
 export class HeadStart {
   private readonly done = new Map<string, Outcomes<unknown>>();
   private isOver = false;
+  private first: number | undefined;
+  /** The time from the start of the first kept run to the end of the last. */
+  seconds = 0;
+  /** The number of kept runs. */
+  runs = 0;
+  /** Whether the sweep has so far received only kept results. */
+  isReplaying = true;
 
   /** Returns an executor that keeps its results. It queues at most one task per worker, so that probes never wait long. */
   keeping(executor: Executor): Executor {
@@ -24,8 +31,11 @@ export class HeadStart {
         else await new Promise<void>((resolve) => waiting.push(resolve));
         try {
           if (this.isOver) throw new NotDoneError("the head start is over");
+          this.first ??= performance.now();
           const outcomes = await executor.run(work, task, signal);
           this.done.set(nameOf(work, task), outcomes);
+          this.seconds = (performance.now() - this.first) / 1000;
+          this.runs += outcomes.length;
           return outcomes;
         } finally {
           const next = waiting.shift();
@@ -52,7 +62,10 @@ export class HeadStart {
         const name = nameOf(work, task);
         const outcomes = this.done.get(name) as Outcomes<Value> | undefined;
         this.done.delete(name);
-        return outcomes ?? executor.run(work, task, signal);
+        if (outcomes !== undefined) return outcomes;
+        const fresh = await executor.run(work, task, signal);
+        this.isReplaying = false;
+        return fresh;
       },
     };
   }

@@ -18,7 +18,7 @@ import { profileOf, withOwnLengths } from "../simulation/profile.ts";
 import type { Variant } from "./calibrate-study.ts";
 import type { Parts, StudyDefinition } from "./study-grid.ts";
 import type { StudyResult } from "./study-result.ts";
-import { type GivenExecutor, type OpenStudy, type Prepared, SweepRun } from "./sweep-run.ts";
+import { type Execution, type GivenExecutor, type OpenStudy, type Prepared, SweepRun } from "./sweep-run.ts";
 
 /** Copies a study without its pending calibrations. */
 function variantOf<P extends PointShape>(
@@ -182,10 +182,9 @@ function withLengths<P extends PointShape>(
 
 function runSweep<P extends PointShape>(
   { open, options }: Prepared<P>,
-  given: GivenExecutor,
-  onPlanned: (plans: readonly PointPlan[]) => void,
+  execution: Execution,
 ): Promise<StudyResult<P>> {
-  return new SweepRun(withMetrics(open, options)).run(withLengths(open, options), given, onPlanned);
+  return new SweepRun(withMetrics(open, options)).run(withLengths(open, options), execution);
 }
 
 /** Implements `Study.runWith`. Each step of the preparation returns a copy of the study. */
@@ -195,6 +194,7 @@ export async function runStudy<P extends PointShape>(
   given: GivenExecutor,
   onPlanned: (plans: readonly PointPlan[]) => void,
 ): Promise<StudyResult<P>> {
+  const execution = { given, onPlanned, started: new Date() };
   // Until the first await, an error's stack still has the exact place of the user's call.
   const loaded = open.parts.modelFiles?.length ? await withModelFiles(open) : open;
   const chosen = withChoice(loaded, options);
@@ -202,7 +202,7 @@ export async function runStudy<P extends PointShape>(
   const preset = await withDefaults(fitted, chosen.options);
   const named = withEachRole(preset);
   const result = open.parts.toDerive
-    ? await (await import("./closed-study.ts")).runWithClosedForms(runSweep, named, given, onPlanned)
-    : await runSweep(named, given, onPlanned);
+    ? await (await import("./closed-study.ts")).runWithClosedForms(runSweep, named, execution)
+    : await runSweep(named, execution);
   return withSource(result, preset.source?.());
 }

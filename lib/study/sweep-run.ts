@@ -11,7 +11,7 @@ import {
 import { requirePointsToFit } from "../analyses/sweep/fitted-constants.ts";
 import { finishComparison } from "../analyses/sweep/model-notes.ts";
 import { type Planned, planSweep } from "../analyses/sweep/plan-sweep.ts";
-import { runPlans } from "../analyses/sweep/schedule.ts";
+import { type EarlierRuns, runPlans } from "../analyses/sweep/schedule.ts";
 import { fittedNotes } from "../core/spec/calibration.ts";
 import type { Warning } from "../core/warning.ts";
 import { refuseInapplicable } from "../measure/comparison/comparison.ts";
@@ -83,6 +83,15 @@ export interface Prepared<P extends PointShape> {
   readonly options: RunOptions;
 }
 
+/** The circumstances of a sweep's runs. */
+export interface Execution {
+  readonly given: GivenExecutor;
+  readonly onPlanned: (plans: readonly PointPlan[]) => void;
+  /** When the study began to prepare. */
+  readonly started: Date;
+  readonly earlier?: EarlierRuns;
+}
+
 export class SweepRun<P extends PointShape> {
   private readonly study: Study<P>;
   private readonly definition: StudyDefinition<P>;
@@ -103,12 +112,7 @@ export class SweepRun<P extends PointShape> {
     await this.plan(settings, momentsAmong(settings.measures ?? []), { ...options, progress: false });
   }
 
-  async run(
-    options: RunOptions,
-    given: GivenExecutor,
-    onPlanned: (plans: readonly PointPlan[]) => void,
-  ): Promise<StudyResult<P>> {
-    const started = new Date();
+  async run(options: RunOptions, { given, onPlanned, started, earlier }: Execution): Promise<StudyResult<P>> {
     const settings = readRunOptions(options);
     for (const check of [readJournal, readOn]) check("study", options);
     const part = options.part === undefined ? null : partOf(options);
@@ -158,6 +162,7 @@ export class SweepRun<P extends PointShape> {
         executor,
         codes: backend.codes,
         isAnnounced: planned.isAnnounced,
+        earlier,
         work: isLongStudy(plans, settings, executor.workers) ? longRuns : studyRuns,
         options,
       });

@@ -27,6 +27,12 @@ import { type Executor, NotDoneError, WorkerError } from "../../runs/executor.ts
 import type { Work } from "../../runs/task.ts";
 
 /** The inputs of `runPlans`. */
+/** Runs that were made ahead of a sweep. Its executor returns them at once, which says nothing about its pace. */
+export interface EarlierRuns {
+  readonly seconds: number;
+  readonly isReplaying: boolean;
+}
+
 export interface Schedule {
   readonly name: string;
   /** The study to preview while it runs. */
@@ -45,6 +51,7 @@ export interface Schedule {
   readonly work: Work<StudyTask, RunSummary | Pilot>;
   /** True if the user has already been told that the study is long. */
   readonly isAnnounced?: boolean;
+  readonly earlier?: EarlierRuns | undefined;
   readonly options: Pick<RunOptions, "signal" | "onProgress" | "progress">;
 }
 
@@ -92,7 +99,7 @@ function progressOf(
   report(row: StudyRow): void;
 } {
   const { name, settings, measures } = schedule;
-  const meter = new ProgressMeter(plans, settings.minReplications, measures[0]);
+  const meter = new ProgressMeter(plans, settings.minReplications, measures[0], schedule.earlier?.seconds);
   const listener = progressListener(name, schedule.options);
   const announce = (notice: string): void => {
     if (schedule.isAnnounced !== true) listener.update({ ...meter.report(), notice });
@@ -164,7 +171,7 @@ async function runAllPoints(
     begins: (plan, runs) => meter.restarted(plan, runs),
     finished: (plan, operations, replications) => {
       meter.finished(plan, operations, replications);
-      listener.update(meter.report());
+      if (!schedule.earlier?.isReplaying) listener.update(meter.report());
     },
     looked: (plan, precision, expected, most) => {
       meter.checked(plan, precision, expected, study && pointText({ study }, plan.point));

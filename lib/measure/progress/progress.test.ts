@@ -21,6 +21,12 @@ test("a study is at 100% only when its points are finished, and then has no time
   assert.match(progressText(meter.report(), "raft"), /^raft: 1 of 1 points, \S+ operations\/s$/);
 });
 
+test("runs that were made ahead count with the time that they took", () => {
+  const meter = new ProgressMeter([PLAN], 5, { measure: "commitLatency", statistic: "mean" }, 600);
+  meter.finished(PLAN, 6000, 1);
+  assert.equal(Math.round(meter.report().rate), 10);
+});
+
 slow("a point is written with its units", async () => {
   let text = "";
   await study(scenario("raft"))

@@ -59,7 +59,7 @@ const lengthOf = (plan: PointPlan): number => (plan.operations + (plan.warmUp ??
 
 /** Counts finished work and estimates the remaining time of a study. */
 export class ProgressMeter {
-  private readonly started = performance.now();
+  private readonly started: number;
   private readonly expected = new Map<number, { readonly runs: number; readonly work: number }>();
   private readonly plannedLengths: ReadonlyMap<number, number>;
   private readonly points: number;
@@ -78,7 +78,9 @@ export class ProgressMeter {
   private pointsDone = 0;
   private current: ProgressReport["current"] = null;
 
-  constructor(plans: readonly PointPlan[], minReplications: number, measure: MeasureReference) {
+  /** @param earlier the seconds that some of the runs have already taken */
+  constructor(plans: readonly PointPlan[], minReplications: number, measure: MeasureReference, earlier = 0) {
+    this.started = performance.now() - 1000 * earlier;
     this.points = plans.length;
     this.plannedLengths = new Map(plans.map((plan) => [plan.index, lengthOf(plan)]));
     this.restWork = plans.reduce((sum, plan) => sum + lengthOf(plan), 0);

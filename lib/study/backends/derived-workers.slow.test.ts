@@ -40,3 +40,15 @@ for (const [name, described, measure] of [
     assert.ok(results[0].closedForms[0].items, "the steps are listed");
     assert.deepEqual(together, alone);
   });
+
+test("a derived sweep is planned once, before its runs, and its duration includes them", async () => {
+  const sweep = study(scenario("chain", { runs: 5, operations: 2000, warmUp: 100 }))
+    .sweep({ rate: [1000, 5000] })
+    .compareWith("derived");
+  const planned: number[] = [];
+  const before = Date.now();
+  const { facts } = await sweep.runWith({ ...QUIET, workers: 2 }, null, () => planned.push(Date.now()));
+  const middle = (before + Date.now()) / 2;
+  assert.equal(planned.length, 1);
+  assert.ok(facts.started.getTime() <= planned[0] && planned[0] < middle && middle < facts.ended.getTime());
+});
