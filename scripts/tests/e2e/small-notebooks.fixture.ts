@@ -98,7 +98,7 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
   "how-short-may-the-interval-be": { '"1 h", precision': '"10 min", runs: 5' },
   "one-validator-away": { "operations: 3000": "operations: 300, warmUp: 30" },
   "what-is-my-protocols-formula": {
-    "precision: 0.05": "runs: 5, operations: 200, warmUp: 50",
+    "precision: 0.05": "runs: 5, operations: 500, warmUp: 50",
     '"capacity", "utilization': '"utilization',
     '["commitLatency", "capacity"]': '["commitLatency"]',
     'y: "capacity"': 'y: "commitLatency"',

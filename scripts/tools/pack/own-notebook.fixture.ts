@@ -88,11 +88,11 @@ async function useApp(app: Page, rates: string): Promise<void> {
   };
   const shows = (title: string): Promise<unknown> =>
     app.waitForSelector(`.result:not(.old) :is(img[alt*="${title}"], svg[aria-label*="${title}"])`);
-  assert.match(await download("Save PNG"), /^my pool\.png .PNG/);
+  assert.match(await download("Save PNG"), /^my pool-chart-1\.png .PNG/);
   await checkScreen(app, "app");
   await app.getByRole("slider").press("End");
   await shows("8 servers");
-  assert.match(await download("Save SVG"), /^my pool\.svg .*<svg.*8 servers/s);
+  assert.match(await download("Save SVG"), /^my pool-chart-1\.svg .*<svg.*8 servers/s);
   await checkScreen(app, "moved");
   await app.goto(app.url().split("#")[0]);
   await shows("4 servers");
