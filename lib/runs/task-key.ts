@@ -13,8 +13,12 @@ function encode(this: object, key: string, value: unknown): unknown {
   return typeof value === "number" && !Number.isFinite(value) ? String(value) : value;
 }
 
-export const keyOfValue = (value: object): string =>
-  createHash("sha256").update(JSON.stringify(value, encode)).digest("base64url");
+const hashOf = (text: string): string => createHash("sha256").update(text).digest("base64url");
 
-/** Returns the hash of a task and its seeds, ignoring the index of its first run and its address for progress. */
-export const keyOf = (task: Task): string => keyOfValue({ ...task, first: 0, pulses: undefined });
+export const keyOfValue = (value: object): string => hashOf(JSON.stringify(value, encode));
+
+/** Describes a task and its seeds, ignoring the index of its first run and its address for progress. A browser can call it. */
+export const textOfTask = (task: Task): string =>
+  JSON.stringify({ ...task, first: 0, pulses: undefined }, encode);
+
+export const keyOf = (task: Task): string => hashOf(textOfTask(task));

@@ -1,10 +1,10 @@
 /** Lets a sweep's runs begin while its formulas are being derived, and hands their results to the sweep. */
 import { type Executor, NotDoneError } from "../runs/executor.ts";
 import type { Outcomes, Task, Work } from "../runs/task.ts";
-import { keyOf } from "../runs/task-key.ts";
+import { textOfTask } from "../runs/task-key.ts";
 
 const nameOf = ({ name }: Pick<Work<never, unknown>, "name">, task: Task): string =>
-  `${name} ${task.first} ${keyOf(task)}`;
+  `${name} ${task.first} ${textOfTask(task)}`;
 
 /** A run depends only on its task, so it makes no difference to a result which runs had a head start. */
 export class HeadStart {
