@@ -7,6 +7,7 @@ export const NUMERIC_X_KEYS: readonly string[] = [];
 
 export {
   unavailable as attributionTable,
+  unavailable as capacitiesOf,
   unavailable as closedFormsHtml,
   unavailable as closedFormsLatex,
   unavailable as closedFormsMarkdown,
@@ -17,6 +18,7 @@ export {
   unavailable as latexTable,
   unavailable as panelLabels,
   unavailable as releasedSettings,
+  unavailable as resultJson,
   unavailable as shownClosedForms,
   unavailable as studyTable,
   unavailable as sweepPlot,

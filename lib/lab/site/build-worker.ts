@@ -54,7 +54,9 @@ const UNUSED = [
 
 /** The modules that `page-views.ts` replaces. */
 const UNSHOWN = [
+  "analyses/sweep/capacity",
   "upgrade/calibration-settings",
+  "views/export/result-json",
   "views/closed-forms",
   "views/plots/sweep-plot",
   "views/tables/detail-tables",

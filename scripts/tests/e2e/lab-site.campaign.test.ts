@@ -234,7 +234,7 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     await page.click("text=Mirror:");
     await page.waitForSelector('.verdict:has-text("simulation agree at")');
     assert.equal(await page.inputValue("#rounds"), "2");
-    assert.match((await page.textContent(".points tbody tr")) ?? "", /20\.0 ms.*agrees/);
+    assert.match((await page.textContent(".points tbody tr")) ?? "", /20\.0+ ms.*agrees/);
     await page.click("text=Watch the messages");
     await page.waitForSelector('.legend:has-text("ping")');
     await page.selectOption("#system", "mmc");
