@@ -131,7 +131,9 @@ describe("a report in a browser", {
       all.map((svg) => svg.getBoundingClientRect().width),
     );
     assert.ok(widths.length >= 2 && widths.every((width) => width > 300 && width <= 900), String(widths));
-    const [fixed, free] = await view.$$eval(".chart", (all) => all.map((chart) => chart.clientHeight));
+    const [fixed, free] = await view.$$eval(".plot", (all) =>
+      all.map((plot) => plot.getBoundingClientRect().height),
+    );
     assert.ok(fixed! < 80 && free! >= 320, `a 5000 px chart must be scaled down: ${fixed}, ${free}`);
     const formula = await view.$eval("mfrac", (fraction) => fraction.getBoundingClientRect().height);
     assert.ok(formula > 20, `a fraction ${formula} px high is not typeset`);
