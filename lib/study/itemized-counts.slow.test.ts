@@ -96,6 +96,31 @@ test("a few users load the nodes at which they are, and the others less", async 
   }
 });
 
+test("one user loads one node, even if some count has no law", async () => {
+  const settings = { transport: "ideal", payload: "16 kB", rtt: "2 ms", think: 0, users: 1 };
+  const result = await study(scenario("quorum-store", settings))
+    .sweep({ nodes: [3, 9] })
+    .compareWith("derived")
+    .run(RUN);
+  const [load, throughput] = ["utilization", "throughput"].map(
+    (name) => result.record({ nodes: 9 }, name).prediction,
+  );
+  // The user's node sends eight copies over 1 Gbit/s.
+  near(load, (throughput * 8 * 16e3) / 125e6, 0.02);
+});
+
+test("a cluster that is too small for a step still writes to disk", async () => {
+  const result = await study(scenario("pig-paxos", { testbed: "zones", rate: 100 }))
+    .sweep({ nodes: [4, 7] })
+    .compareWith("derived")
+    .run(RUN);
+  assert.match(result.closedForms[0].text, /g_forward = /);
+  for (const nodes of [4, 7]) {
+    const { prediction, estimate } = result.record({ nodes }, "clientLatency");
+    near(prediction, estimate, 0.03);
+  }
+});
+
 test("a batch grows beyond what its timer gathers as the CPU fills", async () => {
   const settings = { transport: "ideal", payload: "100 B", batchMax: 64, batchDelay: "0.2 ms", nodes: 7 };
   const result = await study(scenario("zab", settings))

@@ -83,7 +83,7 @@ function withMarks(structure: Structure): Structure {
       toClient: toClient && marked(toClient),
       alone: alone === saturated ? full : alone && ofLoad(alone),
       saturated: full,
-      byEntry,
+      byEntry: byEntry && { ...byEntry, own: ofLoad(byEntry.own), others: ofLoad(byEntry.others) },
     };
   };
   const { write, read, slow } = structure;

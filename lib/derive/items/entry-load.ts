@@ -23,7 +23,7 @@ export interface EntryLoad {
 const entryOf = ({ uses }: Booked): number | undefined =>
   uses.find(({ activity, kind }) => activity === "receive" && kind === REQUEST)?.node;
 
-/** Returns null unless requests enter at every node of one role in turn, and all counts have laws. */
+/** Returns null unless requests enter at every node of one role in turn. */
 export function entryLoad(shapes: Shapes, traces: Traces, laws: CountLaws, parts: Parts): EntryLoad | null {
   const { subject, typical } = shapes.screened;
   const splitter = new Splitter(subject, traces.ofLoad(typical.shape).point);
@@ -68,7 +68,7 @@ export function entryLoad(shapes: Shapes, traces: Traces, laws: CountLaws, parts
     index: "entries",
     meaning: "nodes at which requests enter",
   });
-  if (entries === null || ![...own, ...others].every(({ count }) => laws.isExact(count))) return null;
+  if (entries === null) return null;
   const loadOf = (items: typeof own): Load => ({
     messages: ZERO,
     roles: [loadOfRole(subject, { role: traced[0].role, isUniform: true, items, gate: number(1) })],

@@ -23,7 +23,7 @@ import {
   type Tally,
   tallyOf,
 } from "./items.ts";
-import { type Booked, byCodePoint } from "./ledger.ts";
+import { type Activity, type Booked, byCodePoint } from "./ledger.ts";
 import { Splitter } from "./pieces.ts";
 import { rolesAt } from "./roles.ts";
 import { kindsOf, type Traces } from "./traces.ts";
@@ -165,19 +165,44 @@ interface Search {
   readonly point: Point;
 }
 
-/** Returns 1 where a step exists, if a swept cluster is too small to have it. */
-function gateOf({ shapes, laws, regular, all }: Search, key: string, hop: Hop): Term {
+/** The work that does not belong to a message. */
+const MOVABLE: readonly Activity[] = ["compute", "execute", "work", "disk"];
+
+/** Returns how often the usual request's path pays a cost. */
+function timesPaid(classes: Classes | undefined, cost: string): number {
+  const [, usual] = (classes && mostCommon(classes)) ?? [];
+  const items = [...(usual?.steps.values() ?? [])].flatMap(({ tally }) => [...tally.values()]);
+  return sum(items.flatMap((item) => (item.cost === cost ? item.count.value : [])));
+}
+
+/**
+ * Makes a step's items count only where it exists, if a swept cluster is too small to have it. Work that such a
+ * cluster does in another step, such as a disk write, always counts.
+ */
+function gated(
+  { shapes, laws, regular, all }: Search,
+  key: string,
+  hop: Hop,
+  items: readonly Item[],
+): Item[] {
   const lacking = [...all].flatMap(([shape, classes]) =>
     regular.has(shape) || [...classes.values()].some(({ steps }) => steps.has(key)) ? [] : shape,
   );
+  const swept = lacking.filter((shape) => shapes.swept.includes(shape));
+  if (swept.length === 0) return [...items];
   const wish = {
     letter: "g",
     index: hop.kind,
     meaning: `1 if the cluster is large enough for ${hop.kind}, or else 0`,
   };
-  return lacking.some((shape) => shapes.swept.includes(shape))
-    ? laws.gate([...regular.keys()], lacking, wish)
-    : number(1);
+  const gate = laws.gate([...regular.keys()], lacking, wish);
+  const [smallest] = [...regular.keys()].sort((a, b) => a.nodes - b.nodes);
+  const isMoved = ({ activity, cost }: Item): boolean =>
+    MOVABLE.includes(activity) &&
+    swept.every(
+      (shape) => Math.abs(timesPaid(all.get(shape), cost) - timesPaid(all.get(smallest), cost)) < 0.5,
+    );
+  return items.flatMap((item) => (isMoved(item) ? item : scaledItems([item], gate)));
 }
 
 function classOf(search: Search, key: string, seed: TalliedClass): RequestClass {
@@ -207,7 +232,7 @@ function classOf(search: Search, key: string, seed: TalliedClass): RequestClass 
     }));
     const isRepeated = items.some(({ activity, count }) => activity === "delay" && textOf(count) !== "1");
     const headStart = isRepeated ? [] : headStartOf(shapes, laws, series, { ...hop, items }, positions);
-    return { ...hop, items: scaledItems([...items, ...headStart], gateOf(search, name, hop)) };
+    return { ...hop, items: gated(search, name, hop, [...items, ...headStart]) };
   });
   return {
     entry: seed.entry,
