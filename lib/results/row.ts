@@ -279,8 +279,14 @@ function adjusted(measured: Estimates, { control, summaries }: PointOutcome, lev
   return better.length === 0 ? measured : { ...measured, ...Object.fromEntries(better) };
 }
 
-/** Widens the latencies of a single run and their quantiles, because its batches share the phases of the disks. */
-function withPhaseError(measured: Estimates, { plan, wholes }: PointOutcome): Estimates {
+/**
+ * Widens the times of a single run and their quantiles, because its batches share the phases of the disks. A time
+ * that is shorter than an fsync includes none.
+ */
+function withPhaseError<All extends Readonly<Record<string, Estimate>>>(
+  measured: All,
+  { plan, wholes }: PointOutcome,
+): All {
   const error = wholes?.length === 1 ? phaseErrorOf(plan) : 0;
   if (error === 0) return measured;
   const widened = (interval: Interval): Interval => ({
@@ -289,19 +295,21 @@ function withPhaseError(measured: Estimates, { plan, wholes }: PointOutcome): Es
     low: interval.mean - Math.hypot(interval.mean - interval.low, error),
     high: interval.mean + Math.hypot(interval.high - interval.mean, error),
   });
-  const wider = LATENCY_NAMES.map((name) => [
-    name,
-    estimateOf(widened(measured[name]), mapValues(measured[name].quantiles, widened)),
-  ]);
+  const isTime = (name: string): boolean =>
+    measured[name].mean > error && metricInfo(name, [plan.protocol]).dimension === "time";
+  const wider = Object.keys(measured)
+    .filter(isTime)
+    .map((name) => [name, estimateOf(widened(measured[name]), mapValues(measured[name].quantiles, widened))]);
   return { ...measured, ...Object.fromEntries(wider) };
 }
 
 function measuresOf(
   estimates: Estimates | null,
   steady: boolean,
-  { summaries, plan }: PointOutcome,
+  outcome: PointOutcome,
   { quantiles, level }: Pick<RunSettings, "quantiles" | "level">,
 ): StudyRow["measures"] {
+  const { summaries, plan } = outcome;
   const count = summaries.length;
   const all: Record<string, Estimate | null> = {};
   for (const name of LATENCY_NAMES) all[name] = (steady && (estimates as Estimates)[name]) || null;
@@ -317,7 +325,7 @@ function measuresOf(
   const shares = estimateShares(summaries, level);
   for (const name of SHARE_NAMES) all[name] = shares[name] ?? null;
   for (const name of Object.keys(summaries[0]?.own ?? {})) all[name] = null;
-  Object.assign(all, estimateOwn(summaries, quantiles, level));
+  Object.assign(all, withPhaseError(estimateOwn(summaries, quantiles, level), outcome));
   if (!steady) for (const name of Object.keys(all).filter(readGroupMetric)) all[name] = null;
   return all as StudyRow["measures"];
 }

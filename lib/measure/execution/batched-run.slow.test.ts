@@ -165,6 +165,7 @@ test("a path of 100 fsyncs warms up once, and its intervals allow for one fsync"
   for (const { halfWidth = 0, low = 0, high = 0, mean = 0 } of [
     row.measures.commitLatency ?? {},
     row.measures.clientLatency ?? {},
+    row.measures["timeToCommit"] ?? {},
     row.measures.commitLatency?.quantiles["p50"] ?? {},
     row.measures.clientLatency?.quantiles["p99"] ?? {},
   ] as Partial<Interval>[]) {

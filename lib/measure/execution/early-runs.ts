@@ -136,7 +136,9 @@ async function runOnlyOnce(plan: PointPlan, context: RunContext): Promise<PointO
   const single = singleRunPlan(plan, context.settings);
   if (single === null) return null;
   const least = HIDES_PHASES * phaseErrorOf(plan);
-  if (longestRtt(plan.system.network, "sites") < least) return runDivided(single, context);
+  // The phases are a large share of the time at a disk, which an attribution shows.
+  const showsPhases = least > 0 && context.settings.attribution;
+  if (showsPhases || longestRtt(plan.system.network, "sites") < least) return runDivided(single, context);
   const { isCorrelated, relative, ...outcome } = await runInBatches(single, context, 1, true);
   if (outcome.summaries.some(({ latencies }) => latencies.commitLatency.moments.mean < least))
     return runDivided(single, context);
