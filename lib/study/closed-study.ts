@@ -22,7 +22,7 @@ import type { Executor } from "../runs/executor.ts";
 import { atOnce, yieldToEventLoop } from "../runs/yielding.ts";
 import { pointLabel } from "../views/plots/figure-text.ts";
 import { HeadStart } from "./head-start.ts";
-import type { StudyResult } from "./study-result.ts";
+import { StudyResult } from "./study-result.ts";
 import { type Execution, type Prepared, SweepRun } from "./sweep-run.ts";
 
 /**
@@ -163,7 +163,7 @@ export async function runWithClosedForms<P extends PointShape>(
   execution: Execution,
 ): Promise<StudyResult<P>> {
   const start = new HeadStart();
-  let early: Promise<unknown> | undefined;
+  let early: Promise<StudyResult<P> | undefined> | undefined;
   let isAnnounced = false;
   const onPlanned: Execution["onPlanned"] = (plans) => {
     if (!isAnnounced) execution.onPlanned(plans);
@@ -180,12 +180,15 @@ export async function runWithClosedForms<P extends PointShape>(
         if (plans.every(({ protocol }) => ownProtocol(protocol) === undefined)) onPlanned(plans);
       },
       // The sweep itself meets any error again, and reports it.
-    }).catch(() => {});
+    }).catch(() => undefined);
   };
   const ready = await withClosedForms(sweep, meanwhile, start).finally(() => {
     start.end();
     return early;
   });
+  const ran = sweep.options.signal?.aborted ? await early : undefined;
+  // Without its formulas, the sweep is incomplete even if all of its points are finished.
+  if (ran) return new StudyResult(ran.study, ran.rows, { ...ran.facts, complete: false }, ran.measurements);
   const given = execution.given ?? ((executor: Executor) => start.resuming(executor));
   return run(ready, { ...execution, given, onPlanned, ...(execution.given === null && { earlier: start }) });
 }

@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { defineProtocol, scenario, study } from "../../index.ts";
 import { inThisThread } from "../../runs/executor.ts";
+import { readJournal } from "../../runs/journal.ts";
 
 const QUIET = { seed: 1, progress: false, warn() {} } as const;
 
@@ -51,4 +55,25 @@ test("a derived sweep is planned once, before its runs, and its duration include
   const middle = (before + Date.now()) / 2;
   assert.equal(planned.length, 1);
   assert.ok(facts.started.getTime() <= planned[0] && planned[0] < middle && middle < facts.ended.getTime());
+});
+
+test("a sweep that is stopped while it derives keeps its finished points", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "protolab-stopped-"));
+  const journal = join(folder, "runs.journal");
+  const stop = new AbortController();
+  // The ten short runs end long before the derivation does. Their rows need a few more turns of the event loop.
+  let turns = 0;
+  const watch = setInterval(() => {
+    if (existsSync(journal) && readJournal(journal, null).places.size === 10 && ++turns === 4) stop.abort();
+  }, 50);
+  t.after(() => {
+    clearInterval(watch);
+    rmSync(folder, { recursive: true });
+  });
+  const etcd = scenario("etcd", { testbed: "regions", runs: 5, operations: 20, warmUp: 2 });
+  const { complete, rows, closedForms } = await study(etcd)
+    .sweep({ nodes: [3, 5] })
+    .compareWith("derived")
+    .run({ ...QUIET, workers: 1, journal, signal: stop.signal });
+  assert.deepEqual([complete, rows.length, closedForms.length], [false, 2, 0]);
 });
