@@ -5,7 +5,7 @@
  * `commit latency [ms]`.
  */
 
-import type { Layout, LayoutAxis } from "plotly.js";
+import type { Layout, LayoutAxis } from "plotly-types";
 import { checkNames, DomainError, show, UsageError } from "../core/errors.ts";
 import { type Dimension, parseQuantity, SI_UNIT } from "../core/units.ts";
 import { titleSize } from "./narrow.ts";

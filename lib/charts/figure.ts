@@ -7,7 +7,7 @@
  * `layout.meta`.
  */
 
-import type { Annotations, Config, Data, Layout, Legend, Shape } from "plotly.js";
+import type { Annotations, Config, Data, Layout, Legend, Shape } from "plotly-types";
 import { captionMeta, type ShortForm, sentences } from "./caption.ts";
 import { AS_PANEL, CAVEATS, EXPLAINS_MARKS, type FrameText, SHORT_FORMS, WARNINGS } from "./figure-text.ts";
 import { EDGE, heightBelow, isNarrow, legendBelow } from "./narrow.ts";

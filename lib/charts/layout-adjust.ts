@@ -3,7 +3,7 @@
  * recomputes those that depend on a change.
  */
 
-import type { Data, Layout, LayoutAxis } from "plotly.js";
+import type { Data, Layout, LayoutAxis } from "plotly-types";
 import { type Fields, isFields } from "../core/collections/records.ts";
 import { DomainError, show } from "../core/errors.ts";
 import { type Axis, makeAxis, plotlyAxis, tickWidth, withoutOverlaps } from "./axis.ts";

@@ -1,5 +1,5 @@
 /** A user's changes to a Plotly layout: their type, validation, and merging. */
-import type { Layout } from "plotly.js";
+import type { Layout } from "plotly-types";
 import { type Fields, isFields } from "../core/collections/records.ts";
 import { DomainError, show } from "../core/errors.ts";
 import { INK } from "./palette.ts";

@@ -2,7 +2,7 @@
  * Writes the names of lines beside them. A builder requests a label through a trace's `meta`. If the names of
  * the series do not all fit, the figure keeps its legend.
  */
-import type { Annotations, Shape } from "plotly.js";
+import type { Annotations, Shape } from "plotly-types";
 import type { Figure } from "./figure.ts";
 import type { FrameText } from "./figure-text.ts";
 import { isNarrow } from "./narrow.ts";

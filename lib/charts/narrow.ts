@@ -2,7 +2,7 @@
  * Legend layout for narrow figures, such as one column of a paper. The legend goes below the plot instead of
  * to its right. All entries have the same width, so Plotly and the static renderer place them identically.
  */
-import type { Data, Legend } from "plotly.js";
+import type { Data, Legend } from "plotly-types";
 import { joinLines, plainLines, textWidth, wrap } from "./text.ts";
 
 /** Minimum figure width, in pixels, for a legend beside the plot. */

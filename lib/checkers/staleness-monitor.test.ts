@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../cases.fixture.ts";
 import type { OperationColumns } from "../core/history-types.ts";
 import { type Staleness, StalenessMonitor } from "./staleness-monitor.ts";
@@ -46,7 +46,7 @@ function byDefinition(rows: readonly Row[], from: number): Staleness {
   return counts;
 }
 
-test("the monitor matches the brute-force oracle on random histories", () => {
+test("the monitor matches the brute-force oracle on random histories", async () => {
   const operation = fc.record({
     isRead: fc.boolean(),
     key: fc.nat(1),
@@ -55,7 +55,7 @@ test("the monitor matches the brute-force oracle on random histories", () => {
     ok: fc.integer({ min: 0, max: 9 }).map((n) => n > 0),
     reads: fc.nat(30),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 30 }), fc.nat(10), (list, from) => {
       const rows = list
         .map(({ isRead, key, invoked, lasts, ok, reads }, id): Row => {

@@ -112,7 +112,7 @@ export class StalenessMonitor {
   ): void {
     let missed = 0;
     let first = invoked;
-    for (let id = this.last.get(key) ?? -1; id >= 0; ) {
+    for (let id = this.last.get(key) ?? -1; id >= 0;) {
       const slot = this.slotOf(id);
       if (this.ids[slot] !== id || isOver(slot)) break;
       if (this.ended[slot] < invoked && isNewer(slot)) {

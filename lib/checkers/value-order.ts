@@ -87,7 +87,7 @@ function shortestPath<D extends Precedence>(
   for (const value of queue) {
     if (value === to) {
       const path: D[] = [];
-      for (let at = to; at !== from; ) {
+      for (let at = to; at !== from;) {
         const constraint = cameBy.get(at) as D;
         path.unshift(constraint);
         at = constraint.older;

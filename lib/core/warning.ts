@@ -16,13 +16,7 @@
  * - `unfair`: a default handicaps one of the compared systems, or the systems give different guarantees.
  */
 export type WarningKind =
-  | "overload"
-  | "losses"
-  | "unfinished"
-  | "short-run"
-  | "no-effect"
-  | "assumption"
-  | "unfair";
+  "overload" | "losses" | "unfinished" | "short-run" | "no-effect" | "assumption" | "unfair";
 
 /** A reason to distrust a result or to interpret it with care. */
 export interface Warning {

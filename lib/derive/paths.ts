@@ -206,7 +206,7 @@ export async function criticalPaths(
     tried.size < 2 * MAX_REGIMES &&
     failures < MAX_FAILURES &&
     (chosen.length === 0 || subject.spent.events < lastEvent);
-  for (let worst: Target | undefined = first; worst !== undefined && mayGoOn(); ) {
+  for (let worst: Target | undefined = first; worst !== undefined && mayGoOn();) {
     tried.add(worst);
     for (const regime of regimesFor(traces, worst)) {
       const key = JSON.stringify([regime.costs, regime.payload]);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { all, create } from "mathjs";
 import { evaluate as mathEvaluate } from "mathjs/number";
 import { cases } from "../cases.fixture.ts";
@@ -273,7 +273,7 @@ test("a failed precondition reports both sides", () => {
   });
 });
 
-test("a model never returns NaN or infinity", () => {
+test("a model never returns NaN or infinity", async () => {
   const model = variant({
     equations: [
       "utilisation = arrivalRate * serviceTime",
@@ -293,7 +293,7 @@ test("a model never returns NaN or infinity", () => {
     () => mm1({ arrivalRate: 5e-324, serviceTime: 1e308 * 10 }),
     /serviceTime must be > 0 s, got Infinity/,
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.double({ min: 0, noNaN: true }),
       fc.double({ min: 0, noNaN: true }),
@@ -356,14 +356,14 @@ test("a grid names the invalid row, or skips unstable rows on request", () => {
   near(kept.columns.utilisation[2], 0.4);
 });
 
-test("derivatives match closed forms and finite differences", () => {
+test("derivatives match closed forms and finite differences", async () => {
   const slope = mm1.derivative("responseTime", "arrivalRate");
   assert.equal(slope.kind, "symbolic");
   near(slope.at({ arrivalRate: 800, serviceTime: ms(1) }), 1e-6 / 0.2 ** 2);
   assert.match(slope.latex, /\\frac\{\\partial T\}\{\\partial \\lambda\} = /);
   assert.equal(mm1.derivative("waitingTimeQuantile", "arrivalRate").kind, "numeric");
   const by = mm1.derivative("waitingTimeQuantile", "serviceTime");
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.double({ min: 0.5, max: 0.95, noNaN: true }),
       fc.double({ min: 1e-4, max: 1e-2, noNaN: true }),

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type * as Plotly from "plotly.js";
+import type * as Plotly from "plotly-types";
 import { keepTicks } from "./pages/outputs/chart-ticks.ts";
 
 /** Returns the changes of the layout after a zoom to a range, for an axis with ticks at 1, 10, and 1,000. */

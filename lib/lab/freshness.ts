@@ -234,7 +234,7 @@ export class Freshness {
       (names[at].defines.has(name) && !this.#kernelVariables.has(name)) ||
       // A needed cell further up would overwrite the variable.
       [...reasons.keys()].some((other) => other < at && names[other].defines.has(name));
-    for (let known = -1; known < reasons.size; ) {
+    for (let known = -1; known < reasons.size;) {
       known = reasons.size;
       for (const [i, { id }] of cells.entries()) {
         if (!wanted.has(id) && !reasons.has(i)) continue;

@@ -89,7 +89,9 @@ function rowsBundle(value: object): MimeBundle | undefined {
 export function shortenConsoleTables(): void {
   const { table } = console;
   console.table = (rows: unknown, columns?: readonly string[]): void =>
-    columns === undefined && isRows(rows) ? console.log(String(rowTable(rows))) : table(rows, columns);
+    columns === undefined && isRows(rows)
+      ? console.log(String(rowTable(rows)))
+      : table(rows, columns && [...columns]);
 }
 
 /** Returns a figure's plain-text fallback: its title and trace names. */

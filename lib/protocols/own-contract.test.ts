@@ -53,9 +53,7 @@ interface Store extends Holder {
   readonly calls: Calls<StoreMessage>;
 }
 type StoreMessage =
-  | PartReply
-  | { kind: "ask"; operation: Operation }
-  | { kind: "answer"; operation: Operation };
+  PartReply | { kind: "ask"; operation: Operation } | { kind: "answer"; operation: Operation };
 
 test("a user-defined protocol can embed Raft groups and use Calls", () => {
   const groups = [

@@ -15,12 +15,7 @@ import type { SemanticsSpec } from "../core/spec/system.ts";
 
 /** JSON-like data, used for the arguments, states, and results of calls. */
 export type Plain =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly Plain[]
-  | { readonly [name: string]: Plain | undefined };
+  null | boolean | number | string | readonly Plain[] | { readonly [name: string]: Plain | undefined };
 
 /** The request context from which a call's arguments are generated. */
 export interface Asker {

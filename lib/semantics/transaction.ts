@@ -36,7 +36,7 @@ function drawSteps(
   { size, reads, key, count = size }: KeySelection,
 ): Step[] {
   const keys = new Set<number>();
-  for (let repeats = 0; keys.size < size; ) {
+  for (let repeats = 0; keys.size < size;) {
     const before = keys.size;
     keys.add(repeats < MAX_REPEATS ? key() : random.integer(count));
     if (keys.size === before) repeats++;

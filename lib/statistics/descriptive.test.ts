@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as simple from "simple-statistics";
 import { normalCdf, normalQuantile } from "../core/math/special.ts";
 import {
@@ -12,9 +12,9 @@ import {
 } from "./descriptive.ts";
 import { Moments } from "./moments.ts";
 
-test("mean, variance, and standard deviation agree with Moments, for arrays and typed arrays", () => {
+test("mean, variance, and standard deviation agree with Moments, for arrays and typed arrays", async () => {
   const sample = fc.array(fc.double({ min: -1e3, max: 1e3, noNaN: true }), { minLength: 2, maxLength: 50 });
-  fc.assert(
+  await fc.assert(
     fc.property(sample, (values) => {
       const moments = Moments.of(values);
       for (const list of [values, Float64Array.from(values)]) {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../cases.fixture.ts";
 import { randomStreams } from "../core/random/random.ts";
 import { slow } from "../slow.fixture.ts";
@@ -42,7 +42,7 @@ slow("quantiles are within 2^-10 of the exact sample quantiles for many distribu
   checkQuantiles(draw(() => 0.005));
 });
 
-slow("quantiles are accurate for any finite nonnegative doubles, including the extremes", () => {
+slow("quantiles are accurate for any finite nonnegative doubles, including the extremes", async () => {
   checkQuantiles([0]);
   checkQuantiles([Number.MAX_VALUE]);
   checkQuantiles([0, 2 ** -1022, 1, Number.MAX_VALUE]);
@@ -56,7 +56,7 @@ slow("quantiles are accurate for any finite nonnegative doubles, including the e
       maxLength: 60,
     },
   );
-  fc.assert(fc.property(values, checkQuantiles), { seed: 2, numRuns: cases(300) });
+  await fc.assert(fc.property(values, checkQuantiles), { seed: 2, numRuns: cases(300) });
 });
 
 test("values below the smallest normal double count as 0", () => {
@@ -66,10 +66,10 @@ test("values below the smallest normal double count as 0", () => {
   assert.equal(histogram.quantile(0.5), 0);
 });
 
-slow("merging gives byte-identical results in any order and grouping", () => {
+slow("merging gives byte-identical results in any order and grouping", async () => {
   const value = fc.oneof(fc.double({ min: 1e-6, max: 1e6, noNaN: true }), fc.constant(0));
   const part = fc.array(value, { maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(part, part, part, (a, b, c) => {
       const whole = JSON.stringify(LatencyHistogram.of([...a, ...b, ...c]));
       const [x, y, z] = [a, b, c].map((list) => LatencyHistogram.of(list));

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { sum } from "simple-statistics";
 import { cases } from "../cases.fixture.ts";
 import { Moments } from "./moments.ts";
@@ -34,9 +34,9 @@ test("mean and standard deviation match NIST's certified values on data that def
   assert.ok(Math.abs(naive / 0.1 - 1) > 0.1, `naive ${naive}`);
 });
 
-test("merging any split gives the moments of the whole", () => {
+test("merging any split gives the moments of the whole", async () => {
   const values = fc.array(fc.double({ min: -1e6, max: 1e6, noNaN: true }), { minLength: 2, maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.nat(), fc.nat(), (list, a, b) => {
       const [i, j] = [a % (list.length + 1), b % (list.length + 1)].sort((x, y) => x - y);
       const merged = Moments.of(list.slice(0, i));

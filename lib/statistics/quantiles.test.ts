@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { quantileSorted } from "simple-statistics";
 import { cases } from "../cases.fixture.ts";
 import { randomStreams } from "../core/random/random.ts";
@@ -22,7 +22,7 @@ test("the rank is ceil(p·n) as in exact arithmetic, despite floating-point roun
   assert.equal(quantileRank(0.5 + 2 ** -40, 2 ** 45), 2 ** 44 + 32);
 });
 
-test("sampleQuantile implements both definitions", () => {
+test("sampleQuantile implements both definitions", async () => {
   const sorted = [15, 20, 35, 40, 50];
   assert.deepEqual(
     [0.05, 0.3, 0.4, 0.5, 1].map((p) => sampleQuantile(sorted, p)),
@@ -33,7 +33,7 @@ test("sampleQuantile implements both definitions", () => {
     [15, 20, 29, 35, 50],
   );
   const sample = fc.array(fc.integer({ min: -99, max: 99 }), { minLength: 1, maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(sample, fc.integer({ min: 0, max: 64 }), (list, t) => {
       const values = [...list].sort((a, b) => a - b);
       const p = t / 64;

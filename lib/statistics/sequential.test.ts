@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../cases.fixture.ts";
 import { randomStreams } from "../core/random/random.ts";
 import { slow } from "../slow.fixture.ts";
@@ -40,7 +40,7 @@ test("stops at the first check at which the interval meets the precision", () =>
   assert.ok(values.length >= 40 && values.length <= 120, `${values.length} runs`);
 });
 
-test("checkpoints form a fixed sequence 25% apart and at most double the runs, from any starting count", () => {
+test("checkpoints form a fixed sequence 25% apart and at most double the runs, from any starting count", async () => {
   const plan = precisionPlan({ precision: 0.01, maxReplications: 1_000_000 });
   const ladder = [5];
   while (ladder[ladder.length - 1] < 4000) {
@@ -48,7 +48,7 @@ test("checkpoints form a fixed sequence 25% apart and at most double the runs, f
     ladder.push(last + Math.ceil(last / 4));
   }
   assert.deepEqual(ladder.slice(0, 7), [5, 7, 9, 12, 15, 19, 24]);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 5, max: 1000 }),
       fc.double({ min: 0.01, max: 3, noNaN: true }),

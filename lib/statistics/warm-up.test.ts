@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../cases.fixture.ts";
 import { randomStreams } from "../core/random/random.ts";
 import { mser, mser5 } from "./warm-up.ts";
@@ -27,11 +27,11 @@ function byDefinition(series: readonly number[], size: number) {
   };
 }
 
-test("the one-pass algorithm matches the definition", () => {
+test("the one-pass algorithm matches the definition", async () => {
   // Integer values keep rounding from affecting which truncation is the minimum.
   const series = fc.array(fc.integer({ min: -1000, max: 1000 }), { minLength: 50, maxLength: 200 });
   let short = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(series, fc.integer({ min: 1, max: 5 }), fc.boolean(), (list, size, trend) => {
       const values = trend ? list.map((x, i) => x + 100 * i) : list;
       const got = mser(values, size);

@@ -108,7 +108,7 @@ export async function searchFrom(
   const open = new Set<number>();
   let [best, ...rivals] = start;
   let further: number | undefined;
-  for (let size = start.length; rivals.length > 0 && size <= MAX_TRIED; ) {
+  for (let size = start.length; rivals.length > 0 && size <= MAX_TRIED;) {
     const values = [best, ...rivals];
     const contest = await contestOf(values);
     for (const [i, value] of values.entries()) {

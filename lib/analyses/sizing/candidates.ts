@@ -13,9 +13,7 @@ import { dimensionOf } from "../sensitivity/ranges.ts";
  * - `{ values: [3, 5, 7] }`, or any other array, lists the values explicitly.
  */
 export type Range<Value extends PointValue = PointValue> =
-  | readonly [from: number, to: number]
-  | readonly Value[]
-  | { readonly values: readonly Value[] };
+  readonly [from: number, to: number] | readonly Value[] | { readonly values: readonly Value[] };
 
 /** The candidate values of one parameter, in search order. */
 export interface Candidates {

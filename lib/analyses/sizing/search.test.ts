@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { lowestGood } from "./search.ts";
 
 test("finds the start of a contiguous passing range from any initial guess", async () => {
@@ -19,7 +19,7 @@ test("finds the start of a contiguous passing range from any initial guess", asy
     if (length === 0 && from < count) assert.equal(found, from);
     assert.ok(asked <= 4 * Math.log2(count + 1) + 4, `${asked} tests for ${count} candidates`);
   };
-  await fc.assert(fc.asyncProperty(cases, check), { seed: 1, numRuns: 500 });
+  await fc.assert(fc.property(cases, check), { seed: 1, numRuns: 500 });
 });
 
 test("a correct guess takes two tests", async () => {

@@ -13,9 +13,7 @@ import { parseRange } from "../sizing/candidates.ts";
  * - `"auto"` searches `rate` up to the system's capacity.
  */
 export type SearchRange =
-  | readonly [from: number | string, to: number | string]
-  | { readonly values: readonly number[] }
-  | string;
+  readonly [from: number | string, to: number | string] | { readonly values: readonly number[] } | string;
 
 /** The parameters to search, with their ranges. `"rate"` is short for `{ rate: "auto" }`. */
 export type SearchRanges = "rate" | Readonly<Record<string, SearchRange>>;

@@ -99,7 +99,7 @@ export function figureHtml(
   const content = jsonInScript({
     data: figure.data,
     layout: fixed ? figure.layout : { ...layout, autosize: true },
-    config: { ...figure.config, responsive: !fixed },
+    config: { ...figure.config, responsive: !fixed, showSendToCloud: false },
   });
   const id = options.id ?? `figure-${sha256Hex(content).slice(0, 12)}`;
   if (!/^[A-Za-z][\w-]*$/.test(id))

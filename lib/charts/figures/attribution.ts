@@ -1,6 +1,6 @@
 /** Latency breakdown as stacked bars, with the simulation next to the model. */
 
-import type { Annotations, Data, Shape } from "plotly.js";
+import type { Annotations, Data, Shape } from "plotly-types";
 import { checkNames, DomainError, show, UsageError } from "../../core/errors.ts";
 import { type Axis, type AxisInput, makeAxis, plotlyAxis, tickWidth, valueText, withTicks } from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";

@@ -1,6 +1,6 @@
 /** CDF plots. The empirical CDF is a step function, and the model's CDF is a dashed line. */
 
-import type { Dash, Data } from "plotly.js";
+import type { Dash, Data } from "plotly-types";
 import { checkNames, checkNestedKeys, DomainError, show, UsageError } from "../../core/errors.ts";
 import { type Axis, type AxisInput, axesIn, fractionAt, makeAxis, tickWidth } from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";

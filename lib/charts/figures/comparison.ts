@@ -1,5 +1,5 @@
 /** Model accuracy plots: simulated against predicted values, or the relative error of each point. */
-import type { Data } from "plotly.js";
+import type { Data } from "plotly-types";
 import { checkNames, DomainError, show, UsageError } from "../../core/errors.ts";
 import {
   type Axis,

@@ -1,6 +1,6 @@
 /** Draws the dots, bars, error bars, and model marks of one series in a chart of categories. */
 
-import type { Dash, Data, PlotData } from "plotly.js";
+import type { Dash, Data, PlotData } from "plotly-types";
 import { type Axis, coordinate, fractionAt } from "../axis.ts";
 import { withOpacity } from "../color.ts";
 import { INK, type SeriesStyle } from "../palette.ts";

@@ -1,6 +1,6 @@
 /** Dot plots and grouped bars of categories, with error bars and a mark for the model's prediction. */
 
-import type { Data, PlotData, Shape } from "plotly.js";
+import type { Data, PlotData, Shape } from "plotly-types";
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import {
   type Axis,

@@ -1,7 +1,7 @@
 /**
  * Verdict marks that do not rely on color: outlines for `differs` cells and hatching for `undecided` cells.
  */
-import type { Data } from "plotly.js";
+import type { Data } from "plotly-types";
 import { type Axis, coordinate } from "../axis.ts";
 import { hatchLines } from "../svg/marks.ts";
 

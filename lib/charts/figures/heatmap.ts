@@ -1,5 +1,5 @@
 /** Heatmaps over two swept parameters, showing either a model's error or a metric. */
-import type { ColorBar, Data } from "plotly.js";
+import type { ColorBar, Data } from "plotly-types";
 import { checkNames, DomainError, show, UsageError } from "../../core/errors.ts";
 import {
   type Axis,

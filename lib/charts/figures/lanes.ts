@@ -1,5 +1,5 @@
 /** Draws stretches of time as bars, in one lane for each process. */
-import type { Data } from "plotly.js";
+import type { Data } from "plotly-types";
 import { groupBy } from "../../core/collections/records.ts";
 import { type AxisInput, axesIn, makeAxis, rowName, tickWidth, withTicks } from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";

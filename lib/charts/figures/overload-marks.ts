@@ -1,6 +1,6 @@
 /** Marks the points that a chart cannot draw: overloaded ones, those without a value, and those beyond the axis. */
 
-import type { Data } from "plotly.js";
+import type { Data } from "plotly-types";
 import { type Axis, fractionAt, shortened } from "../axis.ts";
 import { INK } from "../palette.ts";
 import { escapeText } from "../text.ts";

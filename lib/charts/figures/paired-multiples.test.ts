@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Annotations, Layout, LayoutAxis } from "plotly.js";
+import type { Annotations, Layout, LayoutAxis } from "plotly-types";
 import { near, within } from "../../models/queueing/checks.fixture.ts";
 import { viewOf } from "../svg/view.ts";
 import { pairedMultiples } from "./paired-multiples.ts";

@@ -1,5 +1,5 @@
 /** Line charts of two quantities over one x axis: a pair of panels for each value of a parameter, and one legend. */
-import type { Annotations, Layout, LayoutAxis } from "plotly.js";
+import type { Annotations, Layout, LayoutAxis } from "plotly-types";
 import { sum } from "../../core/math/sum.ts";
 import {
   type Axis,

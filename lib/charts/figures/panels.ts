@@ -1,6 +1,6 @@
 /** Joins charts of any kind into one figure with lettered panels, one legend, and one caption. */
 
-import type { Annotations, Data, Layout, LayoutAxis, Shape } from "plotly.js";
+import type { Annotations, Data, Layout, LayoutAxis, Shape } from "plotly-types";
 import type { Fields } from "../../core/collections/records.ts";
 import { DomainError, show, UsageError } from "../../core/errors.ts";
 import { captionParts, sentences } from "../caption.ts";

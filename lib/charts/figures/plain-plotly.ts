@@ -1,5 +1,5 @@
 /** Lays out simple hand-written Plotly figures for the static renderer, so that viewers without Plotly show them. */
-import type { Data } from "plotly.js";
+import type { Data } from "plotly-types";
 import { isFields } from "../../core/collections/records.ts";
 import { UsageError } from "../../core/errors.ts";
 import { axesIn, makeAxis, tickWidth, withTicks } from "../axis.ts";

@@ -1,6 +1,6 @@
 /** Draws what a chart's values are judged against: a target, or a tolerance band. */
 
-import type { Data } from "plotly.js";
+import type { Data } from "plotly-types";
 import { percent } from "../../core/words.ts";
 import { valueText } from "../axis.ts";
 import type { LineLabel } from "../line-labels.ts";

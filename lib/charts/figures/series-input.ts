@@ -30,8 +30,7 @@ export interface EstimatePoint {
 
 /** A model's prediction at one point, in SI units, or the reason why the model is unstable there. */
 export type ModelPoint =
-  | { readonly x: number; readonly y: number }
-  | { readonly x: number; readonly unstable: string };
+  { readonly x: number; readonly y: number } | { readonly x: number; readonly unstable: string };
 
 /** The ranges of x in which a model is backed by simulated points, and by those or traced requests. */
 export interface Support

@@ -1,6 +1,6 @@
 /** Explains a chart's marks: a legend entry for each series, and a few words for what all series share. */
 
-import type { Dash, Data } from "plotly.js";
+import type { Dash, Data } from "plotly-types";
 import type { ShortForm } from "../caption.ts";
 import { legendName } from "../figure.ts";
 import {

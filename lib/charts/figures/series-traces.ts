@@ -1,6 +1,6 @@
 /** Draws one panel of a line chart: simulated and measured points, their intervals, and model lines. */
 
-import type { Dash, Data, Shape } from "plotly.js";
+import type { Dash, Data, Shape } from "plotly-types";
 import { type Axis, coordinate, fractionAt, valueText } from "../axis.ts";
 import { paler, withOpacity } from "../color.ts";
 import type { TopLabel } from "../figure.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { LayoutAxis } from "plotly.js";
+import type { LayoutAxis } from "plotly-types";
 import { slow } from "../../slow.fixture.ts";
 import { gridFigure } from "../figures.fixture.ts";
 import { smallMultiples } from "./small-multiples.ts";

@@ -1,5 +1,5 @@
 /** Small multiples: a grid of line charts with one legend. */
-import type { Annotations, Data, Layout, LayoutAxis, Shape } from "plotly.js";
+import type { Annotations, Data, Layout, LayoutAxis, Shape } from "plotly-types";
 import { checkNames, DomainError, show } from "../../core/errors.ts";
 import {
   type Axis,

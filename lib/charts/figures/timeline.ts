@@ -1,6 +1,6 @@
 /** Timelines: stacked panels that share a time axis, with an event marked across all of them. */
 
-import type { Dash, Data, Layout, Shape } from "plotly.js";
+import type { Dash, Data, Layout, Shape } from "plotly-types";
 import { type Axis, type AxisInput, fractionAt, makeAxis, tickWidth } from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";
 import { withOpacity } from "../color.ts";

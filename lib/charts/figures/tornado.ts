@@ -2,7 +2,7 @@
  * Tornado charts: how far a metric moves from its baseline when one parameter at a time is set to its
  * extremes.
  */
-import type { Data } from "plotly.js";
+import type { Data } from "plotly-types";
 import { checkNames, DomainError, show } from "../../core/errors.ts";
 import { type Axis, type AxisInput, axesIn, makeAxis, tickWidth, valueText, withTicks } from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";

@@ -1,5 +1,5 @@
 /** The Plotly traces from which all figures are built. Coordinates are in the units of the axes. */
-import type { Data } from "plotly.js";
+import type { Data } from "plotly-types";
 import type { Axis } from "../axis.ts";
 import { withOpacity } from "../color.ts";
 import { legendName } from "../figure.ts";

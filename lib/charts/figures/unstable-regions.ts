@@ -1,5 +1,5 @@
 /** The ranges of a line chart in which a model is unstable, and the vertical lines at their ends. */
-import type { Shape } from "plotly.js";
+import type { Shape } from "plotly-types";
 import { valueText } from "../axis.ts";
 import { withOpacity } from "../color.ts";
 import { INK } from "../palette.ts";

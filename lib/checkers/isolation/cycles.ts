@@ -73,7 +73,7 @@ export function cyclicComponents({ nodes, first, to }: Digraph): Int32Array {
   };
   const close = (root: number): void => {
     const isCyclic = open[opened - 1] !== root;
-    for (let node = -1; node !== root; ) {
+    for (let node = -1; node !== root;) {
       node = open[--opened];
       order[node] = nodes + 1;
       if (isCyclic) component[node] = found;

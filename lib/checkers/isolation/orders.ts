@@ -111,7 +111,7 @@ function without(
     accesses.some(({ kind, key, value, replaced }) =>
       values.has(`${key} ${kind === "read" ? value : replaced}`),
     );
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const next = transactions.filter((one) => !gone.has(one) && dependsOnDropped(one));
     more = next.length > 0;
     for (const one of next) {

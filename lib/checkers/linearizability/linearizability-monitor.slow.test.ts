@@ -31,7 +31,7 @@ function monitored(
   for (let i = rows.length - 1; i >= 0; i--) open[i] = Math.min(open[i + 1], rows[i].invoked);
   const last = Math.max(...rows.slice(-1000).map(({ completed }) => completed));
   const monitor = new LinearizabilityMonitor();
-  for (let from = 0; from < rows.length; ) {
+  for (let from = 0; from < rows.length;) {
     const to = Math.min(rows.length, from + chunk());
     monitor.add(columnsOf(rows.slice(from, to)), Math.min(open[to], last));
     from = to;

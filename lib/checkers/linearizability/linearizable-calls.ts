@@ -87,9 +87,9 @@ function witnessOf(counting: readonly CalledOperation[], by: number): readonly C
     return found.verdict === "violation";
   };
   // Try removing the earliest calls first, because the violation is usually near the end.
-  for (let size = Math.max(1, kept.length >> 1); left > 0; ) {
+  for (let size = Math.max(1, kept.length >> 1); left > 0;) {
     const before = kept.length;
-    for (let at = 0; at < kept.length && left > 0; ) {
+    for (let at = 0; at < kept.length && left > 0;) {
       const rest = [...kept.slice(0, at), ...kept.slice(at + size)];
       if (rest.length > 0 && isWrong(rest)) kept = rest;
       else at += size;

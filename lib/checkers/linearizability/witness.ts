@@ -26,7 +26,7 @@ export function shrink(
   isWrong: (operations: readonly CheckedOperation[]) => boolean,
 ): readonly CheckedOperation[] {
   let kept = operations;
-  for (let size = Math.max(1, kept.length >> 1); ; ) {
+  for (let size = Math.max(1, kept.length >> 1); ;) {
     const before = kept.length;
     for (let at = kept.length - size; at > -size; at -= size) {
       const rest = without(kept, kept.slice(Math.max(0, at), at + size));

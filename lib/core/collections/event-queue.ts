@@ -356,13 +356,13 @@ export class EventQueue extends EventLists {
   /** Distributes a list over the current rung. Reverses it first, so that each bucket stays newest first. */
   private scatter(list: number): void {
     let oldest = NIL;
-    for (let k = list; k !== NIL; ) {
+    for (let k = list; k !== NIL;) {
       const after = this.nodeNext[k];
       this.nodeNext[k] = oldest;
       oldest = k;
       k = after;
     }
-    for (let k = oldest; k !== NIL; ) {
+    for (let k = oldest; k !== NIL;) {
       const after = this.nodeNext[k];
       this.link(this.rung, k);
       k = after;

@@ -41,7 +41,7 @@ export class IdTable {
     let hole = this.find(id);
     if (hole < 0) return;
     this.used--;
-    for (let at = (hole + 1) & mask; ids[at] !== EMPTY && ((ids[at] >>> 0) & mask) !== at; ) {
+    for (let at = (hole + 1) & mask; ids[at] !== EMPTY && ((ids[at] >>> 0) & mask) !== at;) {
       ids[hole] = ids[at];
       slots[hole] = slots[at];
       hole = at;

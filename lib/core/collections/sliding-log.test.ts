@@ -1,18 +1,18 @@
 /** Compares `SlidingLog` with a plain map. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { SlidingLog } from "./sliding-log.ts";
 
-test("any sequence of operations gives the same entries as a plain map", () => {
+test("any sequence of operations gives the same entries as a plain map", async () => {
   const step = fc.oneof(
     fc.record({ what: fc.constant("append" as const), n: fc.integer({ min: 1, max: 90 }) }),
     fc.record({ what: fc.constant("drop" as const), n: fc.integer({ min: 0, max: 60 }) }),
     fc.record({ what: fc.constant("cut" as const), n: fc.integer({ min: 0, max: 30 }) }),
     fc.record({ what: fc.constant("set" as const), n: fc.integer({ min: 0, max: 100 }) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const log = new SlidingLog<number>(1);
       const plain = new Map<number, number>();

@@ -24,7 +24,7 @@ export function kolmogorovDistance(
   const n = sorted.length;
   if (n === 0) throw new DomainError("kolmogorovDistance: sorted must have at least 1 value, got 0");
   let distance = 0;
-  for (let i = 0; i < n; ) {
+  for (let i = 0; i < n;) {
     let next = i + 1;
     while (next < n && sorted[next] === sorted[i]) next++;
     distance = Math.max(distance, Math.abs(next / n - cdf(sorted[i])), Math.abs(below(sorted[i]) - i / n));

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { few } from "../../cases.fixture.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import { slow } from "../../slow.fixture.ts";
@@ -151,8 +151,8 @@ slow("Zipf over a million keys passes the Kolmogorov–Smirnov and chi-square te
   }
 });
 
-slow("probabilities sum to 1 for single keys, and match observed frequencies for scans", () => {
-  fc.assert(
+slow("probabilities sum to 1 for single keys, and match observed frequencies for scans", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 300 }),
       fc.double({ min: 0, max: 4, noNaN: true }),

@@ -47,12 +47,7 @@ export interface VaryingParameter extends NumberParameter {
 }
 
 export type Parameter =
-  | NumberParameter
-  | FlaggedParameter
-  | VaryingParameter
-  | BooleanParameter
-  | ChoiceParameter
-  | DataParameter;
+  NumberParameter | FlaggedParameter | VaryingParameter | BooleanParameter | ChoiceParameter | DataParameter;
 export type ParameterTable = Readonly<Record<string, Parameter>>;
 
 /** The type of a parameter's value. */

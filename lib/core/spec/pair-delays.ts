@@ -101,7 +101,7 @@ function ofGraph(vertices: number, edges: readonly number[]): PairDelay {
     const best = new Float64Array(vertices).fill(Number.POSITIVE_INFINITY);
     const queue = new EventQueue();
     best[start] = 0;
-    for (queue.push(0, start); queue.size > 0; ) {
+    for (queue.push(0, start); queue.size > 0;) {
       const vertex = queue.pop();
       if (queue.time > best[vertex]) continue;
       for (let at = first[vertex]; at < first[vertex + 1]; at++) {

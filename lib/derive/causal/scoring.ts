@@ -135,7 +135,7 @@ export class Scorer {
       this.evaluatedAt[entry] = call;
     }
     if (statistic === "mean" || mean === Infinity) return mean;
-    for (let above = statistic === "p50" ? 0.5 : 0.01; ; ) {
+    for (let above = statistic === "p50" ? 0.5 : 0.01; ;) {
       let highest = 0;
       for (let i = 1; i < count; i++) if (values[i] > values[highest]) highest = i;
       above -= weights[highest];

@@ -140,7 +140,7 @@ export class PlacementSearch {
     let current = this.consider(
       Array.from({ length: servers }, (_, node) => order[node % order.length][1]),
     ) as Candidate;
-    for (let previous: Candidate | null = null; previous !== current; ) {
+    for (let previous: Candidate | null = null; previous !== current;) {
       previous = current;
       for (let node = 0; node < servers; node++) {
         const sites = current.sites.slice(0, servers);

@@ -114,7 +114,7 @@ export function pruned(
     }
     return worst;
   };
-  for (let system = neededFor(given, results); ; ) {
+  for (let system = neededFor(given, results); ;) {
     let best = system;
     let least = 1;
     for (const [name, term] of Object.entries(system))

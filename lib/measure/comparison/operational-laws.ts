@@ -25,7 +25,7 @@ const PRECISION = 1e-4;
 export function stabilityLimit(open: OpenModel, precision = PRECISION): number {
   let low = 0;
   let high = Number.POSITIVE_INFINITY;
-  for (let rate = 100; high / low > 1 + precision; ) {
+  for (let rate = 100; high / low > 1 + precision;) {
     const metrics = open(rate);
     if (metrics?.capacity !== undefined) return metrics.capacity;
     if (metrics === null) high = rate;

@@ -172,7 +172,7 @@ function* peakBeforeLosses(task: CapacityTask, from: Probe): Steps<Probe> {
   if (first >= tooHigh) return from;
   let best = yield* probe(task, from.run, first, from);
   if (best.doubt || best.capacity < (1 + NOISE) * from.capacity) return from;
-  for (let high = tooHigh; high > (1 + NOISE) * best.rate; ) {
+  for (let high = tooHigh; high > (1 + NOISE) * best.rate;) {
     const rate = Math.min(2 * best.rate, Math.sqrt(best.rate * high));
     const next = yield* probe(task, from.run, rate, best, sheds(best) ? 0 : least);
     if (next.rate === rate && next.capacity > best.capacity && !next.doubt) best = next;

@@ -460,7 +460,7 @@ async function runAtLength(
   );
   const samples = plans.map((plan) => new Sample(plan, context, warmUp, [...begun]));
   const group = { samples, canLengthen, fewest, most };
-  for (let count = minReplications; ; ) {
+  for (let count = minReplications; ;) {
     await Promise.all(
       samples
         .filter(({ isOpen }) => isOpen)

@@ -92,8 +92,7 @@ export type ShareName = keyof typeof SHARES;
 export type MeasureName = LatencyName | ScalarName | ShareName;
 /** A metric or one of its percentiles, such as `commitLatency.p99`. Editors complete the built-in names. */
 export type MetricName =
-  | { [Name in keyof MetricSuffixes]: `${Name}${MetricSuffixes[Name]}` }[keyof MetricSuffixes]
-  | (string & {});
+  { [Name in keyof MetricSuffixes]: `${Name}${MetricSuffixes[Name]}` }[keyof MetricSuffixes] | (string & {});
 
 export const LATENCY_NAMES = Object.keys(LATENCIES) as LatencyName[];
 export const isLatency = (name: string): name is LatencyName => Object.hasOwn(LATENCIES, name);

@@ -7,8 +7,7 @@ import { type PointShape, type PointValue, withQuantities } from "./points.ts";
 
 /** A predicate, or the value or values that each named parameter must have. */
 export type PointSelector<P> =
-  | ((point: P) => boolean)
-  | Readonly<Record<string, PointValue | readonly PointValue[]>>;
+  ((point: P) => boolean) | Readonly<Record<string, PointValue | readonly PointValue[]>>;
 
 /**
  * Converts a selector to a predicate. Values may have units, such as `"4 KiB"`. The predicate throws a

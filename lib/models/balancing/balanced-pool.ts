@@ -306,7 +306,7 @@ function meanResponse(pool: Pool): number {
   const start = pool.service.minimum / Math.max(...speeds);
   let offset = 0;
   let mean = start;
-  for (let left = 1; left > 1e-7; ) {
+  for (let left = 1; left > 1e-7;) {
     const step = 0.03 * Math.max(offset, 0.1 * pool.service.mean);
     left = survival(start + offset + step / 2);
     mean += left * step;

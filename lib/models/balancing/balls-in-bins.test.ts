@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { few } from "../../cases.fixture.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { publishedTable } from "../../input/published-table.ts";
@@ -86,7 +86,7 @@ slow("ballsInBins: the Poisson approximation is within 1/(2m) of the exact exces
   }
 });
 
-test("ballsInBins: matches simulation, is bounded and monotonic on random inputs, and is finite at the extremes", () => {
+test("ballsInBins: matches simulation, is bounded and monotonic on random inputs, and is finite at the extremes", async () => {
   const stream = randomStreams(5).stream("balls");
   const loads = new Float64Array(200);
   const trials = 400;
@@ -106,7 +106,7 @@ test("ballsInBins: matches simulation, is bounded and monotonic on random inputs
   near(model.loadDeviation ** 2, squares, 0.03);
   near(model.emptyShare, empty, 0.05);
   near(model.maxLoad, fullest, 0.02);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 3000 }), fc.integer({ min: 1, max: 3000 }), (balls, bins) => {
       const here = ballsInBins({ balls, bins });
       assert.ok(here.maxLoad >= here.meanLoad * (1 - 1e-12) && here.maxLoad >= 1 - 1e-9);
@@ -197,8 +197,8 @@ test("dChoicesFluid: matches a Taylor-series integration to 1e-9", () => {
 
 slow(
   "dChoicesFluid: conserves balls, improves with more choices, and matches published maximum loads",
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 8 }),
         fc.double({ min: 0.01, max: 6, noNaN: true }),

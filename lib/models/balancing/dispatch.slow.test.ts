@@ -1,7 +1,7 @@
 /** Checks the dispatch models against published numbers, exactly solved small chains, and limiting cases. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases, few } from "../../cases.fixture.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { publishedTable } from "../../input/published-table.ts";
@@ -96,8 +96,8 @@ test("supermarket: is within 3% for small clusters up to a load of 0.95", () => 
   });
 });
 
-test("supermarket: one choice gives M/M/1, many servers reach the limit, and the tail is a fixed point", () => {
-  fc.assert(
+test("supermarket: one choice gives M/M/1, many servers reach the limit, and the tail is a fixed point", async () => {
+  await fc.assert(
     fc.property(rhos, fc.integer({ min: 2, max: 8 }), (rho, choices) => {
       const one = supermarket({ arrivalRate: 10 * rho, serviceTime: 1, servers: 10, choices: 1, level: 4 });
       const alone = mm1({ arrivalRate: rho, serviceTime: 1 });
@@ -117,8 +117,8 @@ test("supermarket: one choice gives M/M/1, many servers reach the limit, and the
   );
 });
 
-test("supermarket: two choices are exponentially better, more and distinct choices help, and times scale", () => {
-  fc.assert(
+test("supermarket: two choices are exponentially better, more and distinct choices help, and times scale", async () => {
+  await fc.assert(
     fc.property(rhos, fc.integer({ min: 1, max: 8 }), (rho, choices) => {
       fc.pre(rho < 0.99);
       const given = { arrivalRate: 100 * rho, serviceTime: 1, servers: 100, choices };
@@ -183,8 +183,8 @@ test("joinShortestQueue: exact solutions for two and three queues lie between th
   assert.ok(Math.abs(excess[1] - excess[0]) < 0.15, `${excess}`);
 });
 
-test("joinShortestQueue: the bounds are M/M/n and E_n/M/1, are ordered, and coincide for one server", () => {
-  fc.assert(
+test("joinShortestQueue: the bounds are M/M/n and E_n/M/1, are ordered, and coincide for one server", async () => {
+  await fc.assert(
     fc.property(rhos, fc.integer({ min: 1, max: 300 }), (rho, servers) => {
       const bounds = joinShortestQueue({ arrivalRate: rho * servers * 100, serviceTime: 0.01, servers });
       near(
@@ -256,14 +256,14 @@ function simulatedWait(servers: number, dispatchers: number, rho: number, jobs: 
   return area / time / (rho * servers) - 1;
 }
 
-test("joinIdleQueue: matches simulation, divides the random-dispatch wait by 1 + r, and rejects small clusters", () => {
+test("joinIdleQueue: matches simulation, divides the random-dispatch wait by 1 + r, and rejects small clusters", async () => {
   for (const rho of [0.7, 0.9]) {
     const model = joinIdleQueue({ arrivalRate: 1000 * rho, serviceTime: 1, servers: 1000, dispatchers: 100 });
     near(1 + model.waitingTime, model.responseTime, 1e-12);
     const simulated = simulatedWait(1000, 100, rho, 1_500_000);
     near(simulated, model.waitingTime, 0.05);
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       rhos,
       fc.integer({ min: 1, max: 1000 }),

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { slow } from "../../slow.fixture.ts";
 import { retryRecovery } from "./retry-recovery.ts";
@@ -48,9 +48,9 @@ test("without retries, recovery takes the backlog beyond the timeout divided by 
 const rates = fc.double({ min: 0.05, max: 0.95, noNaN: true });
 const budgets = fc.double({ min: 0, max: 3, noNaN: true });
 
-test("retries never speed up recovery, overload persists only if the storm load is at least 1, and times scale", () => {
+test("retries never speed up recovery, overload persists only if the storm load is at least 1, and times scale", async () => {
   const retries = fc.integer({ min: 0, max: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(rates, retries, budgets, fc.integer({ min: 10, max: 400 }), (rate, r, budget, stop) => {
       const given = { arrivalRate: rate, serviceTime: 1, timeout: 10, stop, retries: r, budget };
       const answer = retryRecovery.evaluate(given);

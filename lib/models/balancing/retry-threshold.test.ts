@@ -1,7 +1,7 @@
 /** Checks `retryThreshold` against a published example and against `retryRecovery`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { retryRecovery } from "./retry-recovery.ts";
 import { retryThreshold } from "./retry-threshold.ts";
@@ -12,9 +12,9 @@ test("4 attempts in each of 3 layers give 64 (Beyer et al. 2016, ch. 22), and wi
   assert.equal(retryThreshold({ retries: 3, budget: 0.25 }).threshold, 0.8);
 });
 
-test("after a long outage, the fluid model recovers below the threshold but not above it", () => {
+test("after a long outage, the fluid model recovers below the threshold but not above it", async () => {
   const budgets = fc.double({ min: 0.05, max: 4, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 5 }), budgets, (retries, budget) => {
       const { threshold } = retryThreshold({ retries, budget });
       const after = (load: number) =>

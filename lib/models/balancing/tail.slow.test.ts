@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases, few } from "../../cases.fixture.ts";
 import { distributionFrom, exponential, lognormal, uniform } from "../../core/distributions.ts";
 import { randomStreams } from "../../core/random/random.ts";
@@ -32,14 +32,14 @@ function simpson(f: (t: number) => number, from: number, to: number, intervals: 
   return (sum * h) / 3;
 }
 
-test("fan-out: matches Dean and Barroso 2013, p. 76, and handles one server and extreme probabilities", () => {
+test("fan-out: matches Dean and Barroso 2013, p. 76, and handles one server and extreme probabilities", async () => {
   // "63% of user requests will take more than one second"; with 1 in 10,000 and 2,000 servers "almost one in five".
   assert.equal(fanOutSlow({ slowProbability: 0.01, servers: 100 }).slowRequests.toFixed(2), "0.63");
   assert.equal(fanOutSlow({ slowProbability: 1e-4, servers: 2000 }).slowRequests.toFixed(2), "0.18");
   near(fanOutSlow({ slowProbability: 0.3, servers: 1 }).slowRequests, 0.3, 1e-12);
   near(fanOutSlow({ slowProbability: 1e-15, servers: 1000 }).slowRequests, 1e-12, 1e-9);
   assert.equal(fanOutSlow({ slowProbability: 0, servers: 1e9 }).slowRequests, 0);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.double({ min: 0, max: 0.999, noNaN: true }), fc.integer({ min: 1, max: 200 }), (p, n) => {
       const { slowRequests } = fanOutSlow({ slowProbability: p, servers: n });
       let fast = 1;
@@ -51,7 +51,7 @@ test("fan-out: matches Dean and Barroso 2013, p. 76, and handles one server and 
   );
 });
 
-test("fan-out: matches closed forms for uniform and exponential responses, and quadrature for a lognormal", () => {
+test("fan-out: matches closed forms for uniform and exponential responses, and quadrature for a lognormal", async () => {
   for (const n of [1, 2, 10, 1000, 100_000]) {
     near(fanOutLatency({ response: uniform(0, 1), servers: n }).responseTime, n / (n + 1));
     let harmonic = 0;
@@ -70,7 +70,7 @@ test("fan-out: matches closed forms for uniform and exponential responses, and q
   );
   near(law.cdf(responseTimeQuantile) ** 30, 0.99, 1e-9);
   near(fanOutLatency({ response: law, servers: 1 }).responseTime, law.mean, 1e-9);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 60 }), (servers) => {
       const [few, many] = [servers, servers + 1].map((n) => fanOutLatency({ response: law, servers: n }));
       assert.ok(many.responseTime > few.responseTime && many.responseTimeQuantile > few.responseTimeQuantile);
@@ -79,7 +79,7 @@ test("fan-out: matches closed forms for uniform and exponential responses, and q
   );
 });
 
-test("hedgedLatency: hedging at the 95th percentile adds 5% load, and exponential responses match the closed form", () => {
+test("hedgedLatency: hedging at the 95th percentile adds 5% load, and exponential responses match the closed form", async () => {
   // Dean and Barroso 2013, p. 77: "limits the additional load to approximately 5%".
   for (const law of [exponential(0.01), lognormal({ p50: 0.005, p99: 0.02 }), uniform(0, 1)]) {
     const hedged = hedgedLatency({ response: law, hedgeDelay: law.quantile(0.95) });
@@ -89,7 +89,7 @@ test("hedgedLatency: hedging at the 95th percentile adds 5% load, and exponentia
     const split = simpson(f, 0, 0.02, 4000) + simpson(f, 0.02, 0.12, 20_000) + simpson(f, 0.12, 2, 20_000);
     near(hedgedLatency({ response: law, hedgeDelay: 0.02 }).responseTime, split, 1e-7);
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.double({ min: 0, max: 5, noNaN: true }),
       fc.double({ min: 0.01, max: 0.999, noNaN: true }),
@@ -127,8 +127,8 @@ function byScan(own: number, g: (rho: number) => number): number | null {
   return null;
 }
 
-test("smallestLoad finds the same root as a scan, or none if there is none", () => {
-  fc.assert(
+test("smallestLoad finds the same root as a scan, or none if there is none", async () => {
+  await fc.assert(
     fc.property(rhos, times, fc.integer({ min: 1, max: 5 }), (own, tau, r) => {
       const late = (rho: number): number => Math.exp(-(1 - rho) * tau);
       const extra = (rho: number): number => {
@@ -203,7 +203,7 @@ function simulatedHedges(
   return [busy / (servers * (time - start)), sum / counted];
 }
 
-test("hedgedQueue: matches simulation, and the limits of no hedging and immediate hedging", () => {
+test("hedgedQueue: matches simulation, and the limits of no hedging and immediate hedging", async () => {
   for (const [rho, delay] of few([
     [0.3, 2],
     [0.4, 4],
@@ -214,7 +214,7 @@ test("hedgedQueue: matches simulation, and the limits of no hedging and immediat
     near(utilisation, model.utilisation, 0.01);
     near(time, model.responseTime, 0.02);
   }
-  fc.assert(
+  await fc.assert(
     fc.property(rhos, times, (rho, hedgeDelay) => {
       const given = { arrivalRate: 100 * rho, serviceTime: 0.01, hedgeDelay: 0.01 * hedgeDelay };
       const answer = hedgedQueue.evaluate(given);
@@ -254,7 +254,7 @@ test("hedgedQueue: matches simulation, and the limits of no hedging and immediat
   });
 });
 
-test("retryAmplification: reduces to M/M/1 without retries, respects the budget, and satisfies its fixed point", () => {
+test("retryAmplification: reduces to M/M/1 without retries, respects the budget, and satisfies its fixed point", async () => {
   const given = { arrivalRate: 0.8, serviceTime: 1, timeout: 5 };
   const none = retryAmplification({ ...given, retries: 0 });
   near(none.timeoutProbability, Math.exp(-1), 1e-12);
@@ -264,7 +264,7 @@ test("retryAmplification: reduces to M/M/1 without retries, respects the budget,
   const limited = retryAmplification({ ...given, budget: 0.1 });
   near(limited.amplification, 1.1, 1e-12);
   assert.equal(retryAmplification.evaluate(given).stable, false);
-  fc.assert(
+  await fc.assert(
     fc.property(
       rhos,
       times,
@@ -301,9 +301,9 @@ test("retryAmplification: reduces to M/M/1 without retries, respects the budget,
   assert.ok(Number.isFinite(edge.goodput) && edge.utilisation < 1);
 });
 
-test("staticSplit: satisfies the optimality conditions, matches a grid search, and splits evenly over equal servers", () => {
+test("staticSplit: satisfies the optimality conditions, matches a grid search, and splits evenly over equal servers", async () => {
   const rates = fc.array(fc.double({ min: 0.05, max: 20, noNaN: true }), { minLength: 1, maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(rates, fc.double({ min: 0.001, max: 0.999, noNaN: true }), (mu, rho) => {
       const total = mu.reduce((a, b) => a + b, 0);
       const lambda = rho * total;

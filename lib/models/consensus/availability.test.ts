@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { RandomStream } from "../../core/random/random.ts";
 import { publishedTable } from "../../input/published-table.ts";
@@ -18,7 +18,7 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
   );
 const HOUR = 3600;
 
-test("clusterAvailability with unlimited repairs matches the binomial formula and the published table", () => {
+test("clusterAvailability with unlimited repairs matches the binomial formula and the published table", async () => {
   for (const row of publishedTable("quorum_availability").rows) {
     const nodes = Number(row.N);
     const quorum = Number(row.q);
@@ -26,7 +26,7 @@ test("clusterAvailability with unlimited repairs matches the binomial formula an
     const answer = clusterAvailability({ nodes, quorum, mttf: a, mttr: 1 - a, failover: 0 });
     assert.ok(Math.abs(answer.availability - Number(row.quorum_availability)) <= 5.1e-10);
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 30 }),
       fc.nat(29),
@@ -172,8 +172,8 @@ test("clusterAvailability stays accurate at many nines and rejects an impossible
   );
 });
 
-test("failover downtime is the sum of its phases, and unavailability is rate times duration", () => {
-  fc.assert(
+test("failover downtime is the sum of its phases, and unavailability is rate times duration", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 3, max: 15 }),
       fc.double({ min: 0, max: 2, noNaN: true }),
@@ -211,50 +211,53 @@ test("failover downtime is the sum of its phases, and unavailability is rate tim
   );
 });
 
-slow("flexiblePaxos matches its limiting cases and trades replication latency for recovery latency", () => {
-  // Howard, Malkhi, and Spiegelman 2016, §1: with ten acceptors, a replication quorum of three needs a
-  // recovery quorum of eight.
-  const ten = { nodes: 10, roundTrip: "uniform(min=0 ms, max=100 ms)", nodeAvailability: 0.99 } as const;
-  near(
-    flexiblePaxos({ ...ten, replication: 3 }).recoveryLatency,
-    flexiblePaxos({ ...ten, replication: 8 }).latency,
-  );
-  assert.throws(
-    () => flexiblePaxos({ ...ten, replication: 3, recovery: 7 }),
-    /flexiblePaxos: accepting \+ promising 10 must be > nodes 10/,
-  );
-  // Special cases: majorities in an odd-sized cluster, and read-one/write-all.
-  const odd = flexiblePaxos({ nodes: 5, roundTrip: "exponential(mean=1 ms)", nodeAvailability: 0.9 });
-  near(odd.latency, odd.recoveryLatency);
-  near(odd.commitAvailability, quorumAvailability({ nodes: 5, nodeAvailability: 0.9 }).availability);
-  const all = flexiblePaxos({ nodes: 5, replication: 5, roundTrip: 1, nodeAvailability: 0.9 });
-  near(all.commitAvailability, 0.9 ** 5);
-  near(all.recoveryUnavailability, 0.1 ** 5);
-  fc.assert(
-    fc.property(
-      fc.integer({ min: 2, max: 12 }),
-      fc.nat(11),
-      fc.double({ min: 0.05, max: 0.99, noNaN: true }),
-      (nodes, k, a) => {
-        const replication = 1 + (k % nodes);
-        const answer = flexiblePaxos({ nodes, replication, roundTrip: 1, nodeAvailability: a });
-        // Enumerate every set of live nodes.
-        let commit = 0;
-        let recover = 0;
-        for (let set = 0; set < 1 << nodes; set++) {
-          const up = set.toString(2).replaceAll("0", "").length;
-          const chance = a ** up * (1 - a) ** (nodes - up);
-          if (up >= replication) commit += chance;
-          if (up >= nodes - replication + 1) recover += chance;
-        }
-        near(answer.commitAvailability, commit);
-        near(answer.recoveryAvailability, recover);
-      },
-    ),
-    { numRuns: 100, seed: 3 },
-  );
-  assert.ok(
-    flexiblePaxos({ nodes: 10_000, roundTrip: "uniform(min=0 s, max=1 s)", nodeAvailability: 1 }).latency <
-      0.51,
-  );
-});
+slow(
+  "flexiblePaxos matches its limiting cases and trades replication latency for recovery latency",
+  async () => {
+    // Howard, Malkhi, and Spiegelman 2016, §1: with ten acceptors, a replication quorum of three needs a
+    // recovery quorum of eight.
+    const ten = { nodes: 10, roundTrip: "uniform(min=0 ms, max=100 ms)", nodeAvailability: 0.99 } as const;
+    near(
+      flexiblePaxos({ ...ten, replication: 3 }).recoveryLatency,
+      flexiblePaxos({ ...ten, replication: 8 }).latency,
+    );
+    assert.throws(
+      () => flexiblePaxos({ ...ten, replication: 3, recovery: 7 }),
+      /flexiblePaxos: accepting \+ promising 10 must be > nodes 10/,
+    );
+    // Special cases: majorities in an odd-sized cluster, and read-one/write-all.
+    const odd = flexiblePaxos({ nodes: 5, roundTrip: "exponential(mean=1 ms)", nodeAvailability: 0.9 });
+    near(odd.latency, odd.recoveryLatency);
+    near(odd.commitAvailability, quorumAvailability({ nodes: 5, nodeAvailability: 0.9 }).availability);
+    const all = flexiblePaxos({ nodes: 5, replication: 5, roundTrip: 1, nodeAvailability: 0.9 });
+    near(all.commitAvailability, 0.9 ** 5);
+    near(all.recoveryUnavailability, 0.1 ** 5);
+    await fc.assert(
+      fc.property(
+        fc.integer({ min: 2, max: 12 }),
+        fc.nat(11),
+        fc.double({ min: 0.05, max: 0.99, noNaN: true }),
+        (nodes, k, a) => {
+          const replication = 1 + (k % nodes);
+          const answer = flexiblePaxos({ nodes, replication, roundTrip: 1, nodeAvailability: a });
+          // Enumerate every set of live nodes.
+          let commit = 0;
+          let recover = 0;
+          for (let set = 0; set < 1 << nodes; set++) {
+            const up = set.toString(2).replaceAll("0", "").length;
+            const chance = a ** up * (1 - a) ** (nodes - up);
+            if (up >= replication) commit += chance;
+            if (up >= nodes - replication + 1) recover += chance;
+          }
+          near(answer.commitAvailability, commit);
+          near(answer.recoveryAvailability, recover);
+        },
+      ),
+      { numRuns: 100, seed: 3 },
+    );
+    assert.ok(
+      flexiblePaxos({ nodes: 10_000, roundTrip: "uniform(min=0 s, max=1 s)", nodeAvailability: 1 }).latency <
+        0.51,
+    );
+  },
+);

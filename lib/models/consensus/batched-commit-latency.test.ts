@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { gather } from "../../core/math/gathering.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { FREE_CPU } from "../../core/spec/machines.ts";
@@ -38,13 +38,13 @@ test("without batching, the model equals leaderCommitLatency", () => {
   }
 });
 
-slow("timer-based batching matches enumeration and Simpson's rule in 1,000 random cases", () => {
+slow("timer-based batching matches enumeration and Simpson's rule in 1,000 random cases", async () => {
   const cases = fc.record({
     rate: fc.integer({ min: 1, max: 2000 }),
     delay: fc.integer({ min: 1, max: 20 }).map((n) => n * 1e-3),
     batchMax: fc.integer({ min: 2, max: 60 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(cases, ({ rate, delay, batchMax }) => {
       const found = gather(rate, delay, batchMax);
       /** P(N = j) at time t. */
@@ -78,7 +78,7 @@ slow("timer-based batching matches enumeration and Simpson's rule in 1,000 rando
   );
 });
 
-test("one slot with constant rounds matches the exact bulk-service result", () => {
+test("one slot with constant rounds matches the exact bulk-service result", async () => {
   for (const load of [0.01, 0.5, 1, 8, 60]) {
     const found = pipeline(load / 0.01, 0.01, 1);
     const busy = load / (load + Math.exp(-load));
@@ -87,7 +87,7 @@ test("one slot with constant rounds matches the exact bulk-service result", () =
   }
   assert.deepEqual(pipeline(100, 0.01, 0), { full: 0, growth: 1, wait: 0 });
   // More slots never increase the wait.
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 5000 }), fc.integer({ min: 1, max: 20 }), (rate, slots) => {
       const few = pipeline(rate, 0.01, slots);
       const more = pipeline(rate, 0.01, slots + 1);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import { closedLoop } from "./closed-loop.ts";
@@ -56,13 +56,13 @@ test("paxosLeader gives the published maxima from the published parameters", () 
   assert.throws(() => paxosLeader({ nodes: 0 }), /paxosLeader: nodes must be an integer >= 1, got 0/);
 });
 
-test("splitVote matches Ongaro's examples and the binomial sum, and grows with latency", () => {
+test("splitVote matches Ongaro's examples and the binomial sum, and grows with latency", async () => {
   for (const row of publishedTable("raft_split_vote_fixed_latency").rows) {
     const given = { nodes: Number(row.n), available: Number(row.available_s), timeoutRange: 1 };
     const answer = splitVote({ ...given, latency: Number(row.l_over_range) });
     assert.ok(Math.abs(answer.splitVote - Number(row.closed_form)) <= 5.1e-5);
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 30 }),
       fc.nat(29),
@@ -103,9 +103,9 @@ function machineRepair(clients: number, service: number, think: number): number 
   return (1 - 1 / total) / service;
 }
 
-test("closedLoop matches the finite-source queue, its bounds, and Little's law", () => {
+test("closedLoop matches the finite-source queue, its bounds, and Little's law", async () => {
   const time = fc.double({ min: 0.01, max: 20, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 60 }), time, time, (clients, serviceTime, thinkTime) => {
       const x = closedLoop({ clients, serviceTime, thinkTime });
       near(x.throughput, machineRepair(clients, serviceTime, thinkTime), 1e-9);
@@ -193,7 +193,7 @@ test("wanCommit matches the published rules for three and five sites", () => {
   );
 });
 
-test("quorumAvailability matches the table and the binomial sum, and stays accurate at many nines", () => {
+test("quorumAvailability matches the table and the binomial sum, and stays accurate at many nines", async () => {
   for (const row of publishedTable("quorum_availability").rows) {
     const answer = quorumAvailability({
       nodes: Number(row.N),
@@ -202,7 +202,7 @@ test("quorumAvailability matches the table and the binomial sum, and stays accur
     });
     assert.ok(Math.abs(answer.availability - Number(row.quorum_availability)) <= 5.1e-10);
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 40 }),
       fc.nat(39),

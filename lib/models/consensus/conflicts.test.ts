@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases, few } from "../../cases.fixture.ts";
 import { exponential } from "../../core/distributions.ts";
 import { RandomStream } from "../../core/random/random.ts";
@@ -40,7 +40,7 @@ test("duellingProposers matches simulated duels with restart and with preemption
     const answer = duellingProposers({ backOff, phase, notice });
     const stream = new RandomStream(1, 2, 3, Math.round(1000 * phase));
     const restart = played(60_000, () => {
-      for (let at = 0; ; ) {
+      for (let at = 0; ;) {
         const a = backOff * stream.uniform();
         const b = backOff * stream.uniform();
         if (Math.abs(a - b) >= phase) return at + Math.min(a, b) + phase;
@@ -72,14 +72,14 @@ test("duellingProposers matches simulated duels with restart and with preemption
   }
 });
 
-test("duellingProposers has geometric rounds, fewer collisions with longer backoffs, and none if phase is 0", () => {
+test("duellingProposers has geometric rounds, fewer collisions with longer backoffs, and none if phase is 0", async () => {
   const none = duellingProposers({ backOff: 3, phase: 0 });
   assert.deepEqual([none.collision, none.expectedRounds], [0, 1]);
   near(none.decisionTime, 1);
   near(none.preemptionTime, 1);
   // A proposer that learns of its preemption only after a whole phase cannot preempt in turn.
   assert.equal(duellingProposers({ backOff: 1, phase: 0.3, notice: 0.3 }).preemption, 0);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.double({ min: 1e-3, max: 1e3, noNaN: true }),
       fc.double({ min: 1e-6, max: 0.98, noNaN: true }),
@@ -100,69 +100,72 @@ test("duellingProposers has geometric rounds, fewer collisions with longer backo
   assert.equal(!never.stable && never.reason, "unstable: phase / backOff 1.000 must be < 1");
 });
 
-slow("fastPath matches the published quorums, its limiting cases, and simulated Poisson conflicts", () => {
-  // Moraru et al. 2013, §4.3 and §7: 2 of 3, 3 of 5, 5 of 7. Lamport 2006, §2.2: 3 of 4, 6 of 7.
-  const size = (nodes: number, protocol: "epaxos" | "fast-paxos") =>
-    fastPath({ nodes, protocol, roundTrip: 1, rate: 0, interference: 0 }).fastQuorum;
-  assert.deepEqual(
-    [3, 5, 7].map((n) => size(n, "epaxos")),
-    [2, 3, 5],
-  );
-  assert.deepEqual(
-    [3, 4, 5, 7].map((n) => size(n, "fast-paxos")),
-    [3, 3, 4, 6],
-  );
-  const roundTrip = exponential(0.05);
-  fc.assert(
-    fc.property(
-      fc.integer({ min: 2, max: 15 }),
-      fc.double({ min: 0, max: 1e3, noNaN: true }),
-      fc.double({ min: 0, max: 1, noNaN: true }),
-      (nodes, rate, interference) => {
-        const calm = fastPath({ nodes, roundTrip, rate: 0, interference });
-        const busy = fastPath({ nodes, roundTrip, rate, interference });
-        near(calm.latency, calm.fastLatency);
-        near(busy.latency, busy.fastLatency + busy.conflict * busy.slowLatency);
-        assert.ok(busy.conflict >= 0 && busy.conflict <= 1);
-        near(busy.fastPathShare, 1 - busy.conflict);
-        assert.ok(fastPath({ nodes, roundTrip, rate: 2 * rate, interference }).latency >= busy.latency);
-        near(calm.slowLatency, quorumLatency({ nodes, roundTrip }).latency, 1e-8);
-      },
-    ),
-    { numRuns: cases(1000), seed: 2 },
-  );
-  // §4.3.1: with three replicas, EPaxos needs one reply and always commits in one round. Fast Paxos needs all
-  // three.
-  const busyThree = { nodes: 3, roundTrip: 0.1, rate: 1e9, interference: 1 } as const;
-  near(fastPath(busyThree).latency, 0.1);
-  near(fastPath({ ...busyThree, protocol: "fast-paxos" }).latency, 0.2);
-  // With constant round trips and a certain conflict, a command takes two rounds.
-  near(fastPath({ nodes: 5, roundTrip: 0.1, rate: 1e9, interference: 1 }).latency, 0.2);
-  // Simulate arrivals and check whether an interfering one falls within the window.
-  const stream = new RandomStream(5, 6, 7, 8);
-  const rate = 40;
-  const interference = 0.2;
-  const window = 0.05;
-  const { conflict } = fastPath({ nodes: 5, roundTrip, rate, interference, window });
-  const counted = played(50_000, () => {
-    for (let at = stream.exponential() / rate; at < window; at += stream.exponential() / rate)
-      if (stream.uniform() < interference) return 1;
-    return 0;
-  });
-  assert.ok(Math.abs(counted.mean - conflict) < 4 * counted.error, `${counted.mean}, ${conflict}`);
-  assert.ok(fastPath({ nodes: 10_000, roundTrip, rate: 1, interference: 1e-6 }).latency > 0);
-  assert.throws(
-    () => fastPath({ nodes: 3, roundTrip, rate: 1, interference: 2 }),
-    /fastPath: interference must be/,
-  );
-});
+slow(
+  "fastPath matches the published quorums, its limiting cases, and simulated Poisson conflicts",
+  async () => {
+    // Moraru et al. 2013, §4.3 and §7: 2 of 3, 3 of 5, 5 of 7. Lamport 2006, §2.2: 3 of 4, 6 of 7.
+    const size = (nodes: number, protocol: "epaxos" | "fast-paxos") =>
+      fastPath({ nodes, protocol, roundTrip: 1, rate: 0, interference: 0 }).fastQuorum;
+    assert.deepEqual(
+      [3, 5, 7].map((n) => size(n, "epaxos")),
+      [2, 3, 5],
+    );
+    assert.deepEqual(
+      [3, 4, 5, 7].map((n) => size(n, "fast-paxos")),
+      [3, 3, 4, 6],
+    );
+    const roundTrip = exponential(0.05);
+    await fc.assert(
+      fc.property(
+        fc.integer({ min: 2, max: 15 }),
+        fc.double({ min: 0, max: 1e3, noNaN: true }),
+        fc.double({ min: 0, max: 1, noNaN: true }),
+        (nodes, rate, interference) => {
+          const calm = fastPath({ nodes, roundTrip, rate: 0, interference });
+          const busy = fastPath({ nodes, roundTrip, rate, interference });
+          near(calm.latency, calm.fastLatency);
+          near(busy.latency, busy.fastLatency + busy.conflict * busy.slowLatency);
+          assert.ok(busy.conflict >= 0 && busy.conflict <= 1);
+          near(busy.fastPathShare, 1 - busy.conflict);
+          assert.ok(fastPath({ nodes, roundTrip, rate: 2 * rate, interference }).latency >= busy.latency);
+          near(calm.slowLatency, quorumLatency({ nodes, roundTrip }).latency, 1e-8);
+        },
+      ),
+      { numRuns: cases(1000), seed: 2 },
+    );
+    // §4.3.1: with three replicas, EPaxos needs one reply and always commits in one round. Fast Paxos needs all
+    // three.
+    const busyThree = { nodes: 3, roundTrip: 0.1, rate: 1e9, interference: 1 } as const;
+    near(fastPath(busyThree).latency, 0.1);
+    near(fastPath({ ...busyThree, protocol: "fast-paxos" }).latency, 0.2);
+    // With constant round trips and a certain conflict, a command takes two rounds.
+    near(fastPath({ nodes: 5, roundTrip: 0.1, rate: 1e9, interference: 1 }).latency, 0.2);
+    // Simulate arrivals and check whether an interfering one falls within the window.
+    const stream = new RandomStream(5, 6, 7, 8);
+    const rate = 40;
+    const interference = 0.2;
+    const window = 0.05;
+    const { conflict } = fastPath({ nodes: 5, roundTrip, rate, interference, window });
+    const counted = played(50_000, () => {
+      for (let at = stream.exponential() / rate; at < window; at += stream.exponential() / rate)
+        if (stream.uniform() < interference) return 1;
+      return 0;
+    });
+    assert.ok(Math.abs(counted.mean - conflict) < 4 * counted.error, `${counted.mean}, ${conflict}`);
+    assert.ok(fastPath({ nodes: 10_000, roundTrip, rate: 1, interference: 1e-6 }).latency > 0);
+    assert.throws(
+      () => fastPath({ nodes: 3, roundTrip, rate: 1, interference: 2 }),
+      /fastPath: interference must be/,
+    );
+  },
+);
 
-test("keyConflict matches the published table and direct sums", () => {
+test("keyConflict matches the published table and direct sums", async () => {
   for (const row of publishedTable("zipf_hot_keys").rows) {
     const answer = keyConflict({ keys: Number(row.N), exponent: Number(row.s) });
     assert.ok(Math.abs(answer.topShare - Number(row.top1_share)) <= 1e-4);
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 3000 }),
       fc.double({ min: 0, max: 3, noNaN: true }),

@@ -237,7 +237,7 @@ export function kthInStep(voters: readonly Voter[], k: number): KthVote {
   const events: Event[] = [];
   const chances: number[] = [];
   const isDone = (v: number): boolean => at[v] === voters[v].delay.values.length - 1;
-  for (let level = 0; level < 1; ) {
+  for (let level = 0; level < 1;) {
     // Sweep through the quantiles of all voters together. Advance to the next quantile at which some voter's
     // delay changes to its next value.
     const next = Math.min(1, ...ends.map((end, v) => (isDone(v) ? 1 : end)));

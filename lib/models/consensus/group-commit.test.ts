@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import {
   type Distribution,
@@ -56,7 +56,7 @@ test("limited disk bandwidth adds the transfer time of the batch", () => {
   assert.ok(meanDelay(found.delay) > write);
 });
 
-test("discretized delays and their sums preserve total probability and mean", () => {
+test("discretized delays and their sums preserve total probability and mean", async () => {
   const laws = fc.oneof(
     fc.double({ min: 1e-6, max: 1, noNaN: true }).map((mean) => exponential(mean)),
     fc
@@ -64,7 +64,7 @@ test("discretized delays and their sums preserve total probability and mean", ()
       .map(([mean, scv]) => lognormal({ mean, scv })),
     fc.double({ min: 1e-6, max: 1, noNaN: true }).map((width) => uniform(0, width)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(laws, laws, (first, second) => {
       const a = cutDelay(first, "propagation");
       const b = cutDelay(second, "disk");
@@ -81,14 +81,14 @@ test("discretized delays and their sums preserve total probability and mean", ()
   );
 });
 
-test("order statistics and deciding voters match enumeration of all outcomes", () => {
+test("order statistics and deciding voters match enumeration of all outcomes", async () => {
   const atom = fc.record({ value: fc.integer({ min: 0, max: 20 }), weight: fc.integer({ min: 1, max: 5 }) });
   const voter = fc.record({
     offset: fc.integer({ min: 0, max: 5 }),
     brings: fc.integer({ min: 1, max: 3 }),
     atoms: fc.uniqueArray(atom, { minLength: 1, maxLength: 3, selector: (x) => x.value }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(voter, { minLength: 1, maxLength: 5 }), (given) => {
       const voters = given.map(({ offset, brings, atoms }) => {
         const sorted = [...atoms].sort((a, b) => a.value - b.value);

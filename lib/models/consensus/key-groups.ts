@@ -65,7 +65,7 @@ export function keyGroupsOf(where: string, keys: number, popularity?: Popularity
   if (popularity.kind !== "zipf")
     throw new DomainError(`${where}: popularity must be uniform, zipf, or hot, got ${show(popularity.kind)}`);
   const groups: KeyGroup[] = [];
-  for (let first = 0, before = 0; first < popularity.keys; ) {
+  for (let first = 0, before = 0; first < popularity.keys;) {
     const end = Math.min(popularity.keys, first < UNGROUPED_KEYS ? first + 1 : first + (first >> 1));
     const upTo = hottestShare(popularity, end);
     groups.push({ share: upTo - before, keys: end - first });

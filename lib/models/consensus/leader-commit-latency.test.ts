@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { deterministic, erlang, exponential, lognormal, uniform } from "../../core/distributions.ts";
 import { FREE_CPU } from "../../core/spec/machines.ts";
@@ -69,7 +69,7 @@ test("with followers at 10, 20, 30, and 40 ms, latency is the second round trip 
   near(busy.clientLatency, busy.commitLatency + 0.1);
 });
 
-test("an isolated operation matches the oracle exactly for random constant costs", () => {
+test("an isolated operation matches the oracle exactly for random constant costs", async () => {
   const costs = fc.record({
     rtts: fc.array(micros(100_000), { minLength: 1, maxLength: 8 }),
     quorum: fc.integer({ min: 0, max: 9 }),
@@ -78,7 +78,7 @@ test("an isolated operation matches the oracle exactly for random constant costs
     transmission: micros(1000),
     fsync: fc.option(micros(10_000), { nil: null }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(costs, (c) => {
       const quorum = Math.min(c.quorum, c.rtts.length + 1);
       const majority = Math.floor((c.rtts.length + 1) / 2) + 1;
@@ -215,8 +215,8 @@ const anywhere = fc.record({
   clientRoundTrip: micros(200_000),
 });
 
-slow("components add up, waits grow with load, and outputs are finite for random systems", () => {
-  fc.assert(
+slow("components add up, waits grow with load, and outputs are finite for random systems", async () => {
+  await fc.assert(
     fc.property(anywhere, (x) => {
       const { rtts, jitter, load, fsync, ...rest } = x;
       const leg = (rtt: number) =>

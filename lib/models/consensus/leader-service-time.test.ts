@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { networks } from "../../core/spec/networks.ts";
 import { workload } from "../../core/spec/workloads.ts";
@@ -47,7 +47,7 @@ test("the model reduces to a single CPU or a single link", () => {
   near(port.maxThroughput, 1000);
 });
 
-test("maxThroughput is the rate at which the full model becomes unstable", () => {
+test("maxThroughput is the rate at which the full model becomes unstable", async () => {
   const micros = fc.integer({ min: 1, max: 1000 }).map((n) => n * 1e-6);
   const leaders = fc.record({
     followers: fc.integer({ min: 1, max: 3 }),
@@ -59,7 +59,7 @@ test("maxThroughput is the rate at which the full model becomes unstable", () =>
     cores: fc.integer({ min: 1, max: 3 }),
     remoteShare: fc.constantFrom(0, 1),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(leaders, (x) => {
       const { followers, ...costs } = x;
       const { maxThroughput } = leaderServiceTime(x);

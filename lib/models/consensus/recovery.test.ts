@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import {
   type Distribution,
@@ -22,8 +22,8 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
     `got ${actual}, expected ${expected} within ${relative}`,
   );
 
-test("catchUp matches catching up in rounds (Ongaro 2014, §4.2.1)", () => {
-  fc.assert(
+test("catchUp matches catching up in rounds (Ongaro 2014, §4.2.1)", async () => {
+  await fc.assert(
     fc.property(
       fc.double({ min: 1, max: 1e12, noNaN: true }),
       fc.double({ min: 0, max: 0.9, noNaN: true }),
@@ -85,8 +85,8 @@ test("retransmission rejects timeouts that leave hundreds of attempts in flight"
   });
 });
 
-slow("retransmission matches the geometric closed forms when replies beat the timeout", () => {
-  fc.assert(
+slow("retransmission matches the geometric closed forms when replies beat the timeout", async () => {
+  await fc.assert(
     fc.property(
       fc.double({ min: 0, max: 0.4, noNaN: true }),
       fc.double({ min: 1, max: 1.5, noNaN: true }),

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { exponential, lognormal, uniform } from "../../core/distributions.ts";
 import { RandomStream } from "../../core/random/random.ts";
@@ -17,9 +17,9 @@ const near = (actual: number, expected: number, relative = 1e-9): void =>
     `got ${actual}, expected ${expected} within ${relative}`,
   );
 
-test("relay matches a per-node count of the messages in one round", () => {
+test("relay matches a per-node count of the messages in one round", async () => {
   const stream = new RandomStream(2, 7, 1, 8);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 2, max: 60 }), fc.nat(58), (nodes, k) => {
       const groups = 1 + (k % (nodes - 1));
       const answer = relay({ nodes, groups, roundTrip: 1 });
@@ -97,13 +97,13 @@ slow("relay matches the published loads, Multi-Paxos for singleton groups, and s
   assert.throws(() => relay({ nodes: 5, groups: 5, roundTrip: 1 }), /relay: groups 5 must be <= nodes - 1 4/);
 });
 
-test("compartmentalized matches the published counts, and the slowest role limits throughput", () => {
+test("compartmentalized matches the published counts, and the slowest role limits throughput", async () => {
   // Whittaker et al. 2021, §3: the leader handles 3f + 4 messages, or 2 with proxy leaders.
   const ample = compartmentalized({ proxyLeaders: 100, replicas: 100, columns: 10 });
   assert.deepEqual([ample.directMessages, ample.leaderMessages], [7, 2]);
   near(ample.speedUp, 3.5);
   near(compartmentalized({ proxyLeaders: 100, replicas: 100, columns: 10, faults: 3, rows: 4 }).speedUp, 6.5);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 20 }),
       fc.integer({ min: 1, max: 6 }),
@@ -154,8 +154,8 @@ test("compartmentalized matches the published counts, and the slowest role limit
 const exponentialKth = (others: number, k: number): number =>
   Array.from({ length: k }, (_, i) => 1 / (others - i)).reduce((a, b) => a + b, 0);
 
-slow("multiLeader matches direct message counts and order statistics", () => {
-  fc.assert(
+slow("multiLeader matches direct message counts and order statistics", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 25 }),
       fc.double({ min: 0, max: 1, noNaN: true }),

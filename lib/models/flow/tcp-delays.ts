@@ -18,7 +18,7 @@ export function sharedEnds(transfers: readonly Transfer[]): number[] {
   for (const [next, { start }] of transfers.entries()) {
     const until = transfers[next + 1]?.start ?? Number.POSITIVE_INFINITY;
     active.push(next);
-    for (let time = start; active.length > 0 && time < until; ) {
+    for (let time = start; active.length > 0 && time < until;) {
       const shortest = Math.min(...active.map((i) => left[i]));
       const served = Math.min(shortest, (until - time) / active.length);
       time = served < shortest ? until : time + served * active.length;

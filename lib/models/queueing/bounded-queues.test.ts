@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import { meanOver, stationary } from "./chain.fixture.ts";
@@ -64,8 +64,8 @@ test("matches the published Erlang B table in both directions, M/M/c/K examples,
   within(mmInf({ arrivalRate: 5, serviceTime: 1, level: 10 }).exceedProbability, 1 - 0.9863, 5e-6);
 });
 
-test("mmck reduces to M/M/c for a large capacity, to Erlang B without a queue, and to M/M/1/K for one server", () => {
-  fc.assert(
+test("mmck reduces to M/M/c for a large capacity, to Erlang B without a queue, and to M/M/1/K for one server", async () => {
+  await fc.assert(
     fc.property(counts, fc.double({ min: 0.01, max: 0.7, noNaN: true }), loads, (servers, rho, load) => {
       const given = { arrivalRate: rho * servers, serviceTime: 1, servers };
       const bounded = mmck({ ...given, capacity: servers + 150 });
@@ -111,8 +111,8 @@ test("M/M/1/K matches the textbook formula in exact arithmetic", () => {
   }
 });
 
-test("blocking falls with capacity and rises with load, admitted requests are served, and Little's law holds", () => {
-  fc.assert(
+test("blocking falls with capacity and rises with load, admitted requests are served, and Little's law holds", async () => {
+  await fc.assert(
     fc.property(counts, fc.integer({ min: 0, max: 60 }), loads, (servers, room, load) => {
       const at = (capacity: number, arrivalRate: number) =>
         mmck({ arrivalRate, serviceTime: 2, servers, capacity });
@@ -134,7 +134,7 @@ test("blocking falls with capacity and rises with load, admitted requests are se
     }),
     runs,
   );
-  fc.assert(
+  await fc.assert(
     fc.property(counts, loads, fc.double({ min: 1e-6, max: 0.9, noNaN: true }), (servers, load, blocking) => {
       const capacity = erlangBCapacity({ servers, serviceTime: 3, blocking });
       near(erlangB({ arrivalRate: capacity.arrivalRate, serviceTime: 3, servers }).blocking, blocking, 1e-11);
@@ -147,7 +147,7 @@ test("blocking falls with capacity and rises with load, admitted requests are se
     }),
     runs,
   );
-  fc.assert(
+  await fc.assert(
     fc.property(loads, fc.integer({ min: 0, max: 200 }), loads, (load, level, time) => {
       const here = mmInf({ arrivalRate: load, serviceTime: 1, level, time });
       assert.ok(

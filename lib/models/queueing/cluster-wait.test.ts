@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { md1WaitQuantile } from "../../core/math/md1-wait.ts";
 import { RandomStream } from "../../core/random/random.ts";
@@ -74,12 +74,12 @@ test("several streams give M/G/1 for their mixture, and a load that rounds to 1 
   );
 });
 
-test("a job's residual fraction starts at 1 and decreases to 0 as the gap grows", () => {
+test("a job's residual fraction starts at 1 and decreases to 0 as the gap grows", async () => {
   assert.equal(residualFraction(0, 1, 0.5, 1), 1);
   near(residualFraction(0.25, 1, 0, 0), 0.75);
   assert.equal(residualFraction(2, 1, 0, 0), 0);
   assert.ok(residualFraction(100, 1, 0.5, 0.5) < 1e-6);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.double({ min: 0.01, max: 0.95, noNaN: true }),
       fc.double({ min: 1e-3, max: 10, noNaN: true }),

@@ -1,7 +1,7 @@
 /** Checks `forkJoin` against the published table, M/M/1, its bounds, and a solved two-queue Markov chain. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import { slow } from "../../slow.fixture.ts";
@@ -22,8 +22,8 @@ test("matches every row of the published table, including the upper bound", () =
   }
 });
 
-test("reduces to M/M/1 for one server, and to the mean maximum of n exponentials without load", () => {
-  fc.assert(
+test("reduces to M/M/1 for one server, and to the mean maximum of n exponentials without load", async () => {
+  await fc.assert(
     fc.property(rhos, fc.integer({ min: 2, max: 1000 }), (rho, servers) => {
       const given = { arrivalRate: rho * 50, serviceTime: 0.02 };
       near(forkJoin({ ...given, servers: 1 }).responseTime, mm1(given).responseTime, 1e-12);
@@ -41,8 +41,8 @@ test("reduces to M/M/1 for one server, and to the mean maximum of n exponentials
   );
 });
 
-test("the response time lies between its bounds and grows with servers and load", () => {
-  fc.assert(
+test("the response time lies between its bounds and grows with servers and load", async () => {
+  await fc.assert(
     fc.property(
       rhos,
       fc.integer({ min: 1, max: 31 }),

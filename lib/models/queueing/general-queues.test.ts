@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { allenCunneen } from "./allen-cunneen.ts";
 import { kingman, kraemerLangenbachBelz, marchal } from "./gg1.ts";
@@ -70,8 +70,8 @@ test("Marchal's formula matches three course examples, and Kingman's matches a q
   near(0.7 * dealt.responseTime, 1.925);
 });
 
-test("all G/G/1 approximations are exact for M/G/1, and grow with load and arrival variability", () => {
-  fc.assert(
+test("all G/G/1 approximations are exact for M/G/1, and grow with load and arrival variability", async () => {
+  await fc.assert(
     fc.property(
       rhos,
       scvs,
@@ -147,8 +147,8 @@ test("there is no wait without variability, and all approximations agree near sa
   }
 });
 
-test("allenCunneen reduces to M/M/c, to M/G/1 and Kingman for one server, and to half of M/M/c for constant service", () => {
-  fc.assert(
+test("allenCunneen reduces to M/M/c, to M/G/1 and Kingman for one server, and to half of M/M/c for constant service", async () => {
+  await fc.assert(
     fc.property(rhos, scvs, scvs, fc.integer({ min: 1, max: 64 }), (rho, arrivalScv, serviceScv, servers) => {
       const many = { arrivalRate: rho * servers, serviceTime: 1, servers };
       const approximate = allenCunneen({ ...many, arrivalScv: 1, serviceScv: 1 });

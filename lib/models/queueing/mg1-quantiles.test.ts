@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { distributionFrom, exponential, mixture } from "../../core/distributions.ts";
 import { publishedTable } from "../../input/published-table.ts";
@@ -80,8 +80,8 @@ slow("matches Tijms' conditional waiting-time percentiles for E2 and H2 service"
     }
 });
 
-test("reduces to M/M/1 and M/D/1, and treats a one-part mixture like its part", () => {
-  fc.assert(
+test("reduces to M/M/1 and M/D/1, and treats a one-part mixture like its part", async () => {
+  await fc.assert(
     fc.property(
       fc.double({ min: 0.02, max: 0.995, noNaN: true }),
       fc.double({ min: 0, max: 0.9999, noNaN: true }),
@@ -172,9 +172,9 @@ test("with Erlang service, wait and response match a calculation that counts exp
   }
 });
 
-test("quantiles grow with level and load, the response is at least the wait, and means match M/G/1", () => {
+test("quantiles grow with level and load, the response is at least the wait, and means match M/G/1", async () => {
   const shapes = fc.integer({ min: 1, max: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.double({ min: 0.02, max: 0.97, noNaN: true }),
       fc.double({ min: 0, max: 0.99, noNaN: true }),

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { slow } from "../../slow.fixture.ts";
 import { holds, near, within } from "./checks.fixture.ts";
@@ -46,8 +46,8 @@ test("uniformization matches the spectral integral, from an empty and a nonempty
       }
 });
 
-test("starts at the initial state, has the expected initial slope, and converges to steady state", () => {
-  fc.assert(
+test("starts at the initial state, has the expected initial slope, and converges to steady state", async () => {
+  await fc.assert(
     fc.property(
       fc.double({ min: 0.01, max: 0.7, noNaN: true }),
       fc.integer({ min: 0, max: 30 }),
@@ -67,8 +67,8 @@ test("starts at the initial state, has the expected initial slope, and converges
 
 const given_ = (rho: number) => ({ arrivalRate: rho * 100, serviceTime: 0.01 });
 
-test("grows monotonically from empty and with load, and converges at the rate of the relaxation time", () => {
-  fc.assert(
+test("grows monotonically from empty and with load, and converges at the rate of the relaxation time", async () => {
+  await fc.assert(
     fc.property(
       fc.double({ min: 0.01, max: 0.95, noNaN: true }),
       fc.double({ min: 0, max: 100, noNaN: true }),

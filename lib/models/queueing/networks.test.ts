@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { type Jump, meanOver, stationary } from "./chain.fixture.ts";
 import { holds, near, within } from "./checks.fixture.ts";
@@ -75,8 +75,8 @@ test("matches published examples of open and closed networks", () => {
   near(bounds.responseMin, 64);
 });
 
-test("one station is M/M/c, feedback raises its rate, and response times in series add up", () => {
-  fc.assert(
+test("one station is M/M/c, feedback raises its rate, and response times in series add up", async () => {
+  await fc.assert(
     fc.property(
       fc.double({ min: 0.01, max: 0.98, noNaN: true }),
       fc.integer({ min: 1, max: 30 }),
@@ -105,7 +105,7 @@ test("one station is M/M/c, feedback raises its rate, and response times in seri
   );
 });
 
-test("traffic is conserved in random networks", () => {
+test("traffic is conserved in random networks", async () => {
   const network = fc.integer({ min: 1, max: 6 }).chain((n) =>
     fc.record({
       external: fc.array(fc.double({ min: 0.001, max: 1, noNaN: true }), { minLength: n, maxLength: n }),
@@ -115,7 +115,7 @@ test("traffic is conserved in random networks", () => {
       ),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(network, ({ external, routing }) => {
       const n = external.length;
       const ones = external.map(() => 1);
@@ -260,8 +260,8 @@ test("exact MVA matches an enumeration of all states, for one and two classes", 
   }
 });
 
-test("a single customer never waits, identical classes merge, and a lone station without think time is always busy", () => {
-  fc.assert(
+test("a single customer never waits, identical classes merge, and a lone station without think time is always busy", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.double({ min: 0.01, max: 5, noNaN: true }), { minLength: 1, maxLength: 5 }),
       fc.double({ min: 0, max: 20, noNaN: true }),
@@ -289,8 +289,8 @@ test("a single customer never waits, identical classes merge, and a lone station
   );
 });
 
-test("throughput lies between the bounds and grows with customers, and Schweitzer's approximation is within 6%", () => {
-  fc.assert(
+test("throughput lies between the bounds and grows with customers, and Schweitzer's approximation is within 6%", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.double({ min: 0.01, max: 5, noNaN: true }), { minLength: 2, maxLength: 6 }),
       fc.double({ min: 0, max: 20, noNaN: true }),

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { type Jump, meanOver, stationary } from "./chain.fixture.ts";
 import { holds, near, within } from "./checks.fixture.ts";
@@ -50,8 +50,8 @@ test("matches a published example with two classes at one machine", () => {
   within(mg1Preemptive(window).responseTime, 0.5, 1e-12);
 });
 
-test("a single class is M/G/1, and so is the top class under preemption", () => {
-  fc.assert(
+test("a single class is M/G/1, and so is the top class under preemption", async () => {
+  await fc.assert(
     fc.property(classes, ({ arrivalRates, serviceTimes, serviceScvs }) => {
       const own = mg1({
         arrivalRate: arrivalRates[0],
@@ -76,8 +76,8 @@ test("a single class is M/G/1, and so is the top class under preemption", () => 
   );
 });
 
-test("priorities obey Kleinrock's conservation law, and lower priorities wait longer", () => {
-  fc.assert(
+test("priorities obey Kleinrock's conservation law, and lower priorities wait longer", async () => {
+  await fc.assert(
     fc.property(classes, (given) => {
       const { arrivalRates, serviceTimes, serviceScvs } = given;
       const ranks = arrivalRates.map((_, i) => mg1Priority({ ...given, rank: i + 1 }));

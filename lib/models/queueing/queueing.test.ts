@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { decayRate, md1Survival } from "../../core/math/md1-wait.ts";
 import { publishedTable } from "../../input/published-table.ts";
@@ -68,8 +68,8 @@ function poissonAtMost(mean: number, k: number): number {
   return sum;
 }
 
-test("mmc matches the stationary Markov chain, including the waiting-time quantile", () => {
-  fc.assert(
+test("mmc matches the stationary Markov chain, including the waiting-time quantile", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 40 }),
       fc.double({ min: 0.01, max: 0.97, noNaN: true }),
@@ -111,8 +111,8 @@ test("mmc matches the stationary Markov chain, including the waiting-time quanti
   }
 });
 
-test("mmc reduces to M/M/1, and its wait falls with more servers at equal utilization and rises with load", () => {
-  fc.assert(
+test("mmc reduces to M/M/1, and its wait falls with more servers at equal utilization and rises with load", async () => {
+  await fc.assert(
     fc.property(rhos, levels, (rho, probability) => {
       const given = { arrivalRate: rho * 1000, serviceTime: 0.001, probability };
       const many = mmc({ ...given, servers: 1 });
@@ -124,7 +124,7 @@ test("mmc reduces to M/M/1, and its wait falls with more servers at equal utiliz
     }),
     { numRuns: cases(500), seed: 2 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 200 }),
       rhos,
@@ -202,7 +202,7 @@ test("md1: the waiting-time distribution matches Erlang's series in high precisi
   }
 });
 
-test("md1: the distribution integrates to the mean wait, and the quantiles invert it", () => {
+test("md1: the distribution integrates to the mean wait, and the quantiles invert it", async () => {
   for (const rho of [0.2, 0.5, 0.8, 0.95]) {
     const survival = md1Survival(rho);
     // Integrate P(W > x) and 2x·P(W > x) by Simpson's rule, with the kinks at whole service times on interval
@@ -223,7 +223,7 @@ test("md1: the distribution integrates to the mean wait, and the quantiles inver
     near(md1(given).waitingTime, mean, 1e-9);
     near(mg1({ ...given, serviceScv: 0 }).waitingDeviation, Math.sqrt(second - mean * mean), 1e-8);
   }
-  fc.assert(
+  await fc.assert(
     fc.property(rhos, levels, (rho, probability) => {
       const given = { arrivalRate: rho * 1000, serviceTime: 0.001, probability };
       const { waitingTimeQuantile: wait, responseTimeQuantile: response } = md1(given);
@@ -321,8 +321,8 @@ test("mg1 matches both moments of the embedded chain for Erlang and hyperexponen
   );
 });
 
-test("mg1 reduces to M/M/1 and M/D/1 and grows with load and with variability", () => {
-  fc.assert(
+test("mg1 reduces to M/M/1 and M/D/1 and grows with load and with variability", async () => {
+  await fc.assert(
     fc.property(
       rhos,
       fc.double({ min: 0, max: 50, noNaN: true }),
@@ -350,8 +350,8 @@ test("mg1 reduces to M/M/1 and M/D/1 and grows with load and with variability", 
   );
 });
 
-test("mg1Ps has as many jobs as M/M/1, and a job's response time is proportional to its size", () => {
-  fc.assert(
+test("mg1Ps has as many jobs as M/M/1, and a job's response time is proportional to its size", async () => {
+  await fc.assert(
     fc.property(rhos, fc.double({ min: 1e-3, max: 100, noNaN: true }), (rho, size) => {
       const given = { arrivalRate: rho, serviceTime: 1 };
       const shared = mg1Ps({ ...given, size });

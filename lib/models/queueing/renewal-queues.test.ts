@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { distributionFrom, toDistribution } from "../../core/distributions.ts";
 import { publishedTable } from "../../input/published-table.ts";
@@ -46,8 +46,8 @@ test("Erlang arrivals match Hillier and Yu's tables and a round-robin example wi
   }
 });
 
-test("E_k/M/1 reduces to M/M/1 and D/M/1, agrees with GI/M/1, and matches the closed form for two stages", () => {
-  fc.assert(
+test("E_k/M/1 reduces to M/M/1 and D/M/1, agrees with GI/M/1, and matches the closed form for two stages", async () => {
+  await fc.assert(
     fc.property(rhos, levels, fc.integer({ min: 1, max: 50 }), (rho, probability, stages) => {
       const given = { arrivalRate: rho * 500, serviceTime: 0.002, probability };
       const erlang = ekM1({ ...given, stages: 1 });
@@ -72,8 +72,8 @@ test("E_k/M/1 reduces to M/M/1 and D/M/1, agrees with GI/M/1, and matches the cl
   );
 });
 
-test("the wait falls with more regular arrivals and rises with load, and Kingman's bound and Little's law hold", () => {
-  fc.assert(
+test("the wait falls with more regular arrivals and rises with load, and Kingman's bound and Little's law hold", async () => {
+  await fc.assert(
     fc.property(
       rhos,
       fc.integer({ min: 1, max: 60 }),

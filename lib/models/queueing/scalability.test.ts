@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { randomStreams } from "../../core/random/random.ts";
 import { publishedTable } from "../../input/published-table.ts";
@@ -43,8 +43,8 @@ const constants = fc.record({
 });
 const NODES = [1, 2, 4, 8, 16, 32, 64];
 
-test("the USL reduces to Amdahl's law without coherency, and to linear scaling without contention too", () => {
-  fc.assert(
+test("the USL reduces to Amdahl's law without coherency, and to linear scaling without contention too", async () => {
+  await fc.assert(
     fc.property(constants, fc.integer({ min: 1, max: 1000 }), ({ single, contention }, nodes) => {
       if (contention > 0)
         near(
@@ -59,8 +59,8 @@ test("the USL reduces to Amdahl's law without coherency, and to linear scaling w
   );
 });
 
-test("USL throughput never exceeds its peak, and Amdahl's speedup stays below 1/α", () => {
-  fc.assert(
+test("USL throughput never exceeds its peak, and Amdahl's speedup stays below 1/α", async () => {
+  await fc.assert(
     fc.property(constants, fc.double({ min: 1, max: 1000, noNaN: true }), (given, nodes) => {
       const here = usl({ ...given, nodes });
       holds(here.throughput <= here.peakThroughput * (1 + 1e-12), "above the peak");
@@ -75,8 +75,8 @@ test("USL throughput never exceeds its peak, and Amdahl's speedup stays below 1/
   );
 });
 
-slow("fitting exact data recovers the parameters, including at the constraints", () => {
-  fc.assert(
+slow("fitting exact data recovers the parameters, including at the constraints", async () => {
+  await fc.assert(
     fc.property(constants, ({ single, contention, coherency }) => {
       const points = NODES.map((nodes) => ({
         nodes,

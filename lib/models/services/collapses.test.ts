@@ -1,7 +1,7 @@
 /** Checks the restart, autoscaling, and rollout models against step-by-step queue calculations. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { restartHerd } from "./restart-herd.ts";
 import { rolloutLimit } from "./rollout-limit.ts";
@@ -22,8 +22,8 @@ function comesBack(clients: number, timeout: number, pause: number): boolean {
   return false;
 }
 
-test("a service full of abandoned attempts recovers below the threshold but not above it", () => {
-  fc.assert(
+test("a service full of abandoned attempts recovers below the threshold but not above it", async () => {
+  await fc.assert(
     fc.property(between(20, 60), between(0, 60), (timeout, pause) => {
       const { threshold } = restartHerd({ clients: 1, capacity: 1, timeout, pause });
       assert.equal(comesBack(0.9 * threshold, timeout, pause), true);
@@ -47,8 +47,8 @@ test("Kubernetes and machine startup delays add up to five minutes (Cluster Auto
   assert.equal(delay, 300);
 });
 
-test("the backlog and the longest wait match a time-stepped queue", () => {
-  fc.assert(
+test("the backlog and the longest wait match a time-stepped queue", async () => {
+  await fc.assert(
     fc.property(between(10, 100), between(1.01, 3), between(1, 200), (capacity, rise, start) => {
       const arrivalRate = rise * capacity;
       const law = scalingDelay({ arrivalRate, capacity, scaleDelay: start, timeout: 7 });
@@ -65,8 +65,8 @@ test("the backlog and the longest wait match a time-stepped queue", () => {
   );
 });
 
-test("a rollout causes overload exactly when the total server speed drops below the load", () => {
-  fc.assert(
+test("a rollout causes overload exactly when the total server speed drops below the load", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 200 }),
       between(0.05, 0.99),

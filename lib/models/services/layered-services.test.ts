@@ -1,7 +1,7 @@
 /** Checks that `layeredServices` reduces to single queues and to Jackson networks. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { jackson } from "../queueing/jackson.ts";
 import { mg1 } from "../queueing/mg1.ts";
@@ -31,10 +31,10 @@ test("one worker that blocks on a call is M/G/1 with the two work times combined
   near(commitLatency, mg1({ arrivalRate: 0.25, serviceTime: 2, serviceScv: 0.5 }).responseTime);
 });
 
-test("services with asynchronous calls form a Jackson network", () => {
+test("services with asynchronous calls form a Jackson network", async () => {
   const rate = fc.double({ min: 0.01, max: 0.9, noNaN: true });
   const workers = fc.integer({ min: 1, max: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       rate,
       fc.tuple(workers, workers, workers),

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { DomainError } from "../../core/errors.ts";
 import { keySampler, popularity } from "../../core/random/key-popularity.ts";
@@ -54,8 +54,8 @@ test("lruHitShare: uniform keys hit in proportion to the cache size, and the per
     );
 });
 
-test("lruHitShare: matches bisection on random inputs, stays below the perfect cache, and grows with cache size", () => {
-  fc.assert(
+test("lruHitShare: matches bisection on random inputs, stays below the perfect cache, and grows with cache size", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 3, max: 150 }),
       fc.double({ min: 0, max: 3, noNaN: true }),

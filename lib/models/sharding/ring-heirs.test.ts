@@ -1,7 +1,7 @@
 /** Checks `ringHeirs` against an enumeration of small rings, limiting cases, and real hash rings. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { placements } from "../../protocols/sharding/placements.ts";
 import { slow } from "../../slow.fixture.ts";
@@ -57,8 +57,8 @@ test("ringHeirs: one node takes over with one virtual node or two nodes, and all
   near(ringHeirs({ nodes: 1e6, points: 100 }).heirs, 100, 1e-3);
 });
 
-test("ringHeirs: lies between 1 and min(virtual nodes, remaining nodes), and grows with both", () => {
-  fc.assert(
+test("ringHeirs: lies between 1 and min(virtual nodes, remaining nodes), and grows with both", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 2, max: 500 }), fc.integer({ min: 1, max: 500 }), (nodes, points) => {
       const { heirs } = ringHeirs({ nodes, points });
       assert.ok(heirs >= 1 - 1e-9 && heirs <= Math.min(points, nodes - 1) + 1e-9, `${heirs}`);

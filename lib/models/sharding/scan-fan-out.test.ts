@@ -1,7 +1,7 @@
 /** Checks `scanFanOut` by enumerating all scans, with a Markov chain for hash slot occupancy. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { DomainError } from "../../core/errors.ts";
 import { scanFanOut } from "./scan-fan-out.ts";
@@ -34,8 +34,8 @@ function met(length: number, slots: number): number {
   return chances.reduce((sum, chance, count) => sum + chance * count, 0);
 }
 
-test("scanFanOut: matches an enumeration of all scans on random inputs", () => {
-  fc.assert(
+test("scanFanOut: matches an enumeration of all scans on random inputs", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 5 }),
       fc.integer({ min: 1, max: 12 }),

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases, few } from "../../cases.fixture.ts";
 import { DomainError } from "../../core/errors.ts";
 import { hottestShare, keySampler, popularity } from "../../core/random/key-popularity.ts";
@@ -79,7 +79,7 @@ test("keyShares: matches closed forms for one virtual node and for two nodes, an
   assert.deepEqual(Object.values(keyShares({ nodes: 1, points: 5, keysPerNode: 3 })), [0, 1, 1]);
 });
 
-test("keyShares: matches sampled rings, improves with more virtual nodes, and is finite at extreme inputs", () => {
+test("keyShares: matches sampled rings, improves with more virtual nodes, and is finite at extreme inputs", async () => {
   const stream = randomStreams(8).stream("shares");
   for (const [nodes, points, keysPerNode] of [
     [8, 3, 0],
@@ -111,7 +111,7 @@ test("keyShares: matches sampled rings, improves with more virtual nodes, and is
     near(Math.sqrt(squares), model.loadDeviation, 0.02);
     near(largest, model.maxOverMean, 0.015);
   }
-  fc.assert(
+  await fc.assert(
     fc.property(counts, fc.integer({ min: 1, max: 200 }), (nodes, points) => {
       const here = keyShares({ nodes, points });
       const finer = keyShares({ nodes, points: points + 1 });
@@ -130,8 +130,8 @@ test("keyShares: matches sampled rings, improves with more virtual nodes, and is
     for (const value of Object.values(keyShares(given))) assert.ok(Number.isFinite(value));
 });
 
-test("keysMoved: matches a count over all residues, is symmetric, and is zero if the size does not change", () => {
-  fc.assert(
+test("keysMoved: matches a count over all residues, is symmetric, and is zero if the size does not change", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 40 }), fc.integer({ min: 1, max: 40 }), (n, m) => {
       let moved = 0;
       for (let hash = 0; hash < n * m; hash++) if (hash % n !== hash % m) moved++;
@@ -215,8 +215,8 @@ test("boundedLoad: matches sampled rings for few nodes, and the D/M/1 wait for m
   near(tight.nodesPassed, Math.sqrt((Math.PI * 1e6) / 8), 3e-3);
 });
 
-test("boundedLoad: outputs stay in range, and a higher cap never increases displacement", () => {
-  fc.assert(
+test("boundedLoad: outputs stay in range, and a higher cap never increases displacement", async () => {
+  await fc.assert(
     fc.property(
       fc.double({ min: 1.0001, max: 20, noNaN: true }),
       fc.integer({ min: 1, max: 1_000_000 }),
@@ -236,13 +236,13 @@ test("boundedLoad: outputs stay in range, and a higher cap never increases displ
   assert.throws(() => boundedLoad({ keys: 10, nodes: 2, factor: 1 }), DomainError);
 });
 
-test("hotShard: matches the published hottest-key fraction, direct sums with and without a cache, and real placements", () => {
+test("hotShard: matches the published hottest-key fraction, direct sums with and without a cache, and real placements", async () => {
   for (const { s, N, top1_share } of publishedTable("zipf_hot_keys").rows) {
     const model = hotShard({ keys: Number(N), exponent: Number(s), nodes: 50, nodeCapacity: 1000 });
     assert.ok(Math.abs(model.topKeyShare - Number(top1_share)) <= 1e-4);
     assert.ok(model.maxThroughput < 1000 / Number(model.topKeyShare));
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 400 }),
       fc.double({ min: 0, max: 3, noNaN: true }),
@@ -279,8 +279,8 @@ test("hotShard: matches the published hottest-key fraction, direct sums with and
   near(edge.maxThroughput, 1e6, 1e-5);
 });
 
-test("smallCache: finds the worst workload, is constant for a cache of n ln n, and improves with cache size", () => {
-  fc.assert(
+test("smallCache: finds the worst workload, is constant for a cache of n ln n, and improves with cache size", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 10_000 }),
       fc.integer({ min: 1, max: 1_000_000 }),
@@ -327,7 +327,7 @@ test("smallCache: finds the worst workload, is constant for a cache of n ln n, a
   );
 });
 
-test("resharding: a joining node is the bottleneck, a hot range uses one link, and data is conserved", () => {
+test("resharding: a joining node is the bottleneck, a hot range uses one link, and data is conserved", async () => {
   // Adding a tenth node to 900 GB moves 90 GB, which takes 144 s at half of 10 Gbit/s. Each old node uses
   // 1/18 of its link.
   const tenth = resharding({
@@ -349,7 +349,7 @@ test("resharding: a joining node is the bottleneck, a hot range uses one link, a
     copyShare: 0.25,
   });
   assert.deepEqual([hot.duration, hot.throughputKept, hot.targetPortShare], [20, 0.75, 0.25]);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 50 }),
       fc.integer({ min: 1, max: 50 }),

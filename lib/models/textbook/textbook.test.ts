@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { UsageError } from "../../core/errors.ts";
 import { publishedTable } from "../../input/published-table.ts";
@@ -81,8 +81,8 @@ test("the NIC bound matches Ongaro's 60,000/s for three servers", () => {
   }
 });
 
-test("waiting for a majority shortens the delay but does not raise maximum throughput", () => {
-  fc.assert(
+test("waiting for a majority shortens the delay but does not raise maximum throughput", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 500 }),
       fc.double({ min: 1, max: 1e7, noNaN: true }),
@@ -112,10 +112,10 @@ test("waiting for a majority shortens the delay but does not raise maximum throu
   );
 });
 
-test("each interpretation agrees with the printed formula where it applies", () => {
+test("each interpretation agrees with the printed formula where it applies", async () => {
   const count = fc.integer({ min: 2, max: 500 });
   const positive = fc.double({ min: 1e-6, max: 1e3, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(count, positive, positive, fc.integer({ min: 1, max: 60 }), (n, t, b, k) => {
       near(nicBound({ nodes: n, messageSize: t, bandwidth: b }).delay, textbookDelay({ t: 8 * t, n, b }).d);
       near(cpuBound({ nodes: n, messageTime: t }).delay, textbookDelay({ t, n, b: 1 }).d);
@@ -128,8 +128,8 @@ test("each interpretation agrees with the printed formula where it applies", () 
   );
 });
 
-test("treeFanOut gives the minimum number of rounds, including at exact powers", () => {
-  fc.assert(
+test("treeFanOut gives the minimum number of rounds, including at exact powers", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 5000 }), fc.integer({ min: 1, max: 12 }), (nodes, fanOut) => {
       const { hops } = treeFanOut({ nodes, fanOut, hopTime: 1 });
       assert.ok((fanOut + 1) ** hops >= nodes && (hops === 0 || (fanOut + 1) ** (hops - 1) < nodes));
@@ -139,11 +139,11 @@ test("treeFanOut gives the minimum number of rounds, including at exact powers",
   assert.equal(treeFanOut({ nodes: 125, fanOut: 4, hopTime: 1 }).hops, 3);
 });
 
-test("both steady-state models equal M/M/1 on one node, and a shared queue is never slower", () => {
+test("both steady-state models equal M/M/1 on one node, and a shared queue is never slower", async () => {
   const one = { arrivalRate: 700, serviceTime: 0.001 };
   near(randomSplit({ ...one, nodes: 1 }).responseTime, mm1(one).responseTime);
   near(centralQueue({ ...one, nodes: 1 }).responseTime, mm1(one).responseTime);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 50 }),
       fc.double({ min: 0.01, max: 0.999, noNaN: true }),

@@ -56,7 +56,7 @@ function* otherKeys(popularity: Popularity): Generator<readonly [count: number, 
     return;
   }
   const keys = Math.floor(popularity.keys);
-  for (let first = 2; first <= keys; ) {
+  for (let first = 2; first <= keys;) {
     const count = Math.min(keys + 1 - first, Math.max(1, Math.floor(GROUP_WIDTH * first)));
     yield [count, hottest * (first + (count - 1) / 2) ** -exponent];
     first += count;

@@ -20,8 +20,10 @@ const typeOf = (trace: object): string => String((trace as { type?: unknown }).t
 /** Adapts a figure for an offline report: upgrades it to Plotly 3 and replaces tile maps. */
 export function pageFigure(figure: PlotlyFigure): PlotlyFigure {
   const { data, layout } = upgradeFigure(figure);
+  // Plotly would offer to upload the user's data to its cloud.
+  const config = { ...figure.config, showSendToCloud: false };
   if (!data.some((trace) => Object.hasOwn(OFFLINE_MAP_TYPES, typeOf(trace))))
-    return { ...figure, data, layout };
+    return { ...figure, data, layout, config };
   const traces = data.map((trace) => {
     const type = OFFLINE_MAP_TYPES[typeOf(trace)];
     if (type === undefined) return trace;
@@ -30,7 +32,7 @@ export function pageFigure(figure: PlotlyFigure): PlotlyFigure {
   });
   const grey = { landcolor: "#f2f2f2", countrycolor: "#cccccc", coastlinecolor: "#999999" };
   const geo = { fitbounds: "locations", showcountries: true, showland: true, ...grey };
-  return { ...figure, data: traces, layout: { geo, ...layout } };
+  return { ...figure, data: traces, layout: { geo, ...layout }, config };
 }
 
 /**

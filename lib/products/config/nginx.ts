@@ -43,7 +43,7 @@ function parse({ path: file, text: raw }: ConfigFile, includes: Includes, base: 
     return token;
   };
   const skipLua = (): Entry[] => {
-    for (let depth = 1; depth > 0 && at < text.length; ) {
+    for (let depth = 1; depth > 0 && at < text.length;) {
       const token = take(LUA);
       depth += token === "{" ? 1 : token === "}" ? -1 : 0;
     }

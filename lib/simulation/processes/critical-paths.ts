@@ -260,7 +260,7 @@ function walk({ chain, from, to, rest }: Span, client: object | null, places: Pa
   const inner: Span[] = [];
   const rounding = 4 * Number.EPSILON * to;
   let end = to;
-  for (let stretch = chain; stretch !== null && end > from + rounding; ) {
+  for (let stretch = chain; stretch !== null && end > from + rounding;) {
     const { item, cause, part }: Stretch = stretch;
     // An item of this client waited in its channel, whatever the worker did meanwhile.
     const isOwn: boolean =

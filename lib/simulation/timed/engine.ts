@@ -433,7 +433,7 @@ export class TimedEngine extends EngineClients {
       this.leaveCore(node);
       return;
     }
-    for (let job = slot; job >= 0; ) {
+    for (let job = slot; job >= 0;) {
       const next = cores.released(job, node);
       // A message may have had to wait for an earlier message on the same link. Attribute that wait to CPU
       // queueing, as if the wait came before the service time.

@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { after } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../cases.fixture.ts";
 import { BACKUPS, saveFile } from "../../files/output-folder.ts";
 import { WRITTEN_FILES } from "../../files/written-files.ts";
@@ -158,6 +158,6 @@ function check(
 }
 
 slow("exports lose no byte that the user wrote, and name every stale file", async () => {
-  const property = fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 10 }), play);
+  const property = fc.property(fc.array(step, { minLength: 4, maxLength: 10 }), play);
   await fc.assert(property, { seed: 1, numRuns: cases(1000) });
 });

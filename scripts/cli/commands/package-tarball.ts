@@ -1,14 +1,13 @@
 /**
  * Packs Protolab into a tarball that package managers can install.
  *
- * It does not call `npm pack`, whose output depends on the npm version. Before version 11, npm also runs the
- * `prepare` script despite `--ignore-scripts` (npm/cli#7211), and an installed package lacks that script.
+ * It does not call `npm pack`, whose output depends on the npm version.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "fflate";
-import { create } from "tar";
+import { createSync, WriteEntry } from "tar";
 import { DataError } from "../../../lib/core/errors.ts";
 import { packagePath } from "../../../lib/files/package-paths.ts";
 
@@ -21,6 +20,9 @@ interface Manifest {
 
 /** The files that npm packs even if `files` does not list them. */
 const ALWAYS_PACKED = ["package.json", "README.md", "LICENSE"];
+
+/** The time of every file. Some programs reject dates before 1980. */
+const PACKED_AT = new Date("2000-01-01T00:00:00Z");
 
 /** Builds the package if `root` is a checkout. An installed package is already built. */
 function buildCheckout(root: string): void {
@@ -55,22 +57,18 @@ export function packProtolab(root = packagePath()): readonly [name: string, byte
   const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as Manifest;
   const paths = new Set([...ALWAYS_PACKED, ...manifest.files].flatMap((path) => filesAt(root, path)));
   const programs = Object.values(manifest.bin);
-  const chunks: Buffer[] = [];
-  create(
-    {
-      sync: true,
-      cwd: root,
-      prefix: "package",
-      portable: true,
-      noMtime: true,
-      follow: true,
-      // Permissions and hard links depend on the package manager that installed the files.
-      filter: (path, stat) =>
-        Boolean(Object.assign(stat, { mode: programs.includes(path) ? 0o100755 : 0o100644, nlink: 1 })),
-    },
-    [...paths].sort((a, b) => (a < b ? -1 : 1)),
-  ).on("data", (chunk) => chunks.push(chunk));
-  const tar = Buffer.concat(chunks);
+  // Times, permissions, and hard links on disk depend on the package manager that installed the files.
+  const entries = [...paths]
+    .sort((a, b) => (a < b ? -1 : 1))
+    .map((path) => {
+      const header = {
+        path: `package/${path}`,
+        mode: programs.includes(path) ? 0o755 : 0o644,
+        mtime: PACKED_AT,
+      };
+      return new WriteEntry(header, readFileSync(join(root, path)));
+    });
+  const tar = Buffer.concat([...createSync({ portable: true }, entries)]);
   // Node's zlib is faster, but its output differs between Node versions.
   return [`${manifest.name}-${manifest.version}.tgz`, gzipSync(tar, { mtime: 0 })];
 }

@@ -394,7 +394,7 @@ slow("the server supports revision 2026-07-28 and exits when its input ends duri
   };
   const send = async (id: number, method: string, params: object): Promise<string> => {
     server.stdin.write(`${JSON.stringify({ jsonrpc: "2.0", id, method, params: { ...params, _meta } })}\n`);
-    return (await lines.next()).value;
+    return (await lines.next()).value ?? "";
   };
   assert.match(await send(1, "server/discover", {}), /"supportedVersions":\[.*"2026-07-28"/);
   assert.match(await send(2, "tools/call", LONG_CALL), /notifications\/progress/);

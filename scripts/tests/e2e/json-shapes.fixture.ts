@@ -20,7 +20,7 @@ function hold(value: unknown, shape: Shape, path: string): void {
     const given = value as Record<string, unknown>;
     const [only] = shape.keys();
     for (const [name, inner] of Object.entries(given)) {
-      const said = isAnyName(only) ? only : shape.has(name) ? name : `${name}?`;
+      const said: string = isAnyName(only) ? only : shape.has(name) ? name : `${name}?`;
       assert.ok(shape.has(said), `${path}.${name} is printed but not documented in json-shapes.ts`);
       hold(inner, shape.get(said) as Shape, `${path}.${said}`);
     }

@@ -128,7 +128,7 @@ describe("sweeps on a Redis queue", { skip: NO_REDIS }, () => {
       sweep(seed, `killed-${seed}`, "--on", redis.url, "--journal", join(folder, `${seed}.journal`));
     const finished: number[] = [];
     let child = begin();
-    for (let kills = 0; kills < sized(3, 20); ) {
+    for (let kills = 0; kills < sized(3, 20);) {
       await wait(500 + random.integer(4000));
       if (child.exitCode !== null) {
         assert.equal(child.exitCode, 0);

@@ -102,7 +102,7 @@ test("an app has its own kernel, which changes nothing in the editor and ends wi
     const isAlive = (id: number): boolean => attempt(() => process.kill(id, 0)) === true;
     assert.ok(isAlive(pid));
     await app.close();
-    for (const end = performance.now() + LONG / 4; isAlive(pid) && performance.now() < end; ) await pause(50);
+    for (const end = performance.now() + LONG / 4; isAlive(pid) && performance.now() < end;) await pause(50);
     assert.deepEqual([pid, Number(before[2][1])].map(isAlive), [false, true]);
   }),
 );

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "no
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Page } from "playwright-core";
 import { sized, thorough } from "../../../lib/cases.fixture.ts";
 import {
@@ -181,12 +181,12 @@ describe("saving in the workbench", { skip }, () => {
       });
       await run(page, 3);
       await run(page, 2);
-      const rounds = fc.sample(fc.shuffledSubarray(ROUND, { minLength: ROUND.length }), {
+      const rounds = await fc.sample(fc.shuffledSubarray(ROUND, { minLength: ROUND.length }), {
         seed,
         numRuns: sized(1, 3),
       });
       const steps = [...rounds.flat(), "save"];
-      const picks = fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: steps.length });
+      const picks = await fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: steps.length });
       for (const [i, step] of steps.entries()) {
         const before = readFileSync(pathOf(name), "utf8");
         if (step === "leave") page = await leaveDuringRunAll(page, name);

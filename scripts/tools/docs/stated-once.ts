@@ -35,7 +35,7 @@ export class StatedOnce {
   /** Returns a list in which each long run of items that an earlier list states is one entry. */
   list(link: string, items: readonly string[]): (string | Repeat)[] {
     const entries: (string | Repeat)[] = [];
-    for (let at = 0; at < items.length; ) {
+    for (let at = 0; at < items.length;) {
       const run = this.#longestRun(items.slice(at));
       const isLong = run.items.length > 1 && run.items.join("").length >= MIN_REPEAT;
       entries.push(isLong ? run : items[at]);

@@ -104,7 +104,7 @@ function narrowed(written: InSettings, known: Readonly<Record<string, string>>):
   let count = 0;
   for (const [name, given] of Object.entries(written.system)) {
     let term = given;
-    for (let part: Term | undefined; !fitsColumn(term, notation); ) {
+    for (let part: Term | undefined; !fitsColumn(term, notation);) {
       part = partToName(termsIn(term).find((one) => !fitsColumn(one, notation)) as Term, notation);
       if (part === undefined) break;
       const label = `${COLUMN_PART}${++count}`;

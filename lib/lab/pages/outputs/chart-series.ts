@@ -1,5 +1,5 @@
 /** Hides and names the series of a responding chart, where Plotly's legend does not. */
-import type * as Plotly from "plotly.js";
+import type * as Plotly from "plotly-types";
 import type { LineLabel } from "../../../charts/line-labels.ts";
 import { escapeText } from "../../../charts/text.ts";
 import { element } from "../dom.ts";

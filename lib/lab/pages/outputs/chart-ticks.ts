@@ -1,5 +1,5 @@
 /** Keeps numbers on the axes of a zoomed chart. */
-import type * as Plotly from "plotly.js";
+import type * as Plotly from "plotly-types";
 
 /** Whether an axis has fixed ticks that state their own positions, and not names or other units. */
 const hasPlainTicks = ({ tickmode, tickvals = [], ticktext = [] }: Partial<Plotly.LayoutAxis>): boolean =>

@@ -2,7 +2,7 @@
  * Lets Plotly take over a chart's still image when the user first points at it, for tooltips, zoom, and hidden
  * series. Opening a notebook thus loads no Plotly, and the notebook's outputs never change.
  */
-import type { HoverLabel, LayoutAxis, PlotlyHTMLElement } from "plotly.js";
+import type { HoverLabel, LayoutAxis, PlotlyHTMLElement } from "plotly-types";
 import type { Figure } from "../../../charts/figure.ts";
 import { messageOf } from "../../../core/errors.ts";
 import { element } from "../dom.ts";

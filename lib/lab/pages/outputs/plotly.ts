@@ -1,5 +1,5 @@
 /** Loads Plotly on its first use, and draws the figures that have no static image. */
-import type * as PlotlyLibrary from "plotly.js";
+import type * as PlotlyLibrary from "plotly-types";
 import { element } from "../dom.ts";
 
 declare const Plotly: typeof PlotlyLibrary;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../../cases.fixture.ts";
 import {
   type Distribution,
@@ -67,8 +67,8 @@ test("splitVoteVariable matches the two rates in Ongaro's figure and his bare-ma
   assert.ok(Math.abs(rate(9, 5) - fixed) < 0.005, `${rate(9, 5)} and ${fixed}`);
 });
 
-slow("splitVoteVariable with a constant latency equals splitVote", () => {
-  fc.assert(
+slow("splitVoteVariable with a constant latency equals splitVote", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 7 }),
       fc.nat(3),
@@ -172,8 +172,8 @@ test("splitVoteVariable reports a certain split as unstable and rejects too many
   );
 });
 
-slow("electionTime equals Ongaro's formula for fixed latency and simultaneous timers", () => {
-  fc.assert(
+slow("electionTime equals Ongaro's formula for fixed latency and simultaneous timers", async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom([3, 2], [3, 3], [5, 3], [5, 4], [7, 4], [7, 5]),
       fc.double({ min: 0.005, max: 0.3, noNaN: true }),

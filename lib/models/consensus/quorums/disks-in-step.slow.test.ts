@@ -47,7 +47,7 @@ function played(links: number, leg: Distribution, rate: number, quorum: number, 
     const came = sent.map((at) => at + (voter === 0 ? 0 : leg.sample(random)));
     const order = [...came.keys()].sort((a, b) => came[a] - came[b]);
     const done = new Float64Array(count);
-    for (let i = 0, free = 0; i < count; ) {
+    for (let i = 0, free = 0; i < count;) {
       const start = Math.max(free, came[order[i]]);
       free = start + WRITE;
       while (i < count && came[order[i]] <= start) done[order[i++]] = free;

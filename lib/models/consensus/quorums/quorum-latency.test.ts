@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../../cases.fixture.ts";
 import {
   deterministic,
@@ -24,8 +24,8 @@ const group = fc
   .tuple(fc.integer({ min: 2, max: 25 }), fc.nat(23))
   .map(([nodes, k]) => ({ nodes, quorum: 2 + (k % (nodes - 1)) }));
 
-test("uniform and exponential round trips match their closed forms", () => {
-  fc.assert(
+test("uniform and exponential round trips match their closed forms", async () => {
+  await fc.assert(
     fc.property(group, fc.double({ min: 1e-4, max: 10, noNaN: true }), ({ nodes, quorum }, scale) => {
       const flat = quorumLatency({ nodes, quorum, roundTrip: uniform(0, scale) }).latency;
       near(flat, (scale * (quorum - 1)) / nodes);
@@ -37,8 +37,8 @@ test("uniform and exponential round trips match their closed forms", () => {
   );
 });
 
-test("quorumLatencyUnequal equals quorumLatency for identical followers", () => {
-  fc.assert(
+test("quorumLatencyUnequal equals quorumLatency for identical followers", async () => {
+  await fc.assert(
     fc.property(group, ({ nodes, quorum }) => {
       const law = exponential(0.01);
       const equal = quorumLatency({ nodes, quorum, roundTrip: law });
@@ -111,33 +111,36 @@ test("the published round trips give the published quorum delay", () => {
   }
 });
 
-slow("the quantile inverts the CDF, larger quorums are never faster, and large clusters stay finite", () => {
-  fc.assert(
-    fc.property(
-      group,
-      fc.double({ min: 0.01, max: 0.9999, noNaN: true }),
-      ({ nodes, quorum }, probability) => {
-        const roundTrip = exponential(1);
-        const here = quorumLatency({ nodes, quorum, roundTrip, probability });
-        // Sum the probability that at least quorum − 1 of nodes − 1 have replied by then.
-        const inside = -Math.expm1(-here.latencyQuantile);
-        let below = 0;
-        for (let k = quorum - 1; k < nodes; k++) {
-          let term = inside ** k * (1 - inside) ** (nodes - 1 - k);
-          for (let i = 1; i <= k; i++) term *= (nodes - 1 - k + i) / i;
-          below += term;
-        }
-        near(below, probability, 1e-9);
-        if (quorum < nodes)
-          assert.ok(quorumLatency({ nodes, quorum: quorum + 1, roundTrip }).latency >= here.latency);
-      },
-    ),
-    { numRuns: cases(200), seed: 3 },
-  );
-  const large = quorumLatency({ nodes: 10_001, roundTrip: exponential(1) }).latency;
-  near(large, quorumLatencyExponential({ nodes: 10_001, meanRoundTrip: 1 }).latency);
-  assert.equal(quorumLatency({ nodes: 5, quorum: 1, roundTrip: 1 }).latency, 0);
-});
+slow(
+  "the quantile inverts the CDF, larger quorums are never faster, and large clusters stay finite",
+  async () => {
+    await fc.assert(
+      fc.property(
+        group,
+        fc.double({ min: 0.01, max: 0.9999, noNaN: true }),
+        ({ nodes, quorum }, probability) => {
+          const roundTrip = exponential(1);
+          const here = quorumLatency({ nodes, quorum, roundTrip, probability });
+          // Sum the probability that at least quorum − 1 of nodes − 1 have replied by then.
+          const inside = -Math.expm1(-here.latencyQuantile);
+          let below = 0;
+          for (let k = quorum - 1; k < nodes; k++) {
+            let term = inside ** k * (1 - inside) ** (nodes - 1 - k);
+            for (let i = 1; i <= k; i++) term *= (nodes - 1 - k + i) / i;
+            below += term;
+          }
+          near(below, probability, 1e-9);
+          if (quorum < nodes)
+            assert.ok(quorumLatency({ nodes, quorum: quorum + 1, roundTrip }).latency >= here.latency);
+        },
+      ),
+      { numRuns: cases(200), seed: 3 },
+    );
+    const large = quorumLatency({ nodes: 10_001, roundTrip: exponential(1) }).latency;
+    near(large, quorumLatencyExponential({ nodes: 10_001, meanRoundTrip: 1 }).latency);
+    assert.equal(quorumLatency({ nodes: 5, quorum: 1, roundTrip: 1 }).latency, 0);
+  },
+);
 
 test("errors name the invalid input", () => {
   assert.throws(

@@ -43,7 +43,7 @@ test("with one frequent proposer, each other clock lags by its delay from that p
 function drawn(random: RandomStream, rate: number, first: number, second: number): [number, number] {
   let a = 0;
   let b = 0;
-  for (let time = random.exponential() / rate; time < Math.max(first, second); ) {
+  for (let time = random.exponential() / rate; time < Math.max(first, second);) {
     if (time < first) a++;
     if (time < second) b++;
     time += random.exponential() / rate;

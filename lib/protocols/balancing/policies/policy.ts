@@ -4,13 +4,7 @@ import type { Operation } from "../../../simulation/protocol.ts";
 import type { BalancerSettings } from "../balancer-settings.ts";
 
 type ServerSettingNames =
-  | "workers"
-  | "checkInterval"
-  | "checkFall"
-  | "checkRise"
-  | "backups"
-  | "maxFails"
-  | "failTimeout";
+  "workers" | "checkInterval" | "checkFall" | "checkRise" | "backups" | "maxFails" | "failTimeout";
 type ConnectionSettingNames =
   | "abort"
   | "reconnects"

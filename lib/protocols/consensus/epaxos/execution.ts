@@ -93,7 +93,7 @@ function knownBlockerOf(instance: Instance): Instance | null {
   while (last.waitsFor !== null && isCommitted(last.waitsFor)) last = last.waitsFor;
   // Compress the path by pointing each instance at the last committed instance of the chain. Do not point at
   // the uncommitted blocker itself, because its command may turn out not to interfere.
-  for (let at = instance; at !== last; ) {
+  for (let at = instance; at !== last;) {
     const next = at.waitsFor as Instance;
     at.waitsFor = last;
     at = next;

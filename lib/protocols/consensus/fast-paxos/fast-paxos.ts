@@ -111,7 +111,7 @@ function store(disk: FastPaxosDurable, record: Promised | VoteRecord, rules: Fas
   const { slot, round, operation, held } = record;
   if (slot >= disk.log.first) disk.log.set(slot, { slot, round, operation });
   if (held - disk.base < MIN_FOLD_BATCH) return;
-  for (let vote = disk.log.get(disk.base); vote !== undefined && disk.base < held; ) {
+  for (let vote = disk.log.get(disk.base); vote !== undefined && disk.base < held;) {
     for (const write of operationsOf(vote.operation))
       if (write.kind === "write") applyWrite(disk.machine, write, rules.isRepeated(disk.machine, write));
     vote = disk.log.get(++disk.base);

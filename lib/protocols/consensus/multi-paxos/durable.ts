@@ -26,11 +26,7 @@ import {
 } from "./state.ts";
 
 type MultiPaxosRecord =
-  | Accept
-  | BulkAccept
-  | Learned
-  | StateTransfer
-  | { readonly kind: "promised"; readonly ballot: number };
+  Accept | BulkAccept | Learned | StateTransfer | { readonly kind: "promised"; readonly ballot: number };
 
 export interface MultiPaxosDurable {
   promised: number;

@@ -171,7 +171,7 @@ function updateMatchIndex(node: ZabNode, peer: NodeId, match: number, ctx: Ctx):
   if (node.role !== "broadcasting" || match <= node.delivered) return;
   const quorum = ctx.rules.quorum(ctx.settings);
   let index = node.delivered;
-  for (let holders = quorum; index <= match && holders >= quorum; ) {
+  for (let holders = quorum; index <= match && holders >= quorum;) {
     index++;
     holders = 0;
     for (let other = 0; other < matches.length; other++) if (matches[other] >= index) holders++;

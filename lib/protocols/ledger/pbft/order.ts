@@ -128,7 +128,7 @@ export function advance(node: Replica, proposal: Proposal, context: Ctx): void {
 
 export function execute(node: Replica, context: Ctx): void {
   const before = node.last;
-  for (let batch = node.committed.get(slotOf(node.last) + 1); batch; ) {
+  for (let batch = node.committed.get(slotOf(node.last) + 1); batch;) {
     node.committed.delete(batch.slot);
     node.ledger.commit(batch.writes, context.settings.inFlight * context.settings.batchLimit, context);
     for (const { id } of batch.writes) node.proposed.take(id);

@@ -28,8 +28,7 @@ export interface Vote {
 }
 
 export type StakeMessage =
-  | { readonly kind: "block"; readonly block: SlotBlock }
-  | { readonly kind: "vote"; readonly vote: Vote };
+  { readonly kind: "block"; readonly block: SlotBlock } | { readonly kind: "vote"; readonly vote: Vote };
 
 /** The rules that finality depends on (Casper FFG). Mutants override them one at a time. */
 export const stakeRules = {

@@ -130,7 +130,7 @@ export function missingFrom(others: readonly Version[], versions: readonly Versi
 /** Returns the versions that neither cell has superseded, sorted by number and without duplicates. */
 function concurrent(a: Siblings, b: Siblings): readonly Version[] {
   const left: Version[] = [];
-  for (let i = 0, j = 0; i < a.versions.length || j < b.versions.length; ) {
+  for (let i = 0, j = 0; i < a.versions.length || j < b.versions.length;) {
     const ours = a.versions[i];
     const theirs = b.versions[j];
     if (ours === theirs) {

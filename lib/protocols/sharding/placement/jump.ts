@@ -33,7 +33,7 @@ export function jumpBucket(upper: number, lower: number, buckets: number): numbe
   let high = upper | 0;
   let low = lower | 0;
   let bucket = 0;
-  for (let next = 0; next < buckets; ) {
+  for (let next = 0; next < buckets;) {
     bucket = next;
     // Compute key = key·multiplier + 1. The product of the low halves is split into four parts to get its
     // carry into the high half.

@@ -34,7 +34,7 @@ function buildTable(nodes: readonly NodeId[], size: number, seed: number): Int32
   const next = Float64Array.from(nodes, (node) => hashNode(node, 0, seed) % size);
   const skip = Float64Array.from(nodes, (node) => (hashNode(node, 1, seed) % (size - 1)) + 1);
   const table = new Int32Array(size).fill(-1);
-  for (let filled = 0; ; ) {
+  for (let filled = 0; ;) {
     for (let i = 0; i < next.length; i++) {
       let entry = next[i];
       const step = skip[i];

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cases } from "../../../cases.fixture.ts";
 import { DomainError } from "../../../core/errors.ts";
 import { type RangeMap, ranges } from "./ranges.ts";
@@ -17,9 +17,9 @@ function byWalking(map: RangeMap): number[] {
   return held;
 }
 
-test("any sequence of splits, merges, moves, and membership changes keeps one owner per key and rising epochs", () => {
+test("any sequence of splits, merges, moves, and membership changes keeps one owner per key and rising epochs", async () => {
   const step = fc.tuple(fc.constantFrom("split", "merge", "move", "with", "without"), fc.nat(199), fc.nat(9));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       let map = ranges({ nodes: [0, 1, 2], keys: 200 });
       for (const [what, at, node] of steps) {

@@ -73,7 +73,7 @@ export class BandwidthChanges {
 
   /** Returns the duration of a transmission that begins at `start` and would normally take `seconds`. */
   stretch(start: number, seconds: number): number {
-    for (let time = start, left = seconds; ; ) {
+    for (let time = start, left = seconds; ;) {
       const speed = this.speedAt(time);
       const until = this.steadyUntil(time);
       if (left <= speed * (until - time)) return time - start + left / speed;

@@ -69,7 +69,7 @@ class Shape {
     if (atFrom >= 0) return from;
     let high = LAST;
     let atHigh = beyond(knots[LAST], 1);
-    for (let low = this.knotBelow(from); high - low > 1; ) {
+    for (let low = this.knotBelow(from); high - low > 1;) {
       const middle = (low + high) >> 1;
       const value = beyond(knots[middle], LEVELS[middle]);
       if (value >= 0) [high, atHigh] = [middle, value];
@@ -94,7 +94,7 @@ class Shape {
   /** Returns the index of the last knot that is at most `x`, and is not the final one. */
   private knotBelow(x: number): number {
     let low = 0;
-    for (let high = LAST; high - low > 1; ) {
+    for (let high = LAST; high - low > 1;) {
       const middle = (low + high) >> 1;
       if (this.knots[middle] <= x) low = middle;
       else high = middle;
@@ -106,7 +106,7 @@ class Shape {
 /** Returns the greatest convex function of `LOGS` below some values. */
 function convex(values: Float64Array): Float64Array {
   const hull = values.slice();
-  for (let from = 0; from < LAST; ) {
+  for (let from = 0; from < LAST;) {
     const slopeTo = (to: number): number => (values[to] - values[from]) / (LOGS[to] - LOGS[from]);
     let next = from + 1;
     for (let to = next + 1; to <= LAST; to++) if (slopeTo(to) <= slopeTo(next)) next = to;

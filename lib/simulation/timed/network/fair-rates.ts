@@ -182,7 +182,7 @@ export class FairRates {
       next = Math.min(next, link.steadyUntil(time));
     }
     this.links = links;
-    for (let open = sending; open.length > 0; ) open = settle(open, links);
+    for (let open = sending; open.length > 0;) open = settle(open, links);
     for (const flow of sending) {
       flow.finish = time + flow.left / flow.rate;
       next = Math.min(

@@ -89,7 +89,7 @@ export class FifoLink extends Link {
   private between(from: number, to: number): { bytes: number; seconds: number } {
     const total = { bytes: 0, seconds: 0 };
     const end = Math.min(to, this.free);
-    for (let time = Math.max(from, this.since); time < end; ) {
+    for (let time = Math.max(from, this.since); time < end;) {
       const until = Math.min(end, this.spareUntil(time), this.steadyUntil(time));
       const capacity = this.capacityAt(time);
       const bytes = Math.min(capacity, this.steps[this.stepAt(time)].used) * (until - time);
@@ -131,7 +131,7 @@ function remove(steps: Step[], at: number): void {
 /** Books a part of a message on all of its links at once, from `start` on. Returns when its last byte leaves. */
 export function bookPart(links: readonly FifoLink[], bucket: Bucket, part: Part, start: number): number {
   let time = Math.max(start, bucket.startOf(part));
-  for (let left = part.bytes; left > 0; ) {
+  for (let left = part.bytes; left > 0;) {
     let rate = bucket.limitAt(part, time);
     let until = Number.POSITIVE_INFINITY;
     let blockedUntil = time;

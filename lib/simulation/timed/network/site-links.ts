@@ -31,7 +31,7 @@ export class SiteLink {
     const { gaps } = this;
     this.busy += seconds;
     let left = seconds;
-    for (let at = firstAfter(gaps, start, (gap) => gap.to); at < gaps.length; ) {
+    for (let at = firstAfter(gaps, start, (gap) => gap.to); at < gaps.length;) {
       const { from, to } = gaps[at];
       const begin = Math.max(from, start);
       const end = begin + left;
@@ -61,7 +61,7 @@ export class SiteLink {
 /** Returns the index of the first item whose time is after `time`, in a list that is ordered by time. */
 function firstAfter<Item>(items: readonly Item[], time: number, timeOf: (item: Item) => number): number {
   let low = 0;
-  for (let high = items.length; low < high; ) {
+  for (let high = items.length; low < high;) {
     const middle = (low + high) >>> 1;
     if (timeOf(items[middle]) > time) high = middle;
     else low = middle + 1;

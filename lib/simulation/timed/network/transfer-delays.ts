@@ -64,7 +64,7 @@ export class TransferDelays {
   private firstEndingAfter(time: number): { readonly delay: number; readonly end: number } | undefined {
     const { longest } = this;
     let low = 0;
-    for (let high = longest.length; low < high; ) {
+    for (let high = longest.length; low < high;) {
       const middle = (low + high) >>> 1;
       if (longest[middle].end > time) high = middle;
       else low = middle + 1;

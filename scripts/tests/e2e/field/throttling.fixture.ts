@@ -17,7 +17,7 @@ export const throttling = simulation("throttling", settings, (sim) => {
     return true;
   }
   function* client(id: number) {
-    for (let pause = 0; ; ) {
+    for (let pause = 0; ;) {
       yield* sim.sleep(pause * sim.random.uniform(1, 1.1) + 0.1);
       const isRefused = !isAdmitted();
       sim.record("retried", isRefused);
