@@ -9,9 +9,8 @@ function fail(problem) {
   process.exit(1);
 }
 
-const [major, minor] = process.versions.node.split(".").map(Number);
 // Check the version first, because older versions of Node cannot parse the modules loaded below.
-if (major < 20 || (major === 20 && minor < 19)) fail(`Node must be >= 20.19, got ${process.versions.node}`);
+if (Number.parseInt(process.versions.node, 10) < 26) fail(`Node must be >= 26, got ${process.versions.node}`);
 // Importing these built-ins would also load streams and other modules, adding about 10% to a short command.
 const { existsSync } = process.getBuiltinModule("node:fs");
 const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);

@@ -25,7 +25,7 @@ jobs:
       fail-fast: false
       matrix:
         # The oldest version in `engines`, and the newest release.
-        node: ["20.19.0", current]
+        node: ["26", current]
     steps:
       - uses: actions/checkout@v5
       - name: Let Git read a checkout that belongs to the runner

@@ -12,7 +12,6 @@
  * This generalizes `StalenessMonitor` from registers to other objects. See that class for sources.
  */
 
-import { groupBy } from "../core/collections/records.ts";
 import type { CalledOperation } from "./linearizability/call-search.ts";
 import type { Staleness } from "./staleness-monitor.ts";
 
@@ -108,7 +107,7 @@ export class CallStaleness {
   }
 
   result(): Staleness {
-    const byTarget = groupBy(this.updates, (update) => targetOf(update));
+    const byTarget = Map.groupBy(this.updates, (update) => targetOf(update));
     const known = new Map([...byTarget].map(([target, updates]) => [target, indexUpdates(updates)]));
     const counts = { reads: 0, staleReads: 0, versionsMissed: 0, secondsStale: 0 };
     for (const read of this.reads) {

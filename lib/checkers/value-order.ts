@@ -1,6 +1,5 @@
 /** Checks whether one total order of values can satisfy a set of "older than" constraints. */
 
-import { groupBy } from "../core/collections/records.ts";
 import { NO_VALUE } from "../core/history-types.ts";
 
 /** The constraint that `older` precedes `newer`. */
@@ -30,7 +29,7 @@ export function contradiction<D extends Precedence>(
   if (beforeAll !== undefined) return [beforeAll];
   const suspects = onCycles([...accepted, ...added]);
   if (suspects.size === 0) return null;
-  const byOlder = groupBy(suspects, (constraint) => constraint.older);
+  const byOlder = Map.groupBy(suspects, (constraint) => constraint.older);
   let best: D[] | null = null;
   let tries = MAX_TRIES;
   for (const constraint of added) {

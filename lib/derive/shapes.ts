@@ -5,7 +5,6 @@
  * setting that matters, include equal groups, and reach several times the user's size.
  */
 
-import { groupBy } from "../core/collections/records.ts";
 import { type RandomStream, randomStreams } from "../core/random/random.ts";
 import { CountFinder } from "./counts.ts";
 import { hasClientsEverywhere } from "./derived-inputs.ts";
@@ -277,7 +276,7 @@ class Probed {
 
   private kindsAt(shape: Shape): string {
     const { booked } = this.traces.ofLoad(shape);
-    const counts = [...groupBy(booked.flatMap(kindsOf), (kind) => kind)];
+    const counts = [...Map.groupBy(booked.flatMap(kindsOf), (kind) => kind)];
     // Chance decides whether a rare message occurs in a trace.
     const least = this.traces.loadVaries ? booked.length / 2 : 0;
     return String(counts.flatMap(([kind, all]) => (all.length > least ? kind : [])).sort(byCodePoint));

@@ -6,7 +6,6 @@
  */
 import * as fs from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { groupBy } from "../core/collections/records.ts";
 import { listed } from "../core/words.ts";
 import { copyDurably, isTaken } from "./copy.ts";
 import { type FileSource, sourceIn } from "./file-source.ts";
@@ -221,7 +220,7 @@ export class OutputFolder {
   /** Returns a sentence that says where the copies are, or undefined if there are none. */
   copiesNote(): string | undefined {
     const copies = [...this.copies].filter(([name]) => name !== WRITTEN_FILES);
-    const byFolder = groupBy(copies, ([name, copy]) =>
+    const byFolder = Map.groupBy(copies, ([name, copy]) =>
       copy.endsWith(join(name)) ? copy.slice(0, -name.length - 1) : copy,
     );
     const clauses = [...byFolder].map(([folder, own]) => {

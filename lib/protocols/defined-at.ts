@@ -11,28 +11,12 @@ export interface SourceLocation {
 export const STACK_FRAME = /^ +at (?:async )?(?:(.*?) \((?=.*\)$))?(.*?):(\d+):(\d+)\)?$/;
 /** Matches the module loader's frames. Any frames beyond them belong to the importer. */
 const LOADER = /node:internal|Module\._compile|evalmachine/;
-/**
- * Matches the URL from which tsx loads a CommonJS file that an ES module imports on Node 20. It captures the
- * compiled code and the file's path. The code has no source map.
- */
-const DATA_URL = /^data:text\/javascript,([^?]*)\?(?:.*&)?filePath=([^&]+)/;
-
-/** Returns the file that a stack frame belongs to, given the path or URL in the frame. */
-export function fileOfFrame(address: string): string {
-  const [, , path] = DATA_URL.exec(address) ?? [];
-  return path === undefined ? address : decodeURIComponent(path);
-}
 
 /** Returns a frame's location, or undefined unless the frame is in a source file. */
 function locationOf(frame: string): SourceLocation | undefined {
-  const [, , address = "", line, column] = STACK_FRAME.exec(frame) ?? [];
-  const place = { file: fileOfFrame(address), line: Number(line), column: Number(column) };
-  if (!/^(?:file:\/\/|\/|[A-Za-z]:[\\/])/.test(place.file)) return undefined;
-  const [, code] = DATA_URL.exec(address) ?? [];
-  if (code === undefined) return place;
-  // The first and last lines wrap the module in a function and call it.
-  const body = decodeURIComponent(code).trimEnd().split("\n").slice(1, -1);
-  return place.line - 1 > body.length ? undefined : { ...place, line: place.line - 1 };
+  const [, , file = "", line, column] = STACK_FRAME.exec(frame) ?? [];
+  const isFile = /^(?:file:\/\/|\/|[A-Za-z]:[\\/])/.test(file);
+  return isFile ? { file, line: Number(line), column: Number(column) } : undefined;
 }
 
 /**

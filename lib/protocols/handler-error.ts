@@ -4,7 +4,7 @@ import { ProcessMistake } from "../simulation/processes/model.ts";
 import type { Site } from "../simulation/processes/tracer.ts";
 import { profileOf } from "../simulation/profile.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
-import { fileOfFrame, STACK_FRAME } from "./defined-at.ts";
+import { STACK_FRAME } from "./defined-at.ts";
 
 /** The file name that stack traces show for a protocol loaded from a string of code. */
 export const CODE_NAME = "protolab-own-protocol.js";
@@ -40,17 +40,14 @@ function locateError(
   let found = false;
   for (const frame of (error.stack ?? "").split("\n")) {
     const [, functionName = "", path = "", line, column] = STACK_FRAME.exec(frame) ?? [];
-    const source = fileOfFrame(path);
-    const isOwn = path !== "" && files.some((file) => plainPath(source).endsWith(plainPath(file)));
+    const isOwn = path !== "" && files.some((file) => plainPath(path).endsWith(plainPath(file)));
     if (!isOwn && found) break;
     if (!isOwn) continue;
     // Among the stack frames in the user's code, the innermost gives the error's location, and the outermost
     // identifies the handler.
-    // A line of compiled code would mislead, so it is omitted.
-    const at = source === path ? `:${line}` : "";
-    const own = source.endsWith(CODE_NAME)
+    const own = path.endsWith(CODE_NAME)
       ? `${CODE_NAME}:${Number(line) - FUNCTION_HEADER_LINES}:${column}`
-      : `${source.split(/[\\/]/).at(-1)}${at}`;
+      : `${path.split(/[\\/]/).at(-1)}:${line}`;
     if (!found) place = own;
     found = true;
     called = functionName;

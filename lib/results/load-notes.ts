@@ -1,6 +1,5 @@
 /** Explains how the load of a result's rows was set. */
 
-import { groupBy } from "../core/collections/records.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
 import type { WorkloadSpec } from "../core/spec/system.ts";
 import type { Note } from "../core/warning.ts";
@@ -25,7 +24,7 @@ const busiestIn = ({ measures, system, busiest, bottleneck }: StudyRow): string 
 /** Names the busiest resource. If the rows differ in it, it names each system's, or else counts the points of each. */
 export function busiestText(all: readonly StudyRow[]): string | undefined {
   const rows = all.filter(busiestIn);
-  const groups = [...groupBy(rows, busiestIn)].sort(([, a], [, b]) => b.length - a.length);
+  const groups = [...Map.groupBy(rows, busiestIn)].sort(([, a], [, b]) => b.length - a.length);
   if (groups.length < 2) return groups[0] && `The busiest resource is the ${groups[0][0]}`;
   const systemsIn = (own: readonly StudyRow[]): string[] => [
     ...new Set(own.map(({ point }) => String(point["system"]))),

@@ -1,9 +1,9 @@
 /**
  * Descriptive statistics: wrappers around simple-statistics that validate their input.
  *
- * These functions of version 7.12 are deliberately not exposed:
+ * These functions of version 8.0 are deliberately not exposed:
  *
- * - `probit` returns 1.957 instead of 1.960 at 0.975. Use `normalQuantile`.
+ * - `probit` has only seven correct digits. Use `normalQuantile`.
  * - `cumulativeStdNormalProbability` uses a table with steps of 0.01. Use `normalCdf`.
  * - `variance` and `standardDeviation` divide by n rather than n - 1.
  * - `tTest` returns a statistic without a p-value.

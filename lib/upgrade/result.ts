@@ -1,5 +1,5 @@
 /** Turns the `result.json` of any version into the present shape. */
-import { groupBy, keysIn, mapValues } from "../core/collections/records.ts";
+import { keysIn, mapValues } from "../core/collections/records.ts";
 import { FILE_FORMATS } from "../core/file-format.ts";
 import { changesFrom } from "../core/json-changes.ts";
 import { dimensionOfSiUnit } from "../core/units.ts";
@@ -84,7 +84,7 @@ function inferredDescription(name: string, stored: AnyResultFile): ProtocolDescr
 
 /** Collects the models' values that a file has beside its measurements. */
 function measuredPointsOf({ measurements = [], compared }: AnyResultFile): Standalone["measuredPoints"] {
-  const points = [...groupBy(measurements, (one) => pointKey(one?.point ?? {}))].map(([key, own]) => {
+  const points = [...Map.groupBy(measurements, (one) => pointKey(one?.point ?? {}))].map(([key, own]) => {
     const predictions = compared.map(({ model, map }): Prediction => {
       const outputs = own.flatMap((one) =>
         (one?.predictions ?? [])

@@ -1,5 +1,4 @@
 /** Words the largest error of a model over some points, and its misses that have no error. */
-import { groupBy } from "../core/collections/records.ts";
 import { listed, percent } from "../core/words.ts";
 import type { Comparison } from "../measure/comparison/comparison.ts";
 import type { StudyRow } from "../results/row.ts";
@@ -34,7 +33,7 @@ export function causesText(
       return state === "unstable" ? "overloaded" : [];
     }),
   );
-  const counts = [...groupBy(causes, (cause) => cause)].map(([cause, { length }]) => ({
+  const counts = [...Map.groupBy(causes, (cause) => cause)].map(([cause, { length }]) => ({
     length,
     text: `${length === 1 ? "is" : "are"} ${cause}`,
   }));

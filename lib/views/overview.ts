@@ -4,7 +4,6 @@ import { INNER_CHART_MIME, inspect, NARROW_MIME, RICH_DISPLAY } from "../charts/
 import { captionHtml, figureTitle, svgImage } from "../charts/export/html.ts";
 import { NARROW_WIDTH } from "../charts/narrow.ts";
 import { staticSvg } from "../charts/svg/svg.ts";
-import { groupBy } from "../core/collections/records.ts";
 import { isRejection, orElse, REJECTIONS } from "../core/errors.ts";
 import { escapeHtml } from "../core/html-text.ts";
 import { counted } from "../core/words.ts";
@@ -56,7 +55,7 @@ function findingOn(result: ResultData, rows: readonly StudyRow[], metric: string
   const judged = rows.flatMap(({ comparisons }) =>
     comparisons.filter(({ measure, verdict }) => measure === metric && verdict !== null),
   );
-  const each = [...groupBy(judged, nameOf)].map(([name, found]) => judgment(name, found, rows));
+  const each = [...Map.groupBy(judged, nameOf)].map(([name, found]) => judgment(name, found, rows));
   const title = metric === UTILIZATION ? "load" : studyMetric("overview", metric, rows).title;
   return each.length === 0 ? [] : [`${capitalized(title)}: ${each.join(". For comparison, ")}.`];
 }

@@ -1,7 +1,6 @@
 /** The result of `best`, as sentences, a table, a chart, and plain data. */
 import type { Chart } from "../../charts/chart.ts";
 import { seriesFigure } from "../../charts/figures/series.ts";
-import { groupBy } from "../../core/collections/records.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
 import { counted, listed, percent } from "../../core/words.ts";
@@ -295,7 +294,7 @@ export class BestResult extends SearchResult implements Result<BestRow> {
         knees: rows.flatMap(({ value }) => (value === null ? [] : { x: value, label: "best" })),
       });
     const others = this.axes.filter((name) => name !== x);
-    const lines = groupBy(
+    const lines = Map.groupBy(
       rows.filter(({ value }) => value !== null),
       (row) => this.label(row, others),
     );

@@ -1,6 +1,5 @@
 /** Implements `Study.perRequest`: the load formulas of each role and the capacity, beside simulated values. */
 
-import { groupBy } from "../../core/collections/records.ts";
 import { isRejection } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
@@ -174,7 +173,7 @@ export async function perRequestOf(subject: Subject): Promise<PerRequest> {
   const workAt = await simulatedWork(subject);
   const structure = await ifPossible(() => loadStructureOf(screen(subject)));
   const named = rolesAt(subject, subject.at);
-  const byRole = groupBy(named.keys(), (node) => named[node]);
+  const byRole = Map.groupBy(named.keys(), (node) => named[node]);
   const roles = structure?.parts?.(structure.screened.subject.at) ?? byRole;
   const quantities = QUANTITIES.filter((name) => name !== "disk writes" || subject.system.disk !== null);
   const rows = [...roles].flatMap(([role, nodes]) => {

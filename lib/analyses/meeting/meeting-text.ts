@@ -1,5 +1,4 @@
 /** Words the equations behind optima and crossovers. */
-import { groupBy } from "../../core/collections/records.ts";
 import type { Dimension } from "../../core/units.ts";
 import { listed } from "../../core/words.ts";
 import { quantityText } from "../where-it-holds/axis.ts";
@@ -22,13 +21,15 @@ export function meetingSentences(
   dimension: Dimension,
 ): Stated[] {
   const all = found.flatMap(([label, equation]) => (equation === null ? [] : { label, ...equation }));
-  return [...groupBy(all, ({ text, solution }) => `${text} ${solution?.text}`).values()].flatMap((own) => {
-    const [{ text, latex, solution }] = own;
-    const where = own.length === found.length ? "" : ` at ${listed(own.map(({ label }) => label))}`;
-    const equation = { lead: `${what}${where}`, text, latex };
-    if (solution === null) return [equation];
-    const values = listed(own.map((one) => quantityText(Number(one.solution?.value), dimension)));
-    const lead = `${solution.isUnrounded ? "Apart from rounding, the" : "The"} solution gives ${values}`;
-    return [equation, { lead, text: solution.text, latex: solution.latex }];
-  });
+  return [...Map.groupBy(all, ({ text, solution }) => `${text} ${solution?.text}`).values()].flatMap(
+    (own) => {
+      const [{ text, latex, solution }] = own;
+      const where = own.length === found.length ? "" : ` at ${listed(own.map(({ label }) => label))}`;
+      const equation = { lead: `${what}${where}`, text, latex };
+      if (solution === null) return [equation];
+      const values = listed(own.map((one) => quantityText(Number(one.solution?.value), dimension)));
+      const lead = `${solution.isUnrounded ? "Apart from rounding, the" : "The"} solution gives ${values}`;
+      return [equation, { lead, text: solution.text, latex: solution.latex }];
+    },
+  );
 }

@@ -7,7 +7,6 @@
  * batch size, there are two limits.
  */
 
-import { groupBy } from "../../core/collections/records.ts";
 import { checkNames, DomainError, messageOf, UsageError, unknownName } from "../../core/errors.ts";
 import { canonicalJson } from "../../core/spec/system.ts";
 import { formatQuantity, parseQuantity } from "../../core/units.ts";
@@ -178,7 +177,7 @@ function readTarget(where: string, result: ResultData, request: KneeRequest): Ta
 
 /** Groups rows that differ only in `parameter`, and sorts each group by it. */
 export function groupsOf(rows: readonly StudyRow[], parameter: string): StudyRow[][] {
-  const groups = groupBy(rows, (row) => canonicalJson({ ...row.point, [parameter]: null }));
+  const groups = Map.groupBy(rows, (row) => canonicalJson({ ...row.point, [parameter]: null }));
   const at = (row: StudyRow): number => row.point[parameter] as number;
   return [...groups.values()].map((group) => group.sort((a, b) => at(a) - at(b)));
 }

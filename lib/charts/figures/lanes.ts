@@ -1,6 +1,5 @@
 /** Draws stretches of time as bars, in one lane for each process. */
 import type { Data } from "plotly-types";
-import { groupBy } from "../../core/collections/records.ts";
 import { type AxisInput, axesIn, makeAxis, rowName, tickWidth, withTicks } from "../axis.ts";
 import { type Chart, chart } from "../chart.ts";
 import { areaOf, baseLayout, CONFIG, type Figure } from "../figure.ts";
@@ -44,7 +43,7 @@ function draw(where: string, input: Framed<LanesInput>): Figure {
     ...withTicks(makeAxis(where, { name: "lane", range: [0.4 - lanes.length, 0.6] }, []), ticks),
     title: "",
   };
-  const kinds = [...groupBy(bars, ({ kind }) => kind).values()].sort(
+  const kinds = [...Map.groupBy(bars, ({ kind }) => kind).values()].sort(
     ([a], [b]) => WIDTHS[b.form] - WIDTHS[a.form],
   );
   const traces = kinds.map((own, rank): Data => {

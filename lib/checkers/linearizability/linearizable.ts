@@ -12,7 +12,6 @@
  * effect. A write with an unknown outcome may take effect at any time after its invocation, or never.
  */
 
-import { groupBy } from "../../core/collections/records.ts";
 import { checkNames, DomainError, show, UsageError } from "../../core/errors.ts";
 import type { CheckedOperation } from "../../core/history-types.ts";
 import { checkHistory } from "../check-history.ts";
@@ -112,7 +111,7 @@ function partition(
   history: readonly CheckedOperation[],
   rules: RegisterRules,
 ): Map<number, CheckedOperation[]> {
-  const registers = groupBy(history, (operation) => rules.register(operation));
+  const registers = Map.groupBy(history, (operation) => rules.register(operation));
   return registers;
 }
 

@@ -1,4 +1,4 @@
-/** Helpers for plain objects, and for grouping lists. */
+/** Helpers for plain objects. */
 
 /** An object whose fields have not been checked yet. */
 export type Fields = Readonly<Record<string, unknown>>;
@@ -12,16 +12,6 @@ export const mapValues = <From, To>(
   map: (value: From, name: string) => To,
 ): Record<string, To> =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, map(value, name)]));
-
-/** Groups items by a key, in the order of first appearance. It replaces `Map.groupBy`, which Node 20 lacks. */
-export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
-  }
-  return groups;
-}
 
 /** Lists the distinct keys of one field of some rows. It builds no list of all keys, which is long in a large sweep. */
 export function keysIn<Field extends string>(

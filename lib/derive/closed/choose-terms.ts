@@ -1,5 +1,4 @@
 /** Chooses the terms of a wait. Those of queueing theory are tried as they stand, before any gets a fitted factor. */
-import { groupBy } from "../../core/collections/records.ts";
 import { average } from "../../core/math/sum.ts";
 import { SubsetFits, subsets } from "../least-squares.ts";
 
@@ -116,7 +115,7 @@ export function chooseForEachPoint(
   samples: readonly (Sample & { readonly swept: object })[],
   most: number,
 ): Choice {
-  const points = [...groupBy([...samples.keys()], (i) => samples[i].swept).values()];
+  const points = [...Map.groupBy([...samples.keys()], (i) => samples[i].swept).values()];
   const missesOf = ({ terms }: Choice): number[] => {
     const errors = samples.map(
       ({ wait, latency }, i) =>

@@ -1,5 +1,4 @@
 /** Writes the utilization and the traffic of a role or of one node, from the work that was counted for each role. */
-import { groupBy } from "../../core/collections/records.ts";
 import { type SymbolCells, type Symbols, sub, symbolsFrom } from "../../formula/field-symbols.ts";
 import { demandOf, mixed } from "../equations.ts";
 import { sumOfCounts } from "../items/count-sums.ts";
@@ -28,7 +27,7 @@ function partsFor({ screened, swept, parts }: Structure, { role, node }: NodeMet
   const names = swept.flatMap((shape) => {
     const point = { ...screened.typical, shape };
     const roles = rolesAt(screened.subject, point);
-    const all = parts?.(point) ?? groupBy([...roles.keys()], (one) => roles[one]);
+    const all = parts?.(point) ?? Map.groupBy([...roles.keys()], (one) => roles[one]);
     return [...all].flatMap(([name, nodes]) =>
       nodes.some((one) => one === node || roles[one] === role) ? name : [],
     );

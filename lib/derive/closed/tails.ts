@@ -1,6 +1,5 @@
 /** Writes a latency's percentiles as the idle steps plus the quantiles of some waits, where probes confirm that. */
 import { mean } from "simple-statistics";
-import { groupBy } from "../../core/collections/records.ts";
 import { percent } from "../../core/words.ts";
 import { type Symbols, sub, symbolsFrom } from "../../formula/field-symbols.ts";
 import type { Values } from "../inputs.ts";
@@ -73,7 +72,7 @@ async function probesOf(basis: Basis, system: System, highest: number): Promise<
 
 /** Returns the largest mean of the relative errors that belong to one swept point. */
 export function worstError<Point>(errors: readonly (readonly [point: Point, error: number])[]): number {
-  const groups = [...groupBy(errors, ([point]) => point).values()];
+  const groups = [...Map.groupBy(errors, ([point]) => point).values()];
   return Math.max(...groups.map((own) => Math.abs(mean(own.map(([, error]) => error)))));
 }
 

@@ -1,5 +1,4 @@
 /** Measures the latency and the demands of a few requests that never meet, in a system as it is. */
-import { groupBy } from "../../core/collections/records.ts";
 import { largest } from "../../core/general-metrics.ts";
 import { average } from "../../core/math/sum.ts";
 import { factsOf } from "../../simulation/timed/layout-facts.ts";
@@ -45,7 +44,7 @@ const RESOURCES = 5;
  * @param work the time of each request at each node
  */
 export function steadyDemands(work: readonly (readonly number[])[], roles: readonly string[]): number[] {
-  const nodesOf = groupBy([...roles.keys()], (node) => roles[node]);
+  const nodesOf = Map.groupBy([...roles.keys()], (node) => roles[node]);
   const means = new Map(
     [...nodesOf].map(([role, nodes]) => [
       role,

@@ -1,6 +1,6 @@
 /** An item is a number of like uses, such as the copies of one message on a link. Items add up to forms. */
 import { median } from "simple-statistics";
-import { groupBy, mapValues } from "../../core/collections/records.ts";
+import { mapValues } from "../../core/collections/records.ts";
 import { number, product, type Term, textOf } from "../closed/algebra.ts";
 import type { Atom } from "../costs.ts";
 import { type Count, countFrom, type Measured, meanOf } from "../counts.ts";
@@ -147,7 +147,7 @@ export function atomsIn(subject: Subject, items: readonly Item[]): Record<Atom, 
   });
   const order = subject.costs.map(({ name }) => name);
   const rankOf = ([atom]: readonly [Atom, unknown]): number => order.indexOf(atom.split(":")[0]);
-  const byAtom = [...groupBy(parts, ([atom]) => atom)].sort((a, b) => rankOf(a) - rankOf(b));
+  const byAtom = [...Map.groupBy(parts, ([atom]) => atom)].sort((a, b) => rankOf(a) - rankOf(b));
   return Object.fromEntries(byAtom.map(([atom, own]) => [atom, sumOfCounts(own.map(([, term]) => term))]));
 }
 

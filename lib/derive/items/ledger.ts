@@ -1,5 +1,4 @@
 /** The uses of CPUs, links, and disks that requests cause, and the chain of them for which a reply waits. */
-import { groupBy } from "../../core/collections/records.ts";
 
 /** The kinds of use. `out` and `in` are its links, `delay` is the network, and `work` is a worker beside the CPU. */
 export type Activity =
@@ -90,7 +89,7 @@ export interface Chain {
 
 /** Walks back from a reply. After a wait, it follows the resource's previous user, and otherwise the cause. */
 export function chainOf({ start, reply, uses }: Booked): Chain {
-  const busy = groupBy(
+  const busy = Map.groupBy(
     uses.filter(({ seconds }) => seconds > 0),
     resourceOf,
   );

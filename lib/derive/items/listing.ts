@@ -1,5 +1,4 @@
 /** Writes the steps of a request and the work of each role for readers. Every printer of a derivation uses it. */
-import { groupBy } from "../../core/collections/records.ts";
 import { listed } from "../../core/words.ts";
 import type { ItemList, ItemRow, ItemSection, Written } from "../../formula/item-list.ts";
 import { namesIn, number, partsOf, product, type Term, textOf } from "../closed/algebra.ts";
@@ -209,7 +208,7 @@ class Lister {
     const counted = items.filter(
       ({ activity, cost }) => activity in VERBS && /^(cpu(?!PerByte)|fsync)/.test(cost),
     );
-    const messages = [...groupBy(counted, ({ activity, kind }) => `${VERBS[activity]} ${kind}`)].flatMap(
+    const messages = [...Map.groupBy(counted, ({ activity, kind }) => `${VERBS[activity]} ${kind}`)].flatMap(
       ([label, own]) => {
         const [{ activity, kind }] = own;
         const onWire = activity === "disk" ? "disk" : activity === "receive" ? "in" : "out";
@@ -224,7 +223,7 @@ class Lister {
     );
     const computed = items.filter(({ activity }) => ["compute", "execute", "work"].includes(activity));
     const times = [
-      ...groupBy(computed, ({ activity, kind }) =>
+      ...Map.groupBy(computed, ({ activity, kind }) =>
         activity === "compute" ? `computes after ${kind}` : `${activity}s`,
       ),
     ];

@@ -1,7 +1,7 @@
 /** Lists the steps of a request's critical path, with a law for every count, and adds them up. */
 
 import { mean } from "simple-statistics";
-import { groupBy, mapValues } from "../../core/collections/records.ts";
+import { mapValues } from "../../core/collections/records.ts";
 import { sum } from "../../core/math/sum.ts";
 import { number, product, type Term, textOf } from "../closed/algebra.ts";
 import type { Atom } from "../costs.ts";
@@ -81,7 +81,7 @@ function classesAt(traces: Traces, splitter: Splitter, point: Point): Classes {
     const entry = steps.find(({ hop }) => !hop.isOfClient)?.hop.from ?? "";
     return isWhole ? { steps, entry, kinds: kindsOf(one) } : [];
   });
-  const classes = groupBy(requests, ({ entry, kinds }) => `${entry} ${[...kinds].sort(byCodePoint)}`);
+  const classes = Map.groupBy(requests, ({ entry, kinds }) => `${entry} ${[...kinds].sort(byCodePoint)}`);
   const entries = [...classes].map(([key, own]): [string, TalliedClass] => {
     const hops = new Map(own.flatMap(({ steps }) => steps.map(({ hop }) => [hopKey(hop), hop])));
     const steps = [...hops].map(([name, hop]) => {

@@ -1,6 +1,5 @@
 /** Lists the work of each role by kind of message, with a law for every count, and adds it up to the load. */
 
-import { groupBy } from "../../core/collections/records.ts";
 import { sum } from "../../core/math/sum.ts";
 import { listed } from "../../core/words.ts";
 import { number, type Term } from "../closed/algebra.ts";
@@ -77,7 +76,7 @@ function partsIn(
     sends: [...kinds[node].sends].sort(byCodePoint),
     receives: [...kinds[node].receives].sort(byCodePoint),
   }));
-  const parts = groupBy(all, ({ role, sends, receives }) => `${role}|${sends}|${receives}`);
+  const parts = Map.groupBy(all, ({ role, sends, receives }) => `${role}|${sends}|${receives}`);
   return new Map([...parts].map(([key, own]) => [key, { ...own[0], nodes: own.map(({ node }) => node) }]));
 }
 

@@ -3,7 +3,6 @@
  * same prediction, do not count as agreement.
  */
 import { mean, median } from "simple-statistics";
-import { groupBy } from "../../core/collections/records.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import type { ReproducedCase } from "./case.ts";
 import { type EvidenceKind, evidenceOf, kindOfCase } from "./evidence.ts";
@@ -44,7 +43,7 @@ export interface Tally {
 
 /** Groups items by a key, in the order of first appearance. */
 export const grouped = <T>(items: readonly T[], keyOf: (item: T) => unknown): T[][] => [
-  ...groupBy(items, keyOf).values(),
+  ...Map.groupBy(items, keyOf).values(),
 ];
 
 /**

@@ -1,6 +1,5 @@
 /** Reads a user's table without interpreting its columns. Whatever it leaves out or cannot be sure of, it says. */
 
-import { groupBy } from "../../core/collections/records.ts";
 import { checkNames, DataError, show } from "../../core/errors.ts";
 import type { WrittenUnit } from "../../core/units.ts";
 import { cellsText } from "./column-names.ts";
@@ -128,7 +127,7 @@ class Reader {
       ]),
     );
     const plain = [...numeric.cells].flatMap(([text, [[numeral]]]) => (numeral === text ? text : []));
-    const merged = [...groupBy(plain, (text) => numbers.get(text)?.[0])].filter(
+    const merged = [...Map.groupBy(plain, (text) => numbers.get(text)?.[0])].filter(
       ([, same]) => same.length > 1,
     );
     if (merged.some(([value = 0, same]) => same.some(isQuoted) || Math.abs(value) > Number.MAX_SAFE_INTEGER))

@@ -1,7 +1,6 @@
 /** Finds the fire-and-forget calls, including those that happened to end before the request that made them. */
 
 import { median } from "simple-statistics";
-import { groupBy } from "../../core/collections/records.ts";
 import type { Span } from "./spans.ts";
 import { answersOf, blurOf, endOf, isVisit } from "./trees.ts";
 
@@ -45,7 +44,7 @@ function targetOf({ span }: Call): string {
 
 /** Lists a request's rounds, each with its call site: the target, and the position among the calls to it. */
 function roundsOf(visit: Span): (Round & { readonly site: string })[] {
-  return [...groupBy(callsBelow(visit), targetOf)].flatMap(([target, calls]) => {
+  return [...Map.groupBy(callsBelow(visit), targetOf)].flatMap(([target, calls]) => {
     const rounds: Call[][] = [];
     let end = Number.NEGATIVE_INFINITY;
     for (const call of calls.sort((a, b) => a.start - b.start)) {
@@ -78,9 +77,9 @@ export function backgroundCalls(visits: readonly Span[]): Set<Span> {
   );
   const found = new Set<Span>();
   if (suspects.size === 0) return found;
-  for (const [endpoint, own] of groupBy(callers, endpointOf)) {
+  for (const [endpoint, own] of Map.groupBy(callers, endpointOf)) {
     if (!suspects.has(endpoint)) continue;
-    for (const rounds of groupBy(own.flatMap(roundsOf), ({ site }) => site).values())
+    for (const rounds of Map.groupBy(own.flatMap(roundsOf), ({ site }) => site).values())
       if (isBackground(rounds)) for (const { calls } of rounds) for (const { span } of calls) found.add(span);
   }
   return found;

@@ -1,6 +1,5 @@
 /** Tells apart databases of the same kind by their addresses. */
 
-import { groupBy } from "../../core/collections/records.ts";
 import type { Facts } from "./facts.ts";
 import { LOCAL_HOST, type Span } from "./spans.ts";
 
@@ -11,10 +10,10 @@ const portOf = ({ address }: Span): string => address.replace(/^.*:/, "");
 /** Groups calls by the server that they reach. A port counts only if its host has several. */
 function byServer(calls: readonly Span[]): Span[][] {
   const addressed = calls.filter(({ address }) => address !== "");
-  return [...groupBy(addressed, hostOf)]
+  return [...Map.groupBy(addressed, hostOf)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, own]) => {
-      const ports = [...groupBy(own, portOf)].sort(([a], [b]) => Number(a) - Number(b));
+      const ports = [...Map.groupBy(own, portOf)].sort(([a], [b]) => Number(a) - Number(b));
       return ports.filter(([port]) => port !== "").length > 1 ? ports.map(([, same]) => same) : [own];
     });
 }
@@ -38,12 +37,12 @@ export function nameDatabases(
     ]),
   );
   const queries = calls.filter(({ database }) => database !== null);
-  const kinds = [...groupBy(queries, ({ peer }) => peer)].map(([kind, all]) => ({
+  const kinds = [...Map.groupBy(queries, ({ peer }) => peer)].map(([kind, all]) => ({
     kind,
     all,
     servers: byServer(all),
   }));
-  const hosts = groupBy(
+  const hosts = Map.groupBy(
     kinds.flatMap(({ servers }) => servers),
     ([first]) => hostOf(first),
   );
@@ -60,7 +59,7 @@ export function nameDatabases(
     if (servers.length < 2 && !stated.has(names[0])) continue;
     for (const [i, own] of servers.entries()) for (const call of own) call.peer = names[i];
     // A span without an address belongs to its service's database, if the service uses only one.
-    for (const own of groupBy(all, ({ service }) => service).values()) {
+    for (const own of Map.groupBy(all, ({ service }) => service).values()) {
       const [only, other] = new Set(own.flatMap(({ address, peer }) => (address === "" ? [] : peer)));
       if (only !== undefined && other === undefined) for (const call of own) call.peer = only;
     }

@@ -1,6 +1,5 @@
 /** Writes traced requests as the steps of a description. Requests with the same steps share one copy of them. */
 
-import { groupBy } from "../../core/collections/records.ts";
 import type { EndpointInput, StepInput } from "../../core/services/description.ts";
 import type { Facts } from "./facts.ts";
 import { type Plan, shapeOf } from "./timeline.ts";
@@ -45,7 +44,7 @@ function merged(rows: Rows, service: string, facts: Facts): StepInput[] {
 
 /** Describes an endpoint of `service` by its traced requests. The most common shape comes first. */
 export function endpointOf(requests: Rows, service: string, facts: Facts): EndpointInput {
-  const groups = [...groupBy(requests, shapeOf).values()].sort((a, b) => b.length - a.length);
+  const groups = [...Map.groupBy(requests, shapeOf).values()].sort((a, b) => b.length - a.length);
   return { traces: groups.map((rows) => ({ requests: rows.length, steps: merged(rows, service, facts) })) };
 }
 

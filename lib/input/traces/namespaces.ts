@@ -1,15 +1,14 @@
 /** Tells apart services that have the same name in different namespaces. */
 
-import { groupBy } from "../../core/collections/records.ts";
 import type { Span } from "./spans.ts";
 
 /** Renames such services, and the targets of calls to them, to `NAME.NAMESPACE`. Other names stay as they are. */
 export function qualifyNames(spans: readonly Span[]): void {
-  const callsTo = groupBy(
+  const callsTo = Map.groupBy(
     spans.filter(({ peerNamespace }) => peerNamespace !== ""),
     ({ peer }) => peer,
   );
-  const spansOf = groupBy(spans, ({ service }) => service);
+  const spansOf = Map.groupBy(spans, ({ service }) => service);
   for (const name of new Set([...spansOf.keys(), ...callsTo.keys()])) {
     const own = spansOf.get(name) ?? [];
     const calls = callsTo.get(name) ?? [];

@@ -1,6 +1,5 @@
 /** Reads trace files, and builds the services of a description from them and from the operator's facts. */
 import { resolve } from "node:path";
-import { groupBy } from "../../core/collections/records.ts";
 import { DataError, nearest, unknownName } from "../../core/errors.ts";
 import type { EndpointInput, ServiceInput } from "../../core/services/description.ts";
 import { nameDatabases } from "./databases.ts";
@@ -128,8 +127,8 @@ async function readForest(
 function byEndpoint(roots: readonly Span[]): [name: string, roots: Span[]][] {
   const names = new Map<Span, string>();
   const owners = new Map<string, Set<string>>();
-  for (const [service, own] of groupBy(roots, (root) => root.service)) {
-    const paths = groupBy(
+  for (const [service, own] of Map.groupBy(roots, (root) => root.service)) {
+    const paths = Map.groupBy(
       own.filter(({ isRoute }) => !isRoute),
       ({ request }) => request,
     );
@@ -144,7 +143,7 @@ function byEndpoint(roots: readonly Span[]): [name: string, roots: Span[]][] {
     const name = names.get(root) as string;
     return (owners.get(name)?.size ?? 0) > 1 || name in Object.prototype ? `${root.service} ${name}` : name;
   };
-  return [...groupBy(roots, fullName)].sort(([, a], [, b]) => b.length - a.length);
+  return [...Map.groupBy(roots, fullName)].sort(([, a], [, b]) => b.length - a.length);
 }
 
 /** Returns the number of requests that each endpoint keeps at most, so that `budget` requests are kept in all. */
@@ -283,7 +282,7 @@ function servicesOf(
       nearest(name, unstated) !== undefined || unstated.some((one) => one.startsWith(`${name}.`));
     if (isClose && !facts.get(name)?.untraced) throw unknownName(where, "service", name, names);
   }
-  const visitsOf = groupBy(visits, ({ service }) => service);
+  const visitsOf = Map.groupBy(visits, ({ service }) => service);
   const services: Record<string, ServiceInput> = {};
   const template: Record<string, ServiceFacts> = {};
   const unidentified: string[] = [];

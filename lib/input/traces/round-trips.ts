@@ -3,7 +3,6 @@
  * work occupies the service.
  */
 
-import { groupBy } from "../../core/collections/records.ts";
 import { DataError } from "../../core/errors.ts";
 import { parseQuantity } from "../../core/units.ts";
 import type { Facts } from "./facts.ts";
@@ -28,7 +27,9 @@ const quantile = (sorted: Float64Array, p: number): number => sorted[Math.floor(
 /** Returns the sorted gaps between client and server spans on the route where their median is smallest. */
 function shortestGaps(calls: readonly Span[]): Float64Array | undefined {
   const answered = calls.filter((call) => answersOf(call).length === 1);
-  const routes = [...groupBy(answered, (call) => `${call.service}\n${answersOf(call)[0].service}`).values()];
+  const routes = [
+    ...Map.groupBy(answered, (call) => `${call.service}\n${answersOf(call)[0].service}`).values(),
+  ];
   const most = routes.reduce((count, { length }) => Math.max(count, length), 0);
   const gapOf = (call: Span): number =>
     Math.max(0, call.duration - call.waited - answersOf(call)[0].duration);
@@ -69,7 +70,7 @@ export function roundTripsOf(
   const untraced = calls.filter(
     (call) => call.database !== "connect" && isLeaf(call) && !traced.has(call.peer),
   );
-  for (const [route, own] of groupBy(untraced, routeOf)) {
+  for (const [route, own] of Map.groupBy(untraced, routeOf)) {
     const [{ service, peer }] = own;
     const durations = Float64Array.from(own, ({ duration, waited }) => duration - waited).sort(
       (a, b) => a - b,

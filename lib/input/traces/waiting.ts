@@ -5,7 +5,6 @@
  * requests ended. This is exact if no trace is missing, and otherwise finds only part of the waiting.
  */
 
-import { groupBy } from "../../core/collections/records.ts";
 import type { Facts } from "./facts.ts";
 import type { Span } from "./spans.ts";
 import { answersOf, blurOf, endOf, type Forest, isLeaf, isVisit } from "./trees.ts";
@@ -25,7 +24,7 @@ export function findWaits<Item extends Timed>(
   replicas: number,
   found: (item: Item, wait: number) => void,
 ): void {
-  const instances = groupBy(items, ({ instance }) => instance);
+  const instances = Map.groupBy(items, ({ instance }) => instance);
   const limit = Math.ceil(slots * Math.max(1, replicas / instances.size));
   for (const served of instances.values()) {
     // The latest ends so far, in ascending order.
@@ -50,7 +49,7 @@ export function findCpuTimes<Item extends Timed>(
   replicas: number,
   found: (item: Item, cpuTime: number) => void,
 ): void {
-  const instances = groupBy(items, ({ instance }) => instance);
+  const instances = Map.groupBy(items, ({ instance }) => instance);
   const total = cores * Math.max(1, replicas / instances.size);
   for (const served of instances.values()) {
     const starts = Float64Array.from(served, ({ start }) => start).sort((a, b) => a - b);
@@ -104,7 +103,7 @@ function poolsOf({ visits, calls }: Forest, facts: Facts): Pool[] {
     const { service } = visit;
     const { pool, sockets, replicas = 1 } = facts.get(service) ?? {};
     if (pool === undefined && sockets === undefined) continue;
-    for (const [to, own] of groupBy(visit.kind === "client" ? [visit] : callsOf(visit), targetOf)) {
+    for (const [to, own] of Map.groupBy(visit.kind === "client" ? [visit] : callsOf(visit), targetOf)) {
       const route = `${service}\n${to}`;
       const [{ database }] = own;
       const isPooled = database !== null && (database !== "cache" || !querying.has(service));
@@ -169,12 +168,12 @@ export function markWorkerWaits(
     );
     span.waited = Math.max(span.waited, first);
   };
-  for (const [service, spans] of groupBy(visits, (span) => span.service)) {
+  for (const [service, spans] of Map.groupBy(visits, (span) => span.service)) {
     const { workers, replicas = 1, async: isAsync } = facts.get(service) ?? {};
     if (typeof workers === "number" && !isAsync) findWaits(spans, workers, replicas, mark);
   }
   const unanswered = calls.filter((span) => answersOf(span).length === 0);
-  for (const [peer, spans] of groupBy(unanswered, (span) => span.peer)) {
+  for (const [peer, spans] of Map.groupBy(unanswered, (span) => span.peer)) {
     const { workers, replicas = 1 } = facts.get(peer) ?? {};
     if (typeof workers === "number") {
       const pooled = spans.flatMap((span) =>

@@ -1,6 +1,5 @@
 /** Warns if a default handicaps a contender of a comparison, or if the contenders give different guarantees. */
 
-import { groupBy } from "../../core/collections/records.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { originOf } from "../../core/spec/origin.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
@@ -256,7 +255,7 @@ export function sweepFairness(cases: readonly Case[], showsCapacity = false): Wa
       { length: CHECKED_POINTS },
       (_, i) => all[Math.round((i * (all.length - 1)) / (CHECKED_POINTS - 1))],
     );
-  const groups = groupBy(choices.length > 0 ? cases : new Set(sample(cases)), (one) =>
+  const groups = Map.groupBy(choices.length > 0 ? cases : new Set(sample(cases)), (one) =>
     JSON.stringify(Object.entries(one.point).filter(([name]) => !choices.includes(name))),
   );
   const contender = ({ point, protocol, system, workload }: Case): Contender => {

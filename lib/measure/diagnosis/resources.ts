@@ -1,6 +1,5 @@
 /** Finds the bottleneck of a point, and any resource whose backlog grows, from the samples of its runs. */
 
-import { groupBy } from "../../core/collections/records.ts";
 import { average } from "../../core/math/sum.ts";
 import { percent } from "../../core/words.ts";
 import { MACHINE_RESOURCES, type NamedUse, type Pool } from "../../simulation/timed/load-watch.ts";
@@ -64,7 +63,7 @@ function nameOf(uses: readonly NamedUse[], [{ quantities }]: Runs["summaries"]):
 export function busiestUnderFaults(runs: Parameters<typeof unsampledResources>[0]): string | undefined {
   const { summaries } = runs;
   const uses = summaries.flatMap(({ load }) => load?.busiestUse ?? []);
-  const [most] = [...groupBy(uses, kindOf).values()].sort((a, b) => b.length - a.length);
+  const [most] = [...Map.groupBy(uses, kindOf).values()].sort((a, b) => b.length - a.length);
   if (most === undefined) return undefined;
   const [other] = unsampledResources(runs);
   const sampled = average(summaries.map(({ load }) => load?.busiest ?? 0));
@@ -82,7 +81,7 @@ export function measuredResources(
   const { summaries, level, wholes = summaries } = runs;
   // After a long warm-up, even a linear rise adds little. A batch has only its part of that.
   const least = (Math.min(GROWTH, seconds / (2 * from + seconds) / 2) * wholes.length) / summaries.length;
-  const groups = groupBy(
+  const groups = Map.groupBy(
     summaries.flatMap(({ load }) => load?.resources ?? []),
     kindOf,
   );

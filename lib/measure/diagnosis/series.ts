@@ -1,5 +1,4 @@
 /** Reads the course of each latency, metric, and quantity from a point's runs, in one form. */
-import { groupBy } from "../../core/collections/records.ts";
 import { average } from "../../core/math/sum.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { type Dimension, formatQuantity } from "../../core/units.ts";
@@ -102,7 +101,7 @@ export interface Reported extends Series, Omit<QuantityInfo, "dimension"> {
 
 export function reportedIn(runs: Runs): Reported[] {
   const infos = quantitiesOf(runs.summaries);
-  const kinds = groupBy(
+  const kinds = Map.groupBy(
     Object.keys(infos).filter((name) => infos[name].isAutomatic && !infos[name].part),
     kindOf,
   );

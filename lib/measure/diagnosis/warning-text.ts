@@ -1,6 +1,5 @@
 /** Combines the warnings of several points or designs into a few lines. */
 
-import { groupBy } from "../../core/collections/records.ts";
 import type { Warning } from "../../core/warning.ts";
 import { declared } from "../../core/warning-codes.ts";
 import { counted } from "../../core/words.ts";
@@ -85,9 +84,9 @@ function byCause(warnings: readonly Warning[], most?: number): string[] {
     warning.at?.point === undefined || declared(warning).separate || warning.code === undefined
       ? (warning.at?.point && unlabeled(warning)) || warning
       : warning.code;
-  const merged = [...groupBy(warnings, causeOf).values()].map(ofAllPoints);
+  const merged = [...Map.groupBy(warnings, causeOf).values()].map(ofAllPoints);
   if (most !== undefined) return warningMessages(merged, most);
-  return [...groupBy(merged, ({ code, kind }) => code ?? kind).values()].flatMap((own) =>
+  return [...Map.groupBy(merged, ({ code, kind }) => code ?? kind).values()].flatMap((own) =>
     warningMessages(own),
   );
 }

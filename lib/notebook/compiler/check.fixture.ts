@@ -10,6 +10,7 @@ import { dirname, join, resolve } from "node:path";
 import type ts from "typescript";
 import { codePath } from "../../files/package-paths.ts";
 import { projectRoot } from "../project-root.ts";
+import { withNewBuiltins } from "./library.ts";
 import { loadKernelTypeScript } from "./typescript.ts";
 
 export interface KernelDiagnostic {
@@ -20,7 +21,7 @@ export interface KernelDiagnostic {
   readonly message: string;
 }
 
-/** Returns the options that tslab 1.0.22 uses on Node 18 and later (`dist/converter.js`), plus `strict`. */
+/** Returns the options that tslab 1.0.22 uses (`dist/converter.js`), plus `strict`. */
 function kernelOptions(compiler: typeof ts, folder: string): ts.CompilerOptions {
   return {
     module: compiler.ModuleKind.ESNext,
@@ -115,7 +116,7 @@ export function checkUnderKernelCompiler(entry: string | readonly string[]): Ker
   const host = hostWithSubpaths(compiler, options);
   const library = resolve(codePath("lib/"));
   host.readFile = (path) => {
-    const text = compiler.sys.readFile(path);
+    const text = withNewBuiltins(path, compiler.sys.readFile(path));
     const isOfLibrary = resolve(path).startsWith(library) && path.endsWith(".ts");
     return text !== undefined && isOfLibrary ? withoutTypedBodies(compiler, path, text) : text;
   };

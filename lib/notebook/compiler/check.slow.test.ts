@@ -13,9 +13,9 @@ test("reports features that the kernel's compiler lacks, and strict-mode errors"
   const path = join(folder, "newer.ts");
   writeFileSync(
     path,
-    'export const a = [3, 1].toSorted();\nexport const f = (x) => x;\nexport const b: number = "x";\nimport "./other.ts";\n',
+    'export const a = [3, 1].values().toArray();\nexport const f = (x) => x;\nexport const b: number = "x";\nimport "./other.ts";\n',
   );
-  writeFileSync(join(folder, "other.ts"), "export const group = Object.groupBy([1], (x) => x);\n");
+  writeFileSync(join(folder, "other.ts"), "export const group = Promise.try((x) => x, 1);\n");
   const found = checkUnderKernelCompiler(path);
   assert.deepEqual(
     found

@@ -22,7 +22,7 @@ import { KERNEL_LAUNCHER } from "../kernel/client.ts";
 import { insertInterruptChecks, LOOP_PREFIX } from "../kernel/stop.ts";
 import { isUserFile } from "./imported-files.ts";
 import { LazyModules } from "./lazy-modules.ts";
-import { installPolyfills, modernBuiltinTypes } from "./library.ts";
+import { withNewBuiltins } from "./library.ts";
 import { typesOfLibrary } from "./library-types.ts";
 import { type LineMap, lineMapOf, splitSourceMap } from "./line-map.ts";
 import { searchOnlyInstalledPackages } from "./missing-packages.ts";
@@ -59,7 +59,6 @@ export function prepareKernelTypeScript(folder: string): void {
   const packages = [packageFolder(), resolve(codePath(includedPath("")))].filter(existsSync);
   addToNodePath(packages.join(delimiter));
   searchOnlyInstalledPackages();
-  installPolyfills();
   installLazyCompiler((original) => patchCompiler(original, folder, packages));
 }
 
@@ -178,10 +177,7 @@ function withLibraryTypes(system: ts.System): ts.System {
   current.readFile = (path, encoding) => {
     const types = typesOf(path, () => system.readFile(path, encoding));
     const isSlim = !readsDocumentation && path.endsWith(".ts") && !isUserFile(path);
-    const text = isSlim ? types?.replace(DOC_COMMENT, "") : types;
-    return path.endsWith("/lib.es2022.d.ts")
-      ? `/// <reference lib="es2023.array" />\n${text}\n${modernBuiltinTypes()}`
-      : text;
+    return withNewBuiltins(path, isSlim ? types?.replace(DOC_COMMENT, "") : types);
   };
   return current;
 }

@@ -135,6 +135,10 @@ describe("a report in a browser", {
       all.map((plot) => plot.getBoundingClientRect().height),
     );
     assert.ok(fixed! < 80 && free! >= 320, `a 5000 px chart must be scaled down: ${fixed}, ${free}`);
+    const buttons = await view.$$eval(".modebar-btn", (all) =>
+      all.map((one) => one.getAttribute("data-title")),
+    );
+    assert.ok(buttons.length > 0 && !/cloud|share/i.test(buttons.join()), `an upload is offered: ${buttons}`);
     const formula = await view.$eval("mfrac", (fraction) => fraction.getBoundingClientRect().height);
     assert.ok(formula > 20, `a fraction ${formula} px high is not typeset`);
     assert.equal(await view.$eval("#figure-1 .gtitle", (title) => title.textContent), "T");

@@ -370,8 +370,8 @@ test("embeds figure data, one copy of Plotly, and a still image, and takes a mis
   assert.deepEqual(
     data.map((m) => [m[1], JSON.parse(m[2]!)]),
     [
-      ["figure-1", FIGURE],
-      ["figure-2", FIGURE],
+      ["figure-1", { ...FIGURE, config: { showSendToCloud: false } }],
+      ["figure-2", { ...FIGURE, config: { showSendToCloud: false } }],
     ],
   );
   assert.equal(html.match(/ data-figure="figure-\d"><img src="data:image\/svg\+xml;base64,/g)?.length, 2);

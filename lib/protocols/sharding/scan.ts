@@ -6,7 +6,6 @@
  * scan is on a different server (DeWitt and Gray, "Parallel database systems", CACM 35(6), 1992, §2.3).
  */
 
-import { groupBy } from "../../core/collections/records.ts";
 import type { Operation } from "../../simulation/protocol.ts";
 import type { Piece } from "./shard-map.ts";
 
@@ -32,6 +31,6 @@ export const keysRead = ({ key, span = 1 }: Operation): number[] =>
 /** Groups keys by shard, in order of each group's first key. */
 export function byPiece(keys: readonly number[], pieceOf: (key: number) => Piece): (readonly number[])[] {
   if (keys.length === 1) return [keys];
-  const parts = groupBy(keys, (key) => pieceOf(key));
+  const parts = Map.groupBy(keys, (key) => pieceOf(key));
   return [...parts.values()];
 }

@@ -99,7 +99,7 @@ async function bundle(root, entry, formulas) {
     bundle: true,
     format: "cjs",
     platform: "node",
-    target: "node20.19",
+    target: "node26",
     // Less text loads faster. For readable stack traces, set PROTOLAB_DEBUG to run from the sources. Keep
     // lines short, because Node prints the offending line when a process crashes.
     minifyWhitespace: true,

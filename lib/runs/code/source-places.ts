@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs";
 import { findSourceMap, SourceMap, type SourceMapping } from "node:module";
 import { basename, isAbsolute } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { fileOfFrame } from "../../protocols/defined-at.ts";
 import { CODE_NAME, FUNCTION_HEADER_LINES } from "../../protocols/handler-error.ts";
 import type { Script } from "./closures.ts";
 import type { CopiedFunction } from "./copy-values.ts";
@@ -80,7 +79,7 @@ export function placeIn(copied: CopiedFunction, line: number, column: number): s
     const [origin] = originsOf(copied, [offset]);
     return `${decodeURIComponent(basename(new URL(origin.url).pathname))}:${origin.line + 1}`;
   }
-  const file = urlOf(fileOfFrame(copied.script.url));
+  const file = urlOf(copied.script.url);
   if (file.startsWith("file:"))
     return `${basename(fileURLToPath(file))}:${similarLine(readFileSync(new URL(file), "utf8"), text, offset)}`;
   const cells: readonly Cell[] = Reflect.get(globalThis, "__tslab__")?.cells ?? [];

@@ -137,7 +137,7 @@ export function bundle(
     format: "cjs",
     platform: "node",
     // Always target the oldest supported Node, so that the bundle's hash is the same on every machine.
-    target: "node20.19",
+    target: "node26",
     // A quarter of a bundle would otherwise be whitespace and comments.
     minifyWhitespace: true,
     lineLimit: 200,

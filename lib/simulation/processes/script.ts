@@ -1,5 +1,4 @@
 /** A call that has several steps, such as `use` with work. It runs in the process that waits for it. */
-import { groupBy } from "../../core/collections/records.ts";
 import { ProcessMistake } from "./model.ts";
 import type { Scheduler, Step } from "./scheduler.ts";
 import { type Process, Wait } from "./waits.ts";
@@ -79,7 +78,7 @@ export class UnstartedScripts {
   /** @param until the time after which a script may still be waiting for its turn */
   check(until: number): void {
     if (this.watched.every(({ script }) => script.isClaimed)) return;
-    for (const line of groupBy(this.watched, ({ mistake }) => String(mistake.stack)).values())
+    for (const line of Map.groupBy(this.watched, ({ mistake }) => String(mistake.stack)).values())
       if (line[0].time <= until && !line.some(({ script }) => script.isClaimed)) throw line[0].mistake;
   }
 }

@@ -1,6 +1,5 @@
 /** The state of one run of processes, apart from the engine's. */
 
-import { groupBy } from "../../core/collections/records.ts";
 import { show } from "../../core/errors.ts";
 import type { RandomStream } from "../../core/random/random.ts";
 import type { ResourceState } from "../capacity.ts";
@@ -148,7 +147,7 @@ export class World implements QueueHost {
   /** Reads all queues. Many whose names differ only in a number are one kind of resource, as if they shared a name. */
   queuesAt(now: number): ResourceState[] {
     const states = this.queues.map((one) => one.stateAt(now));
-    const kinds = groupBy([...new Set(states.map(({ name }) => name))], kindOf);
+    const kinds = Map.groupBy([...new Set(states.map(({ name }) => name))], kindOf);
     if ([...kinds.values()].every(({ length }) => length < MIN_POOL)) return states;
     return states.map((state) => {
       const kind = kindOf(state.name);

@@ -17,7 +17,7 @@ export async function copyOfStudy(file: string): Promise<string> {
     format: "esm",
     platform: "node",
     packages: "external",
-    target: "node20.19",
+    target: "node26",
     tsconfigRaw: {},
     logLevel: "silent",
     plugins: [{ name: "library", setup: leaveLibraryOut }],

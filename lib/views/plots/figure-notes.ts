@@ -4,7 +4,6 @@ import { chooseUnit, shortened, unitFactor } from "../../charts/axis.ts";
 import { limitsOf, type ModelPoint, type SeriesInput } from "../../charts/figures/series-input.ts";
 import { isBareValue } from "../../charts/narrow.ts";
 import { extent, tickText } from "../../charts/ticks.ts";
-import { groupBy } from "../../core/collections/records.ts";
 import type { Dimension } from "../../core/units.ts";
 import { type Note, notesOn } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
@@ -181,7 +180,7 @@ export function overlapNotes(
   const [low, high] = extent(lines.flatMap(({ simulated = [] }) => simulated.map(({ y }) => height(y))));
   const tolerance = HIDDEN * (scale === "log" ? high - low : Math.max(high, high - low));
   const named = lines.filter(({ name, simulated = [] }) => name && simulated.length > 1);
-  const atX = new Map(named.map((line) => [line, groupBy(line.simulated ?? [], ({ x }) => x)]));
+  const atX = new Map(named.map((line) => [line, Map.groupBy(line.simulated ?? [], ({ x }) => x)]));
   const covers = (a: SeriesInput, { measure, simulated = [] }: SeriesInput): boolean =>
     a.measure === measure &&
     simulated.every((p) =>

@@ -1,6 +1,5 @@
 /** Presents the result of a study to the charts. */
 
-import { groupBy } from "../../core/collections/records.ts";
 import { type Note, notesOn, type Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
 import { listed } from "../../core/words.ts";
@@ -127,7 +126,7 @@ function estimateAt(row: StudyRow, metric: string, transient = false): PlotEstim
 /** Returns a row for each experiment and point that was measured. */
 function measuredRows(result: ResultData): PlotRow[] {
   const { measurements } = result;
-  const groups = groupBy(measurements, (one) => `${one.label} ${one.fitted} ${pointKey(one.point)}`);
+  const groups = Map.groupBy(measurements, (one) => `${one.label} ${one.fitted} ${pointKey(one.point)}`);
   return [...groups.values()].map((own) => ({
     point: own[0].point,
     experiment: own[0].label,

@@ -2,7 +2,7 @@
 
 import type { Chart } from "../../charts/chart.ts";
 import { withUnitTexts } from "../../core/cell-units.ts";
-import { groupBy, isFields, mapValues } from "../../core/collections/records.ts";
+import { isFields, mapValues } from "../../core/collections/records.ts";
 import { UsageError } from "../../core/errors.ts";
 import { withOriginOf } from "../../results/record-origin.ts";
 import type { PlotRow, PlotSource } from "../plots/source.ts";
@@ -139,7 +139,7 @@ export function plotOwn(
   const lacking = timed.length - placed.length;
   const keys = namesOf(rows).filter((name) => [along, ...named, ...lines].includes(name));
   const seriesOf = (row: Row): string => JSON.stringify(keys.map((name) => name !== ROW && row[name]));
-  const scattered = isScatter && { scattered: [...groupBy(rows, seriesOf).values()] };
+  const scattered = isScatter && { scattered: [...Map.groupBy(rows, seriesOf).values()] };
   const curves = curvesOnAxes(WHERE, asked, {
     given: placed,
     rows,

@@ -1,7 +1,6 @@
 /** Chooses the columns that split rows into lines, where the call leaves that open. */
 import { SERIES_COLOURS } from "../../charts/palette.ts";
 import { Memo } from "../../core/collections/memo.ts";
-import { groupBy } from "../../core/collections/records.ts";
 import { UsageError } from "../../core/errors.ts";
 import { originOf } from "../../results/record-origin.ts";
 import { defaultX } from "../plots/sweep-options.ts";
@@ -107,7 +106,7 @@ export class Roles {
   /** Whether a column has more values than a chart has panels, whichever values of `selected` are shown. */
   private overflows(name: string, selected: readonly string[]): boolean {
     if (this.count([name]) <= MAX_PANELS) return false;
-    const groups = groupBy(this.rows, (row) => JSON.stringify(selected.map((one) => row[one])));
+    const groups = Map.groupBy(this.rows, (row) => JSON.stringify(selected.map((one) => row[one])));
     return [...groups.values()].every((rows) => valuesIn(rows, name).length > MAX_PANELS);
   }
 

@@ -2,7 +2,6 @@
 
 import type { Meaning } from "../../core/cell-units.ts";
 import { Memo } from "../../core/collections/memo.ts";
-import { groupBy } from "../../core/collections/records.ts";
 import { sum } from "../../core/math/sum.ts";
 import type { Note } from "../../core/warning.ts";
 import { listed } from "../../core/words.ts";
@@ -35,7 +34,7 @@ import { meaningAt, meaningOf, metricOfRecords, metricsOfColumns } from "./meani
 
 /** Returns the charted point of a result behind each row that has one. */
 function pointsBehind(rows: readonly Row[], sources: readonly PlotSource[]): PlotRow[][] {
-  const byRow = groupBy(
+  const byRow = Map.groupBy(
     sources.flatMap((source) => source.rows),
     ({ study }): unknown => withAllModels((study as RowOrigin).row),
   );
@@ -75,7 +74,7 @@ function estimateOf(group: readonly Row[], name: string): PlotEstimate | undefin
   if (valued.length < 2) return estimateIn({ ...valued[0] }, name);
   const mean = sum(numbersIn(valued, name)) / valued.length;
   // The rows of one simulated run are not independent, so each run counts once.
-  const runs = [...groupBy(valued, (row) => (originOf(row) && "run" in row ? row["run"] : row)).values()];
+  const runs = [...Map.groupBy(valued, (row) => (originOf(row) && "run" in row ? row["run"] : row)).values()];
   const weighted = runs.map(
     (run) => mean + ((sum(numbersIn(run, name)) - run.length * mean) * runs.length) / valued.length,
   );
@@ -132,7 +131,7 @@ function inherited(
   behind: readonly (readonly PlotRow[])[],
   notes: readonly Note[],
 ): Partial<PlotSource> {
-  const about = [...groupBy(rows, (row) => row["metric"]).values()].map(metricOfRecords);
+  const about = [...Map.groupBy(rows, (row) => row["metric"]).values()].map(metricOfRecords);
   // The rows say which points have values. A metric over time, such as `cpu.waiting`, is none of the sweep's.
   const drawn = new Set(behind.filter((_, i) => isNumber(rows[i]["value"] ?? rows[i]["estimate"])).flat());
   const keys = about.map(({ key }) => key);

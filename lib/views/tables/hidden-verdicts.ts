@@ -1,5 +1,4 @@
 /** Names the verdicts that make `agrees()` false, but that have no column in a table. */
-import { groupBy } from "../../core/collections/records.ts";
 import type { Note } from "../../core/warning.ts";
 import { counted } from "../../core/words.ts";
 import { claimedModels, modelLabel } from "../../measure/comparison/model-names.ts";
@@ -28,7 +27,7 @@ export function hiddenVerdictNotes(
         (narrowed.includes(measure) ? verdict === "differs" : verdict !== "agrees"),
     );
     if (protocols !== undefined && isExplained) return [];
-    return [...groupBy(judged, ({ measure }) => measure)].flatMap(([metric, all]) => {
+    return [...Map.groupBy(judged, ({ measure }) => measure)].flatMap(([metric, all]) => {
       const [differing, open] = ["differs", "undecided"].map((wanted) =>
         all.filter(({ verdict }) => verdict === wanted),
       );

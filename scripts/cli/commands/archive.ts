@@ -86,7 +86,7 @@ function readme(workingFolder: string, file: string, runs: readonly string[]): s
   return [
     `# Reproduce ${basename(file)}`,
     "",
-    `Created with Protolab ${protolabVersion()} and Node ${process.version.slice(1)}. Install Node 20.19 or later, unpack this archive, and run these commands in its folder:`,
+    `Created with Protolab ${protolabVersion()} and Node ${process.version.slice(1)}. Install Node 26 or later, unpack this archive, and run these commands in its folder:`,
     "",
     "```sh",
     "npm install",

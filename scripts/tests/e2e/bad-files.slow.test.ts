@@ -290,11 +290,11 @@ test("an outdated Node version gets a one-line error before anything is loaded",
     });
   const refusal = (version: string): object => ({
     code: 1,
-    err: `protolab: Node must be >= 20.19, got ${version}\n`,
+    err: `protolab: Node must be >= 26, got ${version}\n`,
   });
-  assert.deepEqual(await runAs("18.20.4"), refusal("18.20.4"));
-  assert.deepEqual(await runAs("20.18.3"), refusal("20.18.3"));
-  assert.deepEqual(await runAs("20.19.0"), { code: 0, err: "" });
+  assert.deepEqual(await runAs("20.19.0"), refusal("20.19.0"));
+  assert.deepEqual(await runAs("25.9.0"), refusal("25.9.0"));
+  assert.deepEqual(await runAs("26.0.0"), { code: 0, err: "" });
 });
 
 test("a package without its build, or a checkout without its dependencies, gets a one-line error", () => {

@@ -1,5 +1,4 @@
 /** States each row of a reference once. A later section links to the section that has the row. */
-import { groupBy } from "../../../lib/core/collections/records.ts";
 import { table } from "./markdown.ts";
 
 type Row = readonly string[];
@@ -62,7 +61,7 @@ export class StatedOnce {
    */
   blocks(link: string, label: string, head: Row, rows: readonly Row[]): string[] {
     const keyOf = (row: Row): string => JSON.stringify([label, row]);
-    const byLink = groupBy(rows, (row) => this.#links.get(keyOf(row)) ?? link);
+    const byLink = Map.groupBy(rows, (row) => this.#links.get(keyOf(row)) ?? link);
     const own = byLink.get(link) ?? [];
     for (const row of own) this.#links.set(keyOf(row), link);
     const others = [...byLink]

@@ -1,7 +1,6 @@
 /** Decides how the reference presents the public names. */
 
 import { readFileSync } from "node:fs";
-import { groupBy } from "../../../lib/core/collections/records.ts";
 import { filesIn, notebookFiles } from "../test-runner/test-files.ts";
 
 const words = (text: string): string[] => text.trim().split(/\s+/);
@@ -27,7 +26,7 @@ export function mostImported(): string[] {
     .flatMap((text) => [...text.matchAll(/import \{([^}]*)\} from "protolab"/g)])
     .flatMap(([, list]) => list.split(",").map((name) => name.trim()))
     .filter((name) => /^\w+$/.test(name));
-  const counted = [...groupBy(names, (name) => name)].sort(([, a], [, b]) => b.length - a.length);
+  const counted = [...Map.groupBy(names, (name) => name)].sort(([, a], [, b]) => b.length - a.length);
   return counted.slice(0, 12).map(([name]) => name);
 }
 

@@ -1,12 +1,11 @@
 /** Generates the manual's list of warnings from their declarations. */
-import { groupBy } from "../../../lib/core/collections/records.ts";
 import { CODES, SCOPES } from "../../../lib/core/warning-codes.ts";
 import { code, plain, table } from "./markdown.ts";
 
 const DOUBTS = { all: "any", differs: "`differs`", lower: "`differs`, if the runs are below the model" };
 
 export const warningTables = (): string =>
-  [...groupBy(Object.entries(CODES), ([, { kind }]) => kind)]
+  [...Map.groupBy(Object.entries(CODES), ([, { kind }]) => kind)]
     .map(([kind, codes]) => {
       const rows = codes.map(([name, { text, scope = [], doubts }]) => [
         code(name),

@@ -33,7 +33,7 @@ export async function inlinePackages(folder: string, root: string): Promise<stri
     bundle: true,
     format: "esm",
     platform: "node",
-    target: "node20.19",
+    target: "node26",
     metafile: true,
     logLevel: "silent",
     plugins: [keepOtherImports],

@@ -1,8 +1,7 @@
 /**
- * Builds the template's paper with other package managers and Node versions, and with LaTeX.
+ * Builds the template's paper with other package managers, and with LaTeX.
  *
- * `npx` fetches the package managers. `PROTOLAB_NODE_22`, `_24`, and `_26` name the `bin` folders of those
- * Node versions, and `pdflatex` must be on the PATH. A test that lacks its program is skipped.
+ * `npx` fetches the package managers. Without `pdflatex` on the PATH, its test is skipped.
  */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -19,33 +18,23 @@ const NOTEBOOK = ["notebook", "mine/latency.ipynb", "-p", "rate=20"];
 interface Toolchain {
   /** The package of the package manager. */
   readonly manager: string;
-  /** The major version of Node. Defaults to the one that runs the tests. */
-  readonly node?: number;
   readonly type: "commonjs" | "module";
 }
 
 const TOOLCHAINS: readonly Toolchain[] = [
-  { manager: "npm@10", node: 22, type: "commonjs" },
-  { manager: "npm@12", node: 24, type: "commonjs" },
-  { manager: "npm@11", node: 26, type: "commonjs" },
+  { manager: "npm@12", type: "commonjs" },
+  { manager: "npm@11", type: "commonjs" },
   { manager: "pnpm@10", type: "module" },
-  { manager: "pnpm@12", node: 24, type: "module" },
+  { manager: "pnpm@12", type: "module" },
   { manager: "yarn@1", type: "commonjs" },
 ];
 
 /** The simulated rows from the first toolchain that ran. */
 let firstRows: string | undefined;
 
-for (const { manager, node, type } of TOOLCHAINS) {
-  const variable = `PROTOLAB_NODE_${node}`;
-  const isCurrent = node === undefined || process.version.startsWith(`v${node}.`);
-  const bin = isCurrent ? dirname(process.execPath) : process.env[variable];
-  const skip = bin === undefined && `set ${variable} to the bin folder of Node ${node}`;
-  test(`${manager} on Node ${node ?? "of this process"} runs the template in a ${type} project`, {
-    skip,
-  }, () => {
-    const { folder, run, output } = userProject(manager, bin);
-    assert.ok(isCurrent || output("node", "--version").startsWith(`v${node}.`), variable);
+for (const { manager, type } of TOOLCHAINS) {
+  test(`${manager} runs the template in a ${type} project`, () => {
+    const { folder, run, output } = userProject(manager);
     writeFileSync(join(folder, "package.json"), JSON.stringify({ type }));
     const [name] = manager.split("@");
     output(

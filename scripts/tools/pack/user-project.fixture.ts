@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { after, type TestContext } from "node:test";
 import { setTimeout } from "node:timers/promises";
 
@@ -34,20 +34,15 @@ export interface UserProject {
 const projects = realpathSync(mkdtempSync(join(tmpdir(), "protolab-installed-")));
 after(() => rmSync(projects, { recursive: true, force: true }));
 
-/**
- * Creates an empty folder, which is deleted when the tests end.
- *
- * @param programs a folder to put first on the PATH, such as the `bin` folder of another Node
- */
-export function userProject(name: string, programs?: string): UserProject {
+/** Creates an empty folder, which is deleted when the tests end. */
+export function userProject(name: string): UserProject {
   const folder = join(projects, name);
   mkdirSync(folder);
-  const PATH = [programs ?? [], environment["PATH"] ?? []].flat().join(delimiter);
   const run: UserProject["run"] = (program, ...words) =>
     spawnSync(program, words, {
       cwd: folder,
       // Two installations by Yarn 1 corrupt a cache that they share.
-      env: { ...environment, PATH, YARN_CACHE_FOLDER: join(projects, "yarn-cache") },
+      env: { ...environment, YARN_CACHE_FOLDER: join(projects, "yarn-cache") },
       encoding: "utf8",
       timeout: 900_000,
     });

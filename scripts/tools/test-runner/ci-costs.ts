@@ -5,7 +5,6 @@
  * `.ci/run` appends the step itself.
  */
 import { appendFileSync, readFileSync } from "node:fs";
-import { groupBy } from "../../../lib/core/collections/records.ts";
 import { costLine, LISTED, totalSeconds } from "./costs.ts";
 import type { BatchResult } from "./results.ts";
 
@@ -27,7 +26,7 @@ export type CostLog = readonly (PartCost | StepCost)[];
 
 export function partCosts(results: readonly BatchResult[]): PartCost[] {
   return results.flatMap(({ batch, costs = [] }) => {
-    const byPart = groupBy(costs, ({ file }) => batch.title ?? file);
+    const byPart = Map.groupBy(costs, ({ file }) => batch.title ?? file);
     return [...byPart].map(([part, own]) => ({ part, seconds: totalSeconds(own) }));
   });
 }

@@ -72,7 +72,7 @@ export async function compileTests(
     splitting: true,
     format: "esm",
     platform: "node",
-    target: "node20.19",
+    target: "node26",
     packages: "external",
     sourcemap: true,
     sourcesContent: false,

@@ -39,7 +39,7 @@ export interface BatchResult {
 }
 
 /**
- * The name of an empty test at the start of each file, which no name pattern excludes. Newer versions of Node drop a
+ * The name of an empty test at the start of each file, which no name pattern excludes. Node drops a
  * suite unless it declares a matching test before its first `await`.
  */
 export const PLACEHOLDER = "start of the file";

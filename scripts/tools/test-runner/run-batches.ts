@@ -19,15 +19,10 @@ import {
 } from "./results.ts";
 
 /**
- * Tests run a lot of code briefly and keep every core busy. Optimizing later, and collecting garbage less often
- * and on one thread, saves CPU time. V8 12 no longer has `--interrupt-budget`.
+ * Tests run a lot of code briefly and keep every core busy. Collecting garbage less often, and on one thread,
+ * saves CPU time.
  */
-const V8_FLAGS = [
-  "--min-semi-space-size=32",
-  "--max-semi-space-size=32",
-  "--single-threaded-gc",
-  ...(process.versions.v8.startsWith("11.") ? ["--interrupt-budget=600000"] : []),
-];
+const V8_FLAGS = ["--min-semi-space-size=32", "--max-semi-space-size=32", "--single-threaded-gc"];
 /** Flags that shorten the compilation of briefly used code, but slow down long simulations. */
 export const BRIEF_FLAGS = ["--max-inlined-bytecode-size=60", "--no-turbo-loop-peeling"];
 

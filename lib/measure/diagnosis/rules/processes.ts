@@ -1,5 +1,4 @@
 /** The rules on processes that wait forever, on results that runs did not reach, and on quantities that drift or grow. */
-import { groupBy } from "../../../core/collections/records.ts";
 import { sum } from "../../../core/math/sum.ts";
 import { listed } from "../../../core/words.ts";
 import { FINDING_CODES } from "../../../simulation/processes/model.ts";
@@ -44,7 +43,7 @@ export const missingValue: Rule = {
     const needed = reported.filter((one) =>
       one.kind === "result" ? missingIn(one) > 0 : one.isRequested && missingIn(one) === summaries.length,
     );
-    return [...groupBy(needed, ({ part, name }) => part?.of ?? name)].map(([whole, [one]]) => {
+    return [...Map.groupBy(needed, ({ part, name }) => part?.of ?? name)].map(([whole, [one]]) => {
       const finding = `in ${missingIn(one)} of ${summaries.length} runs, ${one.name} got no value, so it has no mean`;
       return { metrics: [whole], message: finding, finding };
     });
@@ -80,7 +79,7 @@ const unknownOutcomes = (
   effect: "warn",
   check({ summaries, counts }) {
     const events = [
-      ...groupBy(
+      ...Map.groupBy(
         summaries.flatMap((run) => Object.entries({ ...run[key] })),
         ([name]) => name,
       ),
