@@ -115,7 +115,9 @@ function callOf(where: string, node: FunctionNode): Expression {
 
 function operatorOf(where: string, node: OperatorNode): Expression {
   const op: string = node.op;
-  const args = node.args.map((arg) => expressionOf(where, arg));
+  // `map` would double the stack frames of a long sum.
+  const args: Expression[] = [];
+  for (const arg of node.args) args.push(expressionOf(where, arg));
   if (args.length === 1 && op === "-") return { kind: "negate", of: args[0] };
   if (args.length === 1 && op === "+") return args[0];
   if (args.length === 1 && op === "not") return { kind: "not", of: args[0] };

@@ -8,7 +8,7 @@ export function joined(text: MultilineText): string {
 
 /** Splits text into lines that keep their line breaks. Jupyter stores text this way for readable diffs. */
 export function asLines(text: string): string[] {
-  return text.match(/[^\n]*\n|[^\n]+$/g) ?? [];
+  return text === "" ? [] : text.split(/(?<=\n)/);
 }
 
 const isText = (value: unknown): value is MultilineText =>

@@ -146,7 +146,7 @@ slow("unknown and duplicate names are rejected", async () => {
       "study: parameter rate must be swept once, got it twice",
     ],
     [["model"], 2, "model: name is missing (see: npx protolab model --help)"],
-    [["models", "a", "b"], 2, "models: too many arguments for 'models'. Expected 1 argument but got 2"],
+    [["models", "a", "b"], 2, "models: too many arguments for 'models'. Expected 1 argument but got 2: a, b"],
   ]);
 });
 
