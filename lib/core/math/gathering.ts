@@ -1,4 +1,5 @@
 /** The batches that a timer gathers from Poisson arrivals. */
+import { DomainError } from "../errors.ts";
 import { incompleteGammaP } from "./special.ts";
 
 /** Statistics of the batches that a batching timer produces. */
@@ -21,6 +22,9 @@ const NO_BATCHING: Gathered = { batch: 1, batchScv: 0, wait: 0, longest: 0, gapS
  * Largest Poisson mean m for which terms are summed directly. For larger means, e^−m is close to underflow.
  */
 const MAX_DIRECT_MEAN = 700;
+
+/** The most operations in a batch. Each takes a number in memory. */
+const MAX_BATCH = 1e8;
 
 /** Returns P(N ≥ j) for a Poisson variable N, for j = 0 to `count`. */
 export function poissonAtLeast(mean: number, count: number): Float64Array {
@@ -48,6 +52,7 @@ export function gather(rate: number, delay: number, batchMax: number): Gathered 
   // Larger Poisson counts have negligible probability, so a higher batch size limit would not change the
   // result.
   const most = Math.min(batchMax, Math.ceil(mean + 40 + 12 * Math.sqrt(mean)));
+  if (most > MAX_BATCH) throw new DomainError(`a batch must gather <= ${MAX_BATCH} operations, got ${most}`);
   const atLeast = poissonAtLeast(mean, most + 1);
   let batch = 1;
   let square = 1;

@@ -18,6 +18,13 @@ const DECLARATIONS = [
   "interface PromiseConstructor { withResolvers<T>(): { promise: Promise<T>; resolve: (value: T | PromiseLike<T>) => void; reject: (reason?: any) => void }; }",
   "interface RegExpConstructor { escape(text: string): string; }",
   "interface Set<T> { union<U>(other: Set<U>): Set<T | U>; intersection<U>(other: Set<U>): Set<T & U>; difference<U>(other: Set<U>): Set<T>; symmetricDifference<U>(other: Set<U>): Set<T | U>; isSubsetOf(other: Set<unknown>): boolean; isSupersetOf(other: Set<unknown>): boolean; isDisjointFrom(other: Set<unknown>): boolean; }",
+  // Node's types build on these.
+  "interface SymbolConstructor { readonly dispose: unique symbol; readonly asyncDispose: unique symbol; }",
+  "interface Disposable { [Symbol.dispose](): void; }",
+  "interface AsyncDisposable { [Symbol.asyncDispose](): PromiseLike<void>; }",
+  "interface IteratorObject<T, End = unknown, Next = unknown> extends Iterator<T, End, Next> { [Symbol.iterator](): IteratorObject<T, End, Next>; }",
+  "interface AsyncIteratorObject<T, End = unknown, Next = unknown> extends AsyncIterator<T, End, Next> { [Symbol.asyncIterator](): AsyncIteratorObject<T, End, Next>; }",
+  "type BuiltinIteratorReturn = undefined;",
 ];
 
 /** Returns the text of a file of types, with the newer built-ins if it is the compiler's standard library. */

@@ -269,6 +269,15 @@ describe("a kernel", { timeout: 600_000 }, () => {
     assert.equal(printed(), "5\n");
   });
 
+  test("Node's streams and iterators have their types", async () => {
+    await run(
+      'import { createInterface } from "node:readline"; import { Readable } from "node:stream";\n' +
+        "for await (const line of createInterface({ input: Readable.from(['a=1']) }))\n" +
+        "  for (const [key, value] of new URLSearchParams(line)) console.log(key.toUpperCase(), value);",
+    );
+    assert.equal(printed() + String(of("error")[0]?.["evalue"] ?? ""), "A 1\n");
+  });
+
   test("supports modern JavaScript syntax and built-ins", async () => {
     await run(
       'import words from "./words.json" with { type: "json" }; import { halved as half } from "typed-package"\nwith {}\n' +

@@ -9,7 +9,7 @@ const vm = require("node:vm");
 /** Matches a stack frame in a file. Captures the file's path or URL, the line, and the column. */
 const FRAME = /^ +at (?:async )?(?:.*? \()?((?:file:|\/|[A-Za-z]:\\).*):(\d+):(\d+)\)?$/;
 /** Matches the frame of a built-in function, such as `Array.map`. */
-const BUILT_IN = /^ +at .*\((<anonymous>|index \d+|node:async_hooks.*)\)$/;
+const BUILT_IN = /^ +at .*\((<anonymous>|index \d+|node:internal\/async_local_storage.*)\)$/;
 /** Replaces each series of frames in the bundle. */
 const OMITTED = "    at protolab (PROTOLAB_DEBUG=1 shows these frames)";
 /** Longer lines are probably generated, so they are not quoted. */
