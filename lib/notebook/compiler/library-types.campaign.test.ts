@@ -63,8 +63,10 @@ function exportsOf(readFile: (path: string) => string | undefined, isLazy = fals
       .map((member) => `${member.name}: ${write(checker.getTypeOfSymbolAtLocation(member, source))}`);
     // Drop the IDs of symbol keys such as `Symbol.iterator`, which depend on the order of type checking.
     const text = [write(type), ...members].join("\n").replace(/@\d+/g, "");
-    // If mathjs is loaded from the start, the compiler calls it by its global name.
-    return text.replace(/import\("[^"]*\/mathjs\/types\/index"\)/g, "math");
+    // If a package is loaded from the start, the compiler calls it by its global name.
+    return text
+      .replace(/import\("[^"]*\/mathjs\/types\/index"\)/g, "math")
+      .replace(/import\("[^"]*\/plotly-types\/index"\)/g, "Plotly");
   };
   const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(source) as ts.Symbol);
   return new Map(exported.map((symbol) => [symbol.name, describe(symbol)]));
