@@ -38,7 +38,11 @@ for (const seed of sized([2, 3], [...Array(24).keys()])) {
     const rights = closedForms[0].text.split("\n").flatMap((line) => line.split(/ [=≈] /).slice(1));
     for (const right of rights.filter((text) => /cpu|rtt|payload/.test(text)))
       for (const nodes of SIZES) {
-        const values = new Proxy({}, { get: (_, name) => (name === "nodes" ? nodes : 0.1) });
+        // A batch has at least one request.
+        const values = new Proxy(
+          { nodes, meanBatch: 1.1 },
+          { get: (known, name) => Reflect.get(known, name) ?? 0.1 },
+        );
         for (const term of termsIn(termOf(right))) assert.ok(valueAt(term, values) >= 0, right);
       }
   });
