@@ -125,7 +125,14 @@ thorough(
 );
 
 thorough("reads that return the stored value load the link", async () => {
-  const settings = { payload: "8 kB", readShare: 0.9, transport: "ideal", rate: 1000 };
+  const settings = {
+    payload: "8 kB",
+    readShare: 0.9,
+    transport: "ideal",
+    rate: 1000,
+    clients: "leader",
+    keys: 1,
+  };
   const result = await derived("quorum-store", settings, { nodes: [5, 9] });
   assertPredicts(
     result,
