@@ -51,3 +51,10 @@ test("a batch of two fills with probability 1 − e^(−λT)", () => {
   near(batchScv, (fills * (1 - fills)) / (1 + fills) ** 2);
   near(wait, fills / 2 / (1 + fills));
 });
+
+test("a batch of over 10^8 operations is refused before its table is allocated", () => {
+  assert.throws(() => gather(1e12, 1, 1e12), {
+    name: "DomainError",
+    message: "a batch must gather <= 100000000 operations, got 1000000000000",
+  });
+});
