@@ -6,10 +6,10 @@ import {
   namesIn,
   number,
   product,
-  termOf,
   textOf,
   valueAt,
 } from "./closed/algebra.ts";
+import { termOf } from "./closed/read-term.ts";
 import { negated, sumOfCounts } from "./items/count-sums.ts";
 import type { NamedCounts } from "./items/named-counts.ts";
 import { SubsetFits, subsets } from "./least-squares.ts";

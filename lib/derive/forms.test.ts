@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mapValues } from "../core/collections/records.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
-import { formAt, formOf, isExact, summarized } from "./forms.ts";
+import { formAt, formOf, isExact } from "./forms.ts";
 import { copies, FINDER, form, roughly, subjectFor } from "./structures.fixture.ts";
 
 const subject = subjectFor();
@@ -34,12 +34,4 @@ test("a form omits zero counts, writes a fraction of a header as fields, and dis
 
 test("a form's value is the sum of its counts times their costs", () => {
   near(formAt(subject, FINDER, form({ delay: 2, ...copies("nodes") }), subject.at), 0.002 + 5 * 1040e-8);
-});
-
-test("equal paths are summarized by the median, and varying ones by the mean and its standard error", () => {
-  const values = [1, 1, Number.NaN, 1, 9];
-  assert.deepEqual(summarized(values, false), { value: 1, error: 0 });
-  assert.deepEqual(summarized(values, true), { value: 3, error: 2 });
-  assert.deepEqual(summarized([7], true), { value: 7, error: 0 });
-  assert.deepEqual(summarized([Number.NaN], true), { value: 0, error: 0 });
 });

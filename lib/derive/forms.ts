@@ -1,5 +1,4 @@
 /** Times that are sums of costs, each multiplied by a count. */
-import { mean, median, sampleStandardDeviation } from "simple-statistics";
 import { number, product } from "./closed/algebra.ts";
 import { type Atom, atomValue } from "./costs.ts";
 import { type Count, type CountFinder, countFrom, expressionOf, type Measured, ZERO } from "./counts.ts";
@@ -63,14 +62,3 @@ export const formAt = (subject: Subject, finder: CountFinder, form: Form, point:
   );
 
 export const isExact = (form: Form): boolean => Object.values(form).every((count) => count.isExact);
-
-/**
- * Summarizes a count over several requests. If all requests take the same path, the median discards the few
- * that collided with a timer.
- */
-export function summarized(values: readonly number[], pathsVary: boolean): Measured {
-  const known = values.filter(Number.isFinite);
-  if (known.length === 0) return { value: 0, error: 0 };
-  if (!pathsVary || known.length === 1) return { value: median(known), error: 0 };
-  return { value: mean(known), error: sampleStandardDeviation(known) / Math.sqrt(known.length) };
-}

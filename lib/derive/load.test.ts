@@ -3,7 +3,8 @@ import { test } from "node:test";
 import { slow } from "../slow.fixture.ts";
 import { rivals, rounds, scripted } from "./behaviors.fixture.ts";
 import { rolesAt } from "./items/roles.ts";
-import { batches, busiestAmong, fastMachines, type Load, saturatedLoad } from "./load.ts";
+import { saturatedLoad } from "./items/saturated-load.ts";
+import { batches, busiestAmong, fastMachines, type Load } from "./load.ts";
 import type { Screened } from "./screening.ts";
 import { loadStructureOf } from "./structure.ts";
 import {

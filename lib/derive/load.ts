@@ -4,16 +4,14 @@ import { mapValues } from "../core/collections/records.ts";
 import { sum } from "../core/math/sum.ts";
 import type { NodeUsage } from "../simulation/timed/stepped-run.ts";
 import { atomValue, type Cost } from "./costs.ts";
-import { type Count, CountFinder, type Measured } from "./counts.ts";
-import { type Form, formOf, type MeasuredForm, summarized } from "./forms.ts";
+import type { Count, Measured } from "./counts.ts";
+import type { Form, MeasuredForm } from "./forms.ts";
 import { isLed, rolesAt } from "./items/roles.ts";
-import { type CallOf, resultsOf } from "./jobs.ts";
 import { clientsAtEntries } from "./layout.ts";
 import { evenGaps, inTurns, probe, type Reading, succeeded } from "./probe.ts";
 import type { Screened } from "./screening.ts";
-import type { TimedShapes } from "./shapes.ts";
-import { probePayload, quietGap, shrunk, slopesAt, variableCosts } from "./slopes.ts";
-import { type Point, type Shape, turnsAt, workloadAt } from "./subject.ts";
+import { probePayload, quietGap, shrunk, slopesAt, summarized, variableCosts } from "./slopes.ts";
+import { type Point, turnsAt, workloadAt } from "./subject.ts";
 
 /** The resources whose busy time limits throughput. With group commit, fsyncs do not. */
 export const RESOURCES = ["cpu", "worker", "egress", "ingress", "disk"] as const;
@@ -133,7 +131,7 @@ interface MeasuredRole {
   readonly syncs: Measured;
 }
 
-interface MeasuredLoad {
+export interface MeasuredLoad {
   readonly messages: Measured;
   readonly roles: ReadonlyMap<string, MeasuredRole>;
   /** Busy seconds of the busiest resource, at the costs of the given point. */
@@ -296,50 +294,4 @@ export function batches(screened: Screened, reads: number): boolean {
   const together = saturated(screened, point, 1);
   const savesMessages = together.messages.value < BATCHING_GAIN * alone.messages.value;
   return together.demand < BATCHING_GAIN * alone.demand || (screened.hasBatchTimer === true && savesMessages);
-}
-
-/** After this many events, that many shapes are enough. */
-const BURST_BUDGET = 3e6;
-const LEAST_SHAPES = 6;
-
-/** Measures the load of reads (`reads` = 1) or writes (0) in large bursts, and fits it in the cluster size. */
-export async function saturatedLoad(
-  { screened, near, finder: all }: TimedShapes,
-  reads: number,
-  grouping?: RoleNodes,
-): Promise<Load> {
-  const { subject, typical } = screened;
-  const measured = new Map<Shape, MeasuredLoad>();
-  const lastEvent = subject.spent.events + BURST_BUDGET;
-  const calls = near.map((shape, run): CallOf<typeof SATURATED_JOB> => {
-    const point = { ...typical, shape, reads };
-    return [point, run, grouping?.(point)];
-  });
-  for await (const [run, load] of resultsOf(SATURATED_JOB, screened, calls)) {
-    measured.set(near[run], load);
-    if (measured.size >= LEAST_SHAPES && subject.spent.events > lastEvent && screened.behavior !== "timed")
-      break;
-  }
-  const finderOf = (shapes: readonly Shape[]): CountFinder =>
-    new CountFinder(shapes, subject.variables, all.swept);
-  const loads = [...measured.values()];
-  return {
-    messages: finderOf([...measured.keys()]).find(loads.map(({ messages }) => messages)),
-    roles: [...new Set(loads.flatMap(({ roles }) => [...roles.keys()]))].map((role) => {
-      const finder = finderOf(near.filter((shape) => measured.get(shape)?.roles.has(role)));
-      const own = loads.flatMap(({ roles }) => roles.get(role) ?? []);
-      return {
-        role,
-        isUniform: own.every(({ isUniform }) => isUniform),
-        busy: byResource((name) =>
-          formOf(
-            subject,
-            finder,
-            own.map((one) => one.busy[name]),
-          ),
-        ),
-        syncs: finder.find(own.map(({ syncs }) => syncs)),
-      };
-    }),
-  };
 }

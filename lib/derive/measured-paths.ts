@@ -1,11 +1,11 @@
 /** The paths that no single request shows, whose counts come from changing one cost at a time. */
 import { mapValues } from "../core/collections/records.ts";
 import { CountFinder } from "./counts.ts";
-import { type Form, formOf, type MeasuredForm, summarized } from "./forms.ts";
+import { type Form, formOf, type MeasuredForm } from "./forms.ts";
 import { evenGaps, inTurns, perTurn, probe } from "./probe.ts";
 import type { Screened } from "./screening.ts";
 import type { TimedShapes } from "./shapes.ts";
-import { byWeight, quietGap, separated, slopesAt } from "./slopes.ts";
+import { byWeight, quietGap, separated, slopesAt, summarized } from "./slopes.ts";
 import { type Point, turnsAt } from "./subject.ts";
 
 /** Returns the latencies of some requests at a point. `gap` keeps them from meeting. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../models/queueing/checks.fixture.ts";
-import { probePayload, quietGap, separated, shrunk, slopesAt, weightOf } from "./slopes.ts";
+import { probePayload, quietGap, separated, shrunk, slopesAt, summarized, weightOf } from "./slopes.ts";
 import { subjectFor } from "./structures.fixture.ts";
 
 const subject = subjectFor();
@@ -68,4 +68,12 @@ test("a batch that is exactly full does not count its extra messages as payloads
   });
   near(slopes["bandwidth:payload"][0], 1, 1e-5);
   near(slopes["bandwidth:header"][0], 1 / 16, 1e-5);
+});
+
+test("equal paths are summarized by the median, and varying ones by the mean and its standard error", () => {
+  const values = [1, 1, Number.NaN, 1, 9];
+  assert.deepEqual(summarized(values, false), { value: 1, error: 0 });
+  assert.deepEqual(summarized(values, true), { value: 3, error: 2 });
+  assert.deepEqual(summarized([7], true), { value: 7, error: 0 });
+  assert.deepEqual(summarized([Number.NaN], true), { value: 0, error: 0 });
 });

@@ -5,7 +5,9 @@
  * by an exact multiple. Probes use tiny costs, so that timers rarely fire, and round them to a binary
  * fraction, so that adding them has no rounding error that could reorder simultaneous events.
  */
+import { mean, median, sampleStandardDeviation } from "simple-statistics";
 import { type Atom, type Cost, FIXED_DELAY } from "./costs.ts";
+import type { Measured } from "./counts.ts";
 import type { Point, Subject } from "./subject.ts";
 
 /** For each atom, its number of occurrences in each observed value. */
@@ -137,4 +139,15 @@ export function slopesAt(
     slopes[`${name}:header`] = headers;
   }
   return { values, slopes };
+}
+
+/**
+ * Summarizes a count over several requests. If all requests take the same path, the median discards the few
+ * that collided with a timer.
+ */
+export function summarized(values: readonly number[], pathsVary: boolean): Measured {
+  const known = values.filter(Number.isFinite);
+  if (known.length === 0) return { value: 0, error: 0 };
+  if (!pathsVary || known.length === 1) return { value: median(known), error: 0 };
+  return { value: mean(known), error: sampleStandardDeviation(known) / Math.sqrt(known.length) };
 }

@@ -1,7 +1,8 @@
 /** Collects the exact parts of a derivation: the idle latency and the load of each kind of request. */
 
 import { mapValues } from "../core/collections/records.ts";
-import { product, termOf } from "./closed/algebra.ts";
+import { product } from "./closed/algebra.ts";
+import { termOf } from "./closed/read-term.ts";
 import { FIXED_DELAY } from "./costs.ts";
 import { type Count, countFrom } from "./counts.ts";
 import { countText } from "./expressions.ts";
@@ -11,8 +12,9 @@ import { CountLaws } from "./items/count-laws.ts";
 import { type EntryLoad, entryLoad } from "./items/entry-load.ts";
 import type { ItemPath } from "./items/path-items.ts";
 import { itemLoad, Parts, type RoleItems, resourceOf } from "./items/role-items.ts";
+import { saturatedLoad } from "./items/saturated-load.ts";
 import { Traces } from "./items/traces.ts";
-import { batches, byResource, type Load, type RoleNodes, saturatedLoad } from "./load.ts";
+import { batches, byResource, type Load, type RoleNodes } from "./load.ts";
 import { slowPath, timedClientPath } from "./measured-paths.ts";
 import { anyCosts, criticalPaths, type PathGoal, sweptCosts } from "./paths.ts";
 import { probe } from "./probe.ts";

@@ -3,8 +3,8 @@
 import { mean, sum } from "simple-statistics";
 import { DomainError } from "../../core/errors.ts";
 import type { SpaceTime } from "../../core/trace.ts";
-import { summarized } from "../../derive/forms.ts";
 import { busiestAmong } from "../../derive/load.ts";
+import { summarized } from "../../derive/slopes.ts";
 import type { Subject } from "../../derive/subject.ts";
 import { runTimeLimit } from "../../measure/planning/plan.ts";
 import { defaultLengths } from "../../measure/planning/run-lengths.ts";

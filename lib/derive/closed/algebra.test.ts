@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random/random.ts";
 import { evaluated } from "../terms.ts";
-import { substituted, termOf, textOf, valueAt } from "./algebra.ts";
+import { substituted, textOf, valueAt } from "./algebra.ts";
+import { termOf } from "./read-term.ts";
 
 test("like terms are collected, and common factors cancel", () => {
   for (const [given, short] of [

@@ -3,8 +3,6 @@
 import { Memo } from "../../core/collections/memo.ts";
 import { gather } from "../../core/math/gathering.ts";
 import { md1WaitQuantile } from "../../core/math/md1-wait.ts";
-import { readEquation } from "../../formula/equation.ts";
-import type { Expression } from "../../formula/expression.ts";
 import type { Values } from "../inputs.ts";
 
 export interface Product {
@@ -98,7 +96,7 @@ export function call(name: string, given: readonly Term[]): Term {
   return Number.isInteger(value) && name !== APPROXIMATE ? number(value) : term;
 }
 
-function power(base: Term, exponent: Term): Term {
+export function power(base: Term, exponent: Term): Term {
   const term = { kind: "power", base, exponent } as const;
   return isNumber(base) && isNumber(exponent) ? number(valueAt(term, {})) : term;
 }
@@ -212,22 +210,6 @@ export function textOf(term: Term): string {
       return `${term.name}(${term.args.map(textOf).join(", ")})`;
   }
 }
-
-function fromExpression(e: Expression): Term {
-  if (e.kind === "number") return number(e.value);
-  if (e.kind === "symbol") return symbol(e.name);
-  if (e.kind === "negate") return product([number(-1), fromExpression(e.of)]);
-  if (e.kind === "call") return call(e.name, e.args.map(fromExpression));
-  if (e.kind !== "arithmetic") throw new TypeError(`derived formulas contain no ${e.kind}`);
-  const [left, right] = [e.left, e.right].map(fromExpression);
-  if (e.op === "^") return power(left, right);
-  if (e.op === "+" || e.op === "-") return sum([left, product([number(e.op === "+" ? 1 : -1), right])]);
-  return e.op === "*" ? product([left, right]) : product([left], [right]);
-}
-
-/** Reads an expression in the syntax of `defineModel`. */
-export const termOf = (text: string): Term =>
-  fromExpression(readEquation("derive", `x = ${text}`).expression);
 
 const isMark = (term: Term): boolean => term.kind === "call" && term.name === APPROXIMATE;
 

@@ -6,12 +6,13 @@ import type { Values } from "../inputs.ts";
 import type { Structure } from "../structure.ts";
 import { kind, load, role, structureFor, subjectFor } from "../structures.fixture.ts";
 import type { Subject } from "../subject.ts";
-import { product, symbol, type Term, termOf } from "./algebra.ts";
+import { product, symbol, type Term } from "./algebra.ts";
 import type { Basis } from "./basis.ts";
 import type { Batching } from "./batching.ts";
 import { demandsOf } from "./demands.ts";
 import { idleOf } from "./idle.ts";
 import { IdleGaps } from "./idle-gaps.ts";
+import { termOf } from "./read-term.ts";
 import type { System } from "./shorten.ts";
 import { type Situation, situationOf, withInputs } from "./situation.ts";
 

@@ -7,10 +7,11 @@ import type { Values } from "../inputs.ts";
 import type { Load } from "../load.ts";
 import type { Structure } from "../structure.ts";
 import { form, kind, load, MACHINES, role, structureFor, subjectFor } from "../structures.fixture.ts";
-import { symbol, termOf, textOf, valueAt } from "./algebra.ts";
+import { symbol, textOf, valueAt } from "./algebra.ts";
 import { batchingFor, nearValues, singleQueue, situationFor } from "./bases.fixture.ts";
 import { type Basis, basisOf, weighted } from "./basis.ts";
 import type { Batching } from "./batching.ts";
+import { termOf } from "./read-term.ts";
 import { solved } from "./shorten.ts";
 
 const basisAt = (

@@ -19,7 +19,6 @@ import {
   substituted,
   symbol,
   type Term,
-  termOf,
   textOf,
   valueAt,
 } from "./algebra.ts";
@@ -28,6 +27,7 @@ import { type Demands, demandsOf, withWindow } from "./demands.ts";
 import { type Idle, idleOf } from "./idle.ts";
 import { IdleGaps } from "./idle-gaps.ts";
 import { withPackets } from "./packets.ts";
+import { termOf } from "./read-term.ts";
 import { type System, solved } from "./shorten.ts";
 import type { Situation } from "./situation.ts";
 import { FACTORS } from "./symbols.ts";

@@ -5,7 +5,8 @@ import { ifAllowed, numberSettings, type Screened } from "../screening.ts";
 import { quietGap, shrunk } from "../slopes.ts";
 import type { Subject } from "../subject.ts";
 import { inputName } from "../symbols.ts";
-import { call, number, type Term, termOf } from "./algebra.ts";
+import { call, number, type Term } from "./algebra.ts";
+import { termOf } from "./read-term.ts";
 
 export interface Batching {
   /** The setting that limits the requests of a batch, if there is one. */

@@ -3,8 +3,9 @@ import { mapValues } from "../../core/collections/records.ts";
 import { demandOf, mixesReads } from "../equations.ts";
 import type { EntryLoad } from "../items/entry-load.ts";
 import { RESOURCES } from "../load.ts";
-import { call, number, product, substituted, symbol, termOf } from "./algebra.ts";
+import { call, number, product, substituted, symbol } from "./algebra.ts";
 import type { Basis } from "./basis.ts";
+import { termOf } from "./read-term.ts";
 import { type System, solved } from "./shorten.ts";
 import { inBytes } from "./situation.ts";
 

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Values } from "../inputs.ts";
-import { termOf, valueAt } from "./algebra.ts";
+import { valueAt } from "./algebra.ts";
 import { withPackets } from "./packets.ts";
+import { termOf } from "./read-term.ts";
 
 const LARGE = {
   payload: 900,

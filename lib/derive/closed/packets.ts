@@ -9,10 +9,10 @@ import {
   sum,
   symbol,
   type Term,
-  termOf,
   textOf,
   valueAt,
 } from "./algebra.ts";
+import { termOf } from "./read-term.ts";
 
 /** Fraction of a time on a link that small messages must add before they get their own headers in the equations. */
 const NOTABLE = 0.05;

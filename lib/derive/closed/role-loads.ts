@@ -5,10 +5,11 @@ import { sumOfCounts } from "../items/count-sums.ts";
 import { rolesAt } from "../items/roles.ts";
 import { RESOURCES, type Resource } from "../load.ts";
 import type { Structure } from "../structure.ts";
-import { call, number, product, sum, symbol, type Term, termOf, textOf, valueAt } from "./algebra.ts";
+import { call, number, product, sum, symbol, type Term, textOf, valueAt } from "./algebra.ts";
 import type { Basis } from "./basis.ts";
 import { perBatchOf } from "./demands.ts";
 import { bytesOnWire } from "./packets.ts";
+import { termOf } from "./read-term.ts";
 import { type System, solved } from "./shorten.ts";
 import { inBytes } from "./situation.ts";
 

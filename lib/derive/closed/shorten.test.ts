@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mapValues } from "../../core/collections/records.ts";
 import type { Values } from "../inputs.ts";
-import { termOf, textOf } from "./algebra.ts";
+import { textOf } from "./algebra.ts";
+import { termOf } from "./read-term.ts";
 import { collected, inlined, pruned, solved } from "./shorten.ts";
 
 function shortened(texts: Record<string, string>, ...points: Values[]): Record<string, string> {

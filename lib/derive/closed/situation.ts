@@ -9,7 +9,8 @@ import { inputsAt, type Values } from "../inputs.ts";
 import { numberSettings } from "../screening.ts";
 import type { Point, Subject } from "../subject.ts";
 import { inputName } from "../symbols.ts";
-import { number, substituted, type Term, termOf } from "./algebra.ts";
+import { number, substituted, type Term } from "./algebra.ts";
+import { termOf } from "./read-term.ts";
 
 /** A point of the sweep, and the inputs of the derivation there. */
 export interface Covered {

@@ -1,8 +1,8 @@
 /** The terms from which the formula of a latency's percentile is composed. Each is the quantile of one wait. */
 import { mixesReads } from "../equations.ts";
 import { countText } from "../expressions.ts";
-import { termOf } from "./algebra.ts";
 import type { Basis } from "./basis.ts";
+import { termOf } from "./read-term.ts";
 import type { System } from "./shorten.ts";
 import { QUEUE_TITLES } from "./symbols.ts";
 import type { WaitTerm } from "./wait-terms.ts";

@@ -1,6 +1,7 @@
 /** Turns the values of a count at the probed shapes into an expression: its law, or a name with listed values. */
 import { greatestDivisor } from "../../core/math/divisor.ts";
-import { namesIn, number, product, sum, symbol, type Term, termOf } from "../closed/algebra.ts";
+import { namesIn, number, product, sum, symbol, type Term } from "../closed/algebra.ts";
+import { termOf } from "../closed/read-term.ts";
 import type { Shapes } from "../shapes.ts";
 import type { Shape } from "../subject.ts";
 import { sumOfCounts } from "./count-sums.ts";

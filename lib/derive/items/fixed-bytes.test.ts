@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { termOf, textOf } from "../closed/algebra.ts";
+import { textOf } from "../closed/algebra.ts";
+import { termOf } from "../closed/read-term.ts";
 import { headersAndFields } from "./fixed-bytes.ts";
 
 const split = (bytes: string): string[] =>

@@ -6,7 +6,8 @@
  */
 import { mapValues } from "../../core/collections/records.ts";
 import { sum } from "../../core/math/sum.ts";
-import { substituted, type Term, termOf, textOf, valueAt } from "../closed/algebra.ts";
+import { substituted, type Term, textOf, valueAt } from "../closed/algebra.ts";
+import { termOf } from "../closed/read-term.ts";
 import type { Shapes } from "../shapes.ts";
 import type { Point } from "../subject.ts";
 import type { CountLaws } from "./count-laws.ts";

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { termOf, textOf, valueAt } from "../closed/algebra.ts";
+import { textOf, valueAt } from "../closed/algebra.ts";
+import { termOf } from "../closed/read-term.ts";
 import type { Shape } from "../subject.ts";
 import { sumOfCounts } from "./count-sums.ts";
 import { lawTerms } from "./law-terms.ts";

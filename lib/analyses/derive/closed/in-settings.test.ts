@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mapValues } from "../../../core/collections/records.ts";
-import { termOf, textOf } from "../../../derive/closed/algebra.ts";
+import { textOf } from "../../../derive/closed/algebra.ts";
 import { coveredPoint, mostTelling, withOneSharing } from "../../../derive/closed/range.ts";
+import { termOf } from "../../../derive/closed/read-term.ts";
 import { symbolsFor } from "../../../derive/definition.ts";
 import type { Values } from "../../../derive/inputs.ts";
 import type { Screened } from "../../../derive/screening.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { termOf } from "../../../derive/closed/algebra.ts";
 import { systemFor } from "../../../derive/closed/bases.fixture.ts";
+import { termOf } from "../../../derive/closed/read-term.ts";
 import { CLOSED_SYMBOLS } from "../../../derive/closed/symbols.ts";
 import { namedWaits } from "../../../derive/closed/wait-terms.ts";
 import { symbolsFor } from "../../../derive/definition.ts";
