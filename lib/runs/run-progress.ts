@@ -27,6 +27,8 @@ export interface ProgressReport {
 }
 
 const REPORT_INTERVAL_MS = 200;
+/** Shorter runs send no pulse. Their ends show the progress, and a first pulse makes Node load its HTTP client. */
+const FIRST_REPORT_MS = 600;
 
 // The sending side, on the thread that simulates.
 let current: (ProgressAddress & { readonly run: number; readonly begun: number }) | undefined;
@@ -47,7 +49,7 @@ export const watchRun: RunWatch = (events, now, issued, inFlight) => {
   samples++;
   idleSamples += Number(inFlight === 0);
   const time = performance.now();
-  if (time - sentAt < REPORT_INTERVAL_MS) return;
+  if (time - sentAt < REPORT_INTERVAL_MS || time - current.begun < FIRST_REPORT_MS) return;
   sentAt = time;
   const { channel, id, run, begun } = current;
   send(channel, {

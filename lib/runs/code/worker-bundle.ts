@@ -186,6 +186,6 @@ function prune(folder: string): void {
   const before = Date.now() - DAY;
   for (const name of readdirSync(folder)) {
     const path = join(folder, name);
-    if (statSync(path).mtimeMs < before) rmSync(path, { force: true });
+    if (statSync(path).mtimeMs < before) rmSync(path, { force: true, recursive: true });
   }
 }
