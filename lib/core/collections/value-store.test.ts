@@ -35,3 +35,12 @@ test("writes that nothing has read keep their order, in the store and in its cop
   assert.deepEqual(store.entries(), [[5000, 3]]);
   assert.deepEqual([copy.get(5000), copy.get(6000)], [2, 4]);
 });
+
+test("a write after a copy changes only its own store", () => {
+  const store = new ValueStore();
+  store.set(5000, 1);
+  assert.equal(store.get(5000), 1);
+  const copy = store.copy();
+  store.set(5000, 2);
+  assert.deepEqual([store.get(5000), copy.get(5000)], [2, 1]);
+});

@@ -22,6 +22,8 @@ export class ValueStore {
    */
   private values: number[] = [];
   private others: Map<number, number> | null = null;
+  /** Whether a copy has the same `others`. The first of them to change it takes its own. */
+  private sharesOthers = false;
   /** Later writes to the other keys, as key, value, key, and so on. Hashing them is costly, so it waits for a read. */
   private pending: number[] | null = null;
   /** Such lists from before the last copy, oldest first. Copies share them, so they never change. */
@@ -58,7 +60,9 @@ export class ValueStore {
   copy(): ValueStore {
     const copy = new ValueStore();
     copy.values = this.values.slice();
-    if (this.others !== null) copy.others = new Map(this.others);
+    copy.others = this.others;
+    this.sharesOthers = true;
+    copy.sharesOthers = true;
     if (this.pending?.length) this.shared = [...this.shared, this.pending];
     this.pending = null;
     copy.shared = this.shared;
@@ -69,7 +73,8 @@ export class ValueStore {
   /** Returns the values of the other keys, with all pending writes. */
   private hashed(): Map<number, number> | null {
     if (this.unhashed === 0) return this.others;
-    this.others ??= new Map();
+    if (this.others === null || this.sharesOthers) this.others = new Map(this.others);
+    this.sharesOthers = false;
     for (const writes of this.shared) write(this.others, writes);
     if (this.pending !== null) {
       write(this.others, this.pending);

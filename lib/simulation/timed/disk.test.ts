@@ -15,3 +15,19 @@ test("a record that is submitted after a write starts waits for the next write",
   assert.deepEqual(device.finish(), [late]);
   assert.equal(device.pending(2), null);
 });
+
+test("a backlog is written once and in order, and only its rest is pending", () => {
+  const device = new Disk({ ...disk.fsync(1), groupCommit: false }, randomStreams(1).stream("disk"));
+  const records = Array.from({ length: 9 }, () => device.write(0, 0));
+  for (const [i, record] of records.entries()) {
+    assert.equal(device.startNext(i), i + 1);
+    assert.equal(device.transferLeft(i), 9 - i);
+    assert.deepEqual([device.finish(), record.begun], [[record], i]);
+  }
+  assert.equal(device.startNext(9), -1);
+  for (let i = 0; i < 5; i++) device.write(9, 0);
+  device.startNext(9);
+  device.lose(9);
+  const next = device.write(10, 0);
+  assert.deepEqual([device.startNext(10), device.finish()], [11, [next]]);
+});

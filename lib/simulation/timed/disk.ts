@@ -63,7 +63,9 @@ export class Disk {
   private transfer = 0;
   private lastTransfer = 0;
   private current = NO_RECORDS;
+  /** The submitted records. The first `started` of them are written already, and at least one is not. */
   private waiting = NO_RECORDS;
+  private started = 0;
   private readonly fsync: Distribution;
   readonly perByte: number;
   readonly hasGroupCommit: boolean;
@@ -104,23 +106,26 @@ export class Disk {
    * no write was started.
    */
   startNext(now: number): number {
-    const { waiting } = this;
+    const { waiting, started } = this;
     if (this.end >= 0 || waiting.length === 0) return -1;
-    const first = waiting[0].time;
+    const first = waiting[started].time;
     if (first === Number.POSITIVE_INFINITY) return -1;
     const start = first > now ? first : now;
-    let count = 0;
+    let next = started;
     let bytes = 0;
     for (
-      const most = this.hasGroupCommit ? waiting.length : 1;
-      count < most && waiting[count].time <= start;
-      count++
+      const most = this.hasGroupCommit ? waiting.length : started + 1;
+      next < most && waiting[next].time <= start;
+      next++
     ) {
-      bytes += waiting[count].bytes;
-      waiting[count].begun = start;
+      bytes += waiting[next].bytes;
+      waiting[next].begun = start;
     }
-    if (count === waiting.length) this.waiting = NO_RECORDS;
-    this.current = count === waiting.length ? waiting : waiting.splice(0, count);
+    this.current = next - started === waiting.length ? waiting : waiting.slice(started, next);
+    // Removing records only once they are half of the list keeps the cost constant under a long backlog.
+    const isSpent = 2 * next >= waiting.length;
+    if (isSpent) this.waiting = next === waiting.length ? NO_RECORDS : waiting.slice(next);
+    this.started = isSpent ? 0 : next;
     const time = this.factor * (this.fsync.sample(this.random) + bytes * this.perByte);
     this.end = start + time;
     this.busy += time;
@@ -140,8 +145,9 @@ export class Disk {
 
   /** Returns the seconds of transfer that are still pending at `time`. */
   transferLeft(time: number): number {
-    const bytes = this.waiting.reduce((sum, record) => sum + record.bytes, 0);
-    const syncs = this.factor * this.waiting.length * this.perRecord;
+    const waiting = this.waiting.slice(this.started);
+    const bytes = waiting.reduce((sum, record) => sum + record.bytes, 0);
+    const syncs = this.factor * waiting.length * this.perRecord;
     return this.transfer - this.transferredBy(time) + this.factor * bytes * this.perByte + syncs;
   }
 
@@ -152,6 +158,7 @@ export class Disk {
     this.end = -1;
     this.current = NO_RECORDS;
     this.waiting = NO_RECORDS;
+    this.started = 0;
   }
 
   /** Completes the current write and returns the actions that were waiting for it. */

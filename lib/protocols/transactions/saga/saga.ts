@@ -46,6 +46,7 @@ function boot(ctx: Ctx, disk: SagaLog | null): SagaNode {
     log: copyOf(disk ?? emptyLog()),
     running: new Map(),
     working: [],
+    finished: 0,
     active: new Set(),
     outcomes: [],
     isTimerArmed: false,
@@ -198,12 +199,12 @@ export const saga: Protocol<typeof parameters, SagaNode, SagaMessage, SagaLog, S
     compensated: (nodes) => nodes.some(({ compensated }) => compensated > 0),
   },
   stay: ({ services, stepTime }) => services * stepTime,
-  describe: ({ running, working }) =>
+  describe: ({ running, active }) =>
     [
       ...[...running].map(
         ([saga, { at, undoes }]) => `${undoes ? "undoes" : "does"} step ${at + 1} of ${saga}`,
       ),
-      ...(working.length > 0 ? [`${working.length} in progress`] : []),
+      ...(active.size > 0 ? [`${active.size} in progress`] : []),
     ].join(", ") || "idle",
   counts: ({ ended, committed, compensated, secondsTaken, secondsHalfDone, running }, at) => {
     // A saga counts as stuck once it has taken longer than one timeout per step and per compensation.

@@ -117,9 +117,10 @@ export interface SagaNode {
   readonly isService: boolean;
   readonly log: SagaLog;
   readonly running: Map<number, Running>;
-  /** Work in progress, ordered by completion time. */
+  /** Work, ordered by completion time. The first `finished` entries are done, and the others in progress. */
   readonly working: Work[];
-  /** The sagas in `working`. A busy service has thousands, which are too many to search for each request. */
+  finished: number;
+  /** The sagas in progress. A busy service has thousands, which are too many to search for each request. */
   readonly active: Set<number>;
   /** Outcomes of this coordinator's most recent sagas. The invariant compares them with the services. */
   readonly outcomes: { readonly saga: number; readonly committed: boolean }[];

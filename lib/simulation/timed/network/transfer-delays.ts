@@ -23,10 +23,11 @@ const CHECK_AFTER = 0.25;
 
 export class TransferDelays {
   /**
-   * The transfers whose delay is longer than that of every later transfer. This is a monotonic queue, so
-   * delays decrease as end times increase.
+   * The delays and end times of the transfers whose delay is longer than that of every later transfer. This is a
+   * monotonic queue, so delays decrease as end times increase.
    */
-  private readonly longest: { readonly delay: number; readonly end: number }[] = [];
+  private readonly delays: number[] = [];
+  private readonly ends: number[] = [];
   /** For each node, the time at which the transfer delay that it remembers will have decayed to 0. */
   private readonly fadedAt: Float64Array;
   /** By node: when its disk will have written all submitted bytes. */
@@ -52,24 +53,25 @@ export class TransferDelays {
     const seen = (this.fadedAt[node] - now) / MEMORY;
     if (seen <= 0 || this.isIgnored) return 0;
     const recent = this.firstEndingAfter(now - window);
-    if (recent === undefined) return 0;
-    if (lengthenedTimeout(window, recent.delay) === window) return Math.min(seen, recent.delay);
+    if (recent === this.ends.length) return 0;
+    const delay = this.delays[recent];
+    if (lengthenedTimeout(window, delay) === window) return Math.min(seen, delay);
     // A slow transfer may be the second stage of a longer transfer, as when a message waits at the receiver's
     // link after waiting at the sender's link.
-    const began = recent.end - recent.delay;
-    return Math.min(seen, (this.firstEndingAfter(began - window) ?? recent).delay);
+    const began = this.ends[recent] - delay;
+    return Math.min(seen, this.delays[this.firstEndingAfter(began - window)]);
   }
 
-  /** Finds a transfer by bisection, because the queue keeps growing in a long run. */
-  private firstEndingAfter(time: number): { readonly delay: number; readonly end: number } | undefined {
-    const { longest } = this;
+  /** Finds the index of a transfer by bisection, because a long backlog leaves many of them in the queue. */
+  private firstEndingAfter(time: number): number {
+    const { ends } = this;
     let low = 0;
-    for (let high = longest.length; low < high;) {
+    for (let high = ends.length; low < high;) {
       const middle = (low + high) >>> 1;
-      if (longest[middle].end > time) high = middle;
+      if (ends[middle] > time) high = middle;
       else low = middle + 1;
     }
-    return longest.at(low);
+    return low;
   }
 
   /** Records that a message spends `delay` seconds in a queue and in transmission. */
@@ -78,16 +80,21 @@ export class TransferDelays {
   }
 
   private remember(from: number, to: number, delay: number, now: number): void {
-    const { fadedAt, longest } = this;
+    const { fadedAt, delays, ends } = this;
     fadedAt[from] = Math.max(fadedAt[from], now + MEMORY * delay);
     fadedAt[to] = Math.max(fadedAt[to], now + MEMORY * delay);
     const end = now + delay;
-    let after = longest.length;
-    while (after > 0 && longest[after - 1].end > end) after--;
-    if (after < longest.length && longest[after].delay >= delay) return;
+    const after = this.firstEndingAfter(end);
+    if (after < ends.length && delays[after] >= delay) return;
     let first = after;
-    while (first > 0 && longest[first - 1].delay <= delay) first--;
-    longest.splice(first, after - first, { delay, end });
+    while (first > 0 && delays[first - 1] <= delay) first--;
+    if (first === after - 1 || first === ends.length) {
+      delays[first] = delay;
+      ends[first] = end;
+    } else {
+      delays.splice(first, after - first, delay);
+      ends.splice(first, after - first, end);
+    }
   }
 
   /** Records a write whose bytes occupy the node's disk for `seconds`. */
