@@ -81,11 +81,15 @@ function movedClients(small: Size, large: Size): Warning | undefined {
 /** @param isExplained true if only the clients' location remains to be checked */
 function unusedNodes(small: Size, large: Size, isExplained: boolean): Warning | undefined {
   const { name, system, workload } = large;
+  const { copies } = traitsOf(system);
+  const asksThroughput = workload.load !== undefined || workload.arrivals.process === "closed";
+  // Added nodes that keep a copy get every write, so probes could show nothing else.
+  if (!asksThroughput && workload.reads === 0 && Number(copies) > Number(traitsOf(small.system).copies))
+    return undefined;
   const run = system.network.placement.length > MAX_PROBED ? undefined : probe(large);
   const before = run && probe(small);
   if (run === undefined || before === undefined || busiestIn(run) === 0) return undefined;
   const isFlat = workingIn(system, run) <= workingIn(small.system, before);
-  const asksThroughput = workload.load !== undefined || workload.arrivals.process === "closed";
   if ((isFlat || asksThroughput) && wouldSpreadLoad(large)) {
     const finding = `all clients use one node, so ${name} cannot spread the load`;
     const message = `by default, ${finding}; set testbed=lan, or clients="every node"`;
@@ -94,7 +98,6 @@ function unusedNodes(small: Size, large: Size, isExplained: boolean): Warning | 
       return warningOf("handicap", message, { finding });
   }
   if (!isFlat || isExplained) return undefined;
-  const { copies } = traitsOf(system);
   const kept =
     copies === undefined
       ? ""
