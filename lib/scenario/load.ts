@@ -16,7 +16,7 @@ import { withOrigin } from "../core/spec/origin.ts";
 import type { ClientSpec, SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
 import { type WorkloadOptions, withUnstated, workload } from "../core/spec/workloads.ts";
 import type { ParsedTimes } from "../input/load/arrival-file.ts";
-import { saturationOf } from "../measure/execution/capacities.ts";
+import { loadAt, saturationOf } from "../measure/execution/capacities.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { serversOf } from "../protocols/usual-load.ts";
 import { replayedLoad, scheduledLoad } from "./files.ts";
@@ -28,8 +28,6 @@ type LoadKey = keyof typeof LOAD_SETTINGS;
 const PROCESSES = ["poisson", "deterministic", "on-off", "closed"] as const;
 /** A higher load is more likely a percentage without its sign. */
 const MAX_LOAD = 4;
-/** Runs of the default length outlast this many requests in flight. */
-const FEW_IN_FLIGHT = 1000;
 
 /** Returns the defaults that other workload settings imply. A skewed choice of keys needs many keys. */
 export function impliedLoad(where: string, given: Settings): Settings {
@@ -105,21 +103,9 @@ function atLoad(reader: SettingReader, system: SystemSpec, requests: WorkloadSpe
   const { arrivals } = requests;
   const fraction = arrivals.process === "closed" || changes(requests) ? undefined : loadOf(reader);
   if (fraction === undefined || arrivals.process === "closed") return requests;
-  const { capacity: exact, isByLaw, doubt, latency = 0 } = saturationOf(system, requests, true);
-  const capacity = Number(exact.toPrecision(4));
-  const rate = Number((fraction * capacity).toPrecision(12));
-  // Latency grows with the load, so that of the confirming runs bounds the latency at any lower load.
-  const inFlight = Math.round(Math.min(rate, capacity) * latency);
-  const measured = {
-    ...(isByLaw && { isByLaw }),
-    ...(doubt && { doubt }),
-    ...(inFlight > FEW_IN_FLIGHT && { inFlight }),
-  };
-  return {
-    ...requests,
-    arrivals: { ...arrivals, rate },
-    load: { fraction, capacity, ...measured },
-  };
+  const load = loadAt(saturationOf(system, requests, true), fraction);
+  const rate = Number((fraction * load.capacity).toPrecision(12));
+  return { ...requests, arrivals: { ...arrivals, rate }, load };
 }
 
 function readRequests(reader: SettingReader, system: SystemSpec, paired?: ParsedTimes): WorkloadSpec {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { termOf, textOf, valueAt } from "../../derive/closed/algebra.ts";
+import { textOf, valueAt } from "../../derive/closed/algebra.ts";
+import { termOf } from "../../derive/closed/read-term.ts";
 import { formula, scenario, study } from "../../index.ts";
 import { readCompare } from "../../measure/comparison/read-compare.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";

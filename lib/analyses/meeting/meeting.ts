@@ -11,10 +11,10 @@ import {
   substituted,
   symbol,
   type Term,
-  termOf,
   textOf,
   valueAt,
 } from "../../derive/closed/algebra.ts";
+import { termOf } from "../../derive/closed/read-term.ts";
 import type { Values } from "../../derive/inputs.ts";
 import { paperLatex, readEquation } from "../../formula/equation.ts";
 import { BUILT_IN, CONSTANTS, callsOf } from "../../formula/expression.ts";

@@ -49,7 +49,9 @@ async function searchAll(
   signal: AbortSignal | undefined,
   announce: (done: number, total: number) => void,
 ): Promise<void> {
-  const job = { work: studyRuns, protocols: [], isShort: tasks.length === 1 };
+  // A search that outlasts its time on this thread begins again on a worker.
+  const isShort = tasks.length === 1 && tasks[0].mayUseLaw === true;
+  const job = { work: studyRuns, protocols: [], isShort };
   const { executor, close } = await openRunner("study", { ...options, on: THREADS }, job);
   let next = 0;
   let done = 0;

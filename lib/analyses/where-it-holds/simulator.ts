@@ -10,12 +10,7 @@ import { capacityWarning } from "../../measure/diagnosis/rules/capacity.ts";
 import { studyRuns as work } from "../../measure/estimation/single-run.ts";
 import type { RunSummary } from "../../measure/estimation/task.ts";
 import { openRunner } from "../../measure/execution/backend.ts";
-import {
-  capacityRunOf,
-  measureCapacity,
-  missingCapacity,
-  saturationOf,
-} from "../../measure/execution/capacities.ts";
+import { capacityRunOf, saturationOn } from "../../measure/execution/capacities.ts";
 import type { RunContext } from "../../measure/execution/point-run.ts";
 import { findWarmUp, runRound, runsOf } from "../../measure/execution/rounds.ts";
 import {
@@ -206,10 +201,7 @@ export async function withSimulator<T>(setup: Setup, search: (on: Simulator) => 
 
 async function capacityOf(plan: PointPlan, context: RunContext): Promise<Capacity> {
   const { system, workload } = plan;
-  const { executor, signal } = context;
-  const task = missingCapacity(() => saturationOf(system, workload));
-  if (task) await measureCapacity(task, executor, signal);
-  const found = saturationOf(system, workload);
+  const found = await saturationOn(context, system, workload);
   const warnings = found.doubt ? [capacityWarning(found.doubt)] : [];
   if (!capacityRunOf(system, workload).recurs) return { ...boundsOf(found), warnings };
   // The search leaves out recurring faults. Each of these runs has a second one that includes them.

@@ -327,7 +327,8 @@ function withoutLockstep(subject: Subject, closed: Trial): Saturation {
   while (high / low > 1.025) {
     if (low > 16) throw unlimited(subject);
     const atFull = low * Math.max(1.02, FULL / busiestIn(best.result));
-    const factor: number = Math.min(Math.sqrt(low * high), 4 * low, atFull);
+    // An overloaded run costs the more the higher its rate, so the steps start small.
+    const factor: number = Math.min(Math.sqrt(low * high), low ** 3, 4 * low, atFull);
     const trial = sustained(factor);
     // A system that rejects the extra requests keeps up with any rate.
     if (trial === null || trial.result.throughput < (COLLAPSE * factor * best.result.throughput) / low)

@@ -12,7 +12,7 @@ import { type ObservedCycle, observedCycle } from "../planning/observed-cycle.ts
 import { demandsOf, provenOverload } from "./demand.ts";
 import { lostWorkOf, NOTABLE_LOSS } from "./lost-work.ts";
 import { type Regime, regimeOf } from "./regime.ts";
-import { BUSY, type MeasuredResource, measuredResources, rootCause } from "./resources.ts";
+import { absorbsLoad, BUSY, type MeasuredResource, measuredResources, rootCause } from "./resources.ts";
 import {
   latencyOf,
   type Observed,
@@ -63,6 +63,8 @@ export interface Evidence extends Runs, Flow {
   /** The resource that causes that overload, or else the busiest one. */
   readonly cause: MeasuredResource | undefined;
   readonly isFull: boolean;
+  /** Whether longer runs have sustained a higher rate. They had neither faults nor timeouts. */
+  readonly isBelowCapacity: boolean;
   readonly demands: readonly Demand[];
   readonly proven: Demand | null;
   /** Whether a busy queue has a limit, and whether the system has dropped work. Either bounds a backlog. */
@@ -122,7 +124,17 @@ export function evidenceOf(runs: Runs, limit: string | null = null): Evidence {
     flow.rate,
   );
   const regime = regimeOf({ ...runs, limit, end: flow.end, hasSlowWait: Number(slow?.period) < flow.end });
-  const resources = measuredResources(runs, flow);
+  const { load, timeout, retry } = workload;
+  const isBelowCapacity =
+    Number(load?.fraction) < 1 &&
+    load?.doubt === undefined &&
+    (retry ?? timeout) === null &&
+    regime === "constant";
+  const resources = measuredResources(runs, flow).map((one) =>
+    isBelowCapacity && !load?.isByLaw && absorbsLoad(one, Number(load?.fraction))
+      ? { ...one, batches: true }
+      : one,
+  );
   const overloaded = resources.find(({ isOverloaded }) => isOverloaded);
   const counts = countRequests(summaries);
   const demands = demandsOf(system, workload);
@@ -157,6 +169,7 @@ export function evidenceOf(runs: Runs, limit: string | null = null): Evidence {
     observed: observedIn(runs),
     cause: rootCause(overloaded ?? resources[0], resources),
     isFull: resources.some(({ isFull }) => isFull),
+    isBelowCapacity,
     proven: provenOverload(system, workload, regime === "degraded" ? "end" : "whole run"),
     isCapped: bounded.some(({ isBounded, utilization }) => isBounded && utilization >= BUSY),
     sheds: Math.max(lostShare(counts), ...rejections, ...setbacks, lostWork.length) > NOTABLE_LOSS,

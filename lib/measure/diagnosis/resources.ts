@@ -177,6 +177,22 @@ export const mayLimit = ({ utilization }: Pick<MeasuredResource, "utilization">)
 export const neverRests = (resource: MeasuredResource): boolean =>
   !resource.batches && resource.isFull && resource.utilization.high >= 0.999;
 
+/**
+ * Whether a resource is full far below the capacity, and keeps up all the same. It then serves more load with larger
+ * batches, as a leader's CPU does if the protocol limits the batches in flight.
+ *
+ * @param load the rate as a fraction of the confirmed capacity
+ */
+export const absorbsLoad = (
+  {
+    isFull,
+    isOverloaded,
+    pool,
+    utilization,
+  }: Pick<MeasuredResource, "isFull" | "isOverloaded" | "pool" | "utilization">,
+  load: number,
+): boolean => isFull && !isOverloaded && (pool?.utilization ?? utilization.mean) > load + TIE;
+
 export const backlogText = (queue: MeasuredResource, cause = queue): string =>
   `the ${queue.resource} is saturated, and its backlog keeps growing${cause === queue ? "" : causeText(cause)}`;
 

@@ -17,6 +17,7 @@ import {
 } from "../capacity/saturation-search.ts";
 import { hasFixedDemand } from "../capacity/utilization-law.ts";
 import { runTask, studyRuns } from "../estimation/single-run.ts";
+import type { StudyTask, TaskResult } from "../estimation/task.ts";
 import { type MeasureReference, ownMetricsOf } from "../metrics/metrics.ts";
 import { faultCycles } from "../planning/fault-cycles.ts";
 import { confirming } from "./confirmed-capacity.ts";
@@ -74,11 +75,52 @@ export async function measureCapacity(
   const work = { ...studyRuns, name: "runCapacityTask", run: runCapacityTask };
   const [found] = await runRetrying(executor, work, task, signal);
   const steps = confirming(task, valueIn(found));
+  const inParallel = async (runs: StudyTask): Promise<TaskResult> => {
+    const each = runs.seeds.map((seed, i) => ({ ...runs, first: runs.first + i, seeds: [seed] }));
+    return (await Promise.all(each.map((one) => runRetrying(executor, studyRuns, one, signal)))).flat();
+  };
   let step = steps.next();
-  while (!step.done) step = steps.next(await runRetrying(executor, studyRuns, step.value, signal));
+  while (!step.done) step = steps.next(await inParallel(step.value));
   const { value } = step;
   keptCapacity(task, () => value);
 }
+
+/** The searches of each study, so that its points do not repeat one that is in progress. */
+const searches = new WeakMap<Executor, Memo<Promise<void>>>();
+
+/** Like `saturationOf`, but searches on a study's workers where it can. */
+export async function saturationOn(
+  { executor, signal }: { readonly executor: Executor; readonly signal: AbortSignal | undefined },
+  system: SystemSpec,
+  workload: WorkloadSpec,
+): Promise<Saturation> {
+  const task = missingCapacity(() => saturationOf(system, workload));
+  const begun = searches.get(executor) ?? new Memo<Promise<void>>(4096);
+  searches.set(executor, begun);
+  if (task !== undefined) await begun.get(canonicalJson(task), () => measureCapacity(task, executor, signal));
+  return saturationOf(system, workload);
+}
+
+/** Runs of the default length outlast this many requests in flight. */
+const FEW_IN_FLIGHT = 1000;
+
+/** Describes a fraction of a capacity, with what the search has shown about it. */
+export function loadAt(found: Saturation, fraction: number): NonNullable<WorkloadSpec["load"]> {
+  const { isByLaw, doubt, latency = 0 } = found;
+  const capacity = Number(found.capacity.toPrecision(4));
+  // Latency grows with the load, so that of the confirming runs bounds the latency at any lower load.
+  const inFlight = Math.round(Math.min(fraction, 1) * capacity * latency);
+  return {
+    fraction,
+    capacity,
+    ...(isByLaw && { isByLaw }),
+    ...(doubt && { doubt }),
+    ...(inFlight > FEW_IN_FLIGHT && { inFlight }),
+  };
+}
+
+export const hasCapacity = (system: SystemSpec, workload: WorkloadSpec): boolean =>
+  obstacleOf(protocolNamed(system.protocol), system, workload) === null;
 
 /**
  * Measures the capacity for a workload's mix of requests and clients. The arrival process does not matter.

@@ -30,6 +30,7 @@ import { evidenceOf } from "../diagnosis/evidence.ts";
 import { lossesDrift } from "../diagnosis/rules/overload.ts";
 import { driftingIn } from "../diagnosis/rules/processes.ts";
 import { protocolOf } from "../estimation/protocol-run.ts";
+import { requestsIn } from "../estimation/requests.ts";
 import type { RunSummary, StudyTask, TaskResult } from "../estimation/task.ts";
 import { runTimeLimit } from "../planning/plan.ts";
 
@@ -79,20 +80,22 @@ function openRun({ system, workload: mix }: CapacityTask, like: SaturatedRun, ra
   return { ...lengths, workload, maxSeconds: Number(limit) + (like.warmUpUntil ?? 0) + (like.duration ?? 0) };
 }
 
+/** The conditions under which ordinary runs have a capacity of 0, besides being unstable. */
+interface Demands {
+  /** Runs at a lower rate. The new runs have collapsed if they need far more events per request. */
+  readonly before?: Probe;
+  /** The least fraction of successful requests. */
+  readonly leastServed?: number;
+  /** Whether the first run leaves no need for the others. */
+  readonly isHopeless?: (first: RunSummary) => boolean;
+}
+
 /**
  * Diagnoses ordinary runs at a rate, and lengthens them until their successes are steady. If most requests are lost,
  * it first lowers the rate to twice that of the successes, so that the same requests span more time.
- *
- * @param before runs at a lower rate. These runs have collapsed if they need far more events per request.
- * @param leastServed the fraction of successful requests below which the runs have a capacity of 0
  */
-function* probe(
-  task: CapacityTask,
-  like: SaturatedRun,
-  rate: number,
-  before?: Probe,
-  leastServed = 0,
-): Steps<Probe> {
+function* probe(task: CapacityTask, like: SaturatedRun, rate: number, demands: Demands = {}): Steps<Probe> {
+  const { before, leastServed = 0, isHopeless } = demands;
   const run = openRun(task, like, rate);
   const { stalled, omits: _, ...lengths } = run;
   const system = stalled ? withoutStalls(task.system) : task.system;
@@ -100,10 +103,13 @@ function* probe(
   const maxEvents = Math.ceil(before?.events ? EVENT_GROWTH * before.events * requests : 100 * MAX_EVENTS);
   const plain = { kind: "measure", attribution: false, histories: false, maxEvents } as const;
   const summaries: RunSummary[] = [];
-  for (const outcome of yield { ...task, ...lengths, ...plain, system, seeds: SEEDS }) {
-    if (outcome.is === "error") throw errorOf(outcome);
-    if (outcome.is === "limit") return { run, rate, capacity: 0, limit: null };
-    summaries.push(outcome.value as RunSummary);
+  for (const seeds of isHopeless ? [SEEDS.slice(0, 1), SEEDS.slice(1)] : [SEEDS]) {
+    for (const outcome of yield { ...task, ...lengths, ...plain, system, first: summaries.length, seeds }) {
+      if (outcome.is === "error") throw errorOf(outcome);
+      if (outcome.is === "limit") return { run, rate, capacity: 0, limit: null };
+      summaries.push(outcome.value as RunSummary);
+    }
+    if (isHopeless?.(summaries[0])) return { run, rate, capacity: 0, limit: null };
   }
   const e = evidenceOf({ ...lengths, ...DIAGNOSIS, system, summaries });
   const { state } = stateOf(e);
@@ -115,7 +121,7 @@ function* probe(
     const lower = rate * Math.max(1 / 16, 2 * average(summaries.map(({ successRate }) => successRate)));
     if (uneven && lower < REACHED * rate && lower > MIN_RATE) return yield* probe(task, run, lower);
     const long = { ...longer(run, 4), warmUp: 4 * run.operations + run.warmUp };
-    if (long.operations <= MAX_OPERATIONS) return yield* probe(task, long, rate, undefined, leastServed);
+    if (long.operations <= MAX_OPERATIONS) return yield* probe(task, long, rate, { leastServed });
   }
   const { mean, halfWidth } = replicationInterval(
     summaries.map(({ scalars }) => scalars.throughput),
@@ -135,6 +141,13 @@ function* probe(
   };
 }
 
+/** Whether an overloaded run sheds no load, or serves clearly less than a known capacity although its successes are even. */
+export function showsNoGain(run: RunSummary, capacity: number): boolean {
+  const requests = requestsIn(run);
+  const isLower = run.scalars.throughput < SERVED * capacity && (run.cut || !isUneven([run], requests));
+  return run.ok === requests || isLower;
+}
+
 /**
  * Offers more and more load while the system sheds it and its rate of successes grows. Returns the best runs.
  *
@@ -148,7 +161,9 @@ function* peakUnderOverload(task: CapacityTask, below: Probe, closed: number, en
     const operations = Math.max(below.run.operations, factor * MIN_OPERATIONS);
     const warmUp = Math.max(below.run.warmUp, Math.ceil(factor * WARM_UP_LATENCIES * (below.inFlight ?? 0)));
     const rate = factor * Math.max(best.capacity, closed);
-    const next = yield* probe(task, { ...below.run, operations, warmUp }, rate, best);
+    const { capacity } = best;
+    const isHopeless = (run: RunSummary): boolean => showsNoGain(run, capacity);
+    const next = yield* probe(task, { ...below.run, operations, warmUp }, rate, { before: best, isHopeless });
     const gain = next.capacity / best.capacity - 1;
     if (!loses(next) || gain < -NOISE) break;
     best = next;
@@ -170,11 +185,11 @@ function* peakBeforeLosses(task: CapacityTask, from: Probe): Steps<Probe> {
   const tooHigh = sheds(from) ? from.rate : Number.POSITIVE_INFINITY;
   const first = ((1 + 2 * NOISE) * from.capacity) / usual;
   if (first >= tooHigh) return from;
-  let best = yield* probe(task, from.run, first, from);
+  let best = yield* probe(task, from.run, first, { before: from });
   if (best.doubt || best.capacity < (1 + NOISE) * from.capacity) return from;
   for (let high = tooHigh; high > (1 + NOISE) * best.rate;) {
     const rate = Math.min(2 * best.rate, Math.sqrt(best.rate * high));
-    const next = yield* probe(task, from.run, rate, best, sheds(best) ? 0 : least);
+    const next = yield* probe(task, from.run, rate, { before: best, leastServed: sheds(best) ? 0 : least });
     if (next.rate === rate && next.capacity > best.capacity && !next.doubt) best = next;
     else high = rate;
   }

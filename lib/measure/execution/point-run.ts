@@ -37,6 +37,7 @@ import { hasFixedLength, type RunSettings } from "../planning/options.ts";
 import { built, lengthened, type PointPlan } from "../planning/plan.ts";
 import { queuesOf } from "../planning/run-lengths.ts";
 import { runInBatches } from "./batched-run.ts";
+import { plansBelowCapacity } from "./below-capacity.ts";
 import { outcomeOf, runEarly } from "./early-runs.ts";
 import { findWarmUp, refuseIdle, runRound, runsOf, seedOf, withMeasuredRate, withTrials } from "./rounds.ts";
 import { affordableRuns, asRough } from "./run-budget.ts";
@@ -138,8 +139,8 @@ const MIN_LENGTHENED_RUNS = 13;
 const LONG_RUN = 25_000;
 
 /** Whether a point's runs are that long. They get no longer, and end after the first round if they stay unsettled. */
-const isLong = ({ workload, operations }: PointPlan): boolean =>
-  workload.load?.inFlight !== undefined && operations >= LONG_RUN;
+const isLong = ({ workload, operations, belowCapacity = workload.load }: PointPlan): boolean =>
+  belowCapacity?.inFlight !== undefined && operations >= LONG_RUN;
 
 /**
  * Number of runs while a mean of many requests, or a paired difference, has no variance. A setting without
@@ -199,6 +200,8 @@ const alike = (plans: readonly PointPlan[]): PointPlan[] =>
  * - *attempt*: all points run at this length. If one proves too short and `mayLengthen` holds, the next attempt begins.
  * - *final*: the outcomes of the last attempt are the result.
  *
+ * If a point that seems overloaded proves to be below its capacity, the group begins again. That happens once per point.
+ *
  * Invariants: no later attempt keeps a run of an earlier one, `plans` stays in the planned order, and `lengthenings`
  * rises by one each time, so its limit ends the loop.
  */
@@ -215,7 +218,6 @@ async function runAsPlanned(planned: readonly PointPlan[], context: RunContext):
   const [first] = planned;
   const begun: RunSummary[] = [];
   const early = planned.length === 1 ? await runEarly(first, context, begun) : null;
-  if (early !== null) return [early];
   let attempt: Attempt = { plans: planned, lengthenings: 0, isCovering: false };
   for (;;) {
     const { plans, lengthenings } = attempt;
@@ -224,10 +226,15 @@ async function runAsPlanned(planned: readonly PointPlan[], context: RunContext):
       1,
       Math.floor(highest(plans, (one, i) => one.operations / planned[i].operations)),
     );
-    const points = first.batches
-      ? [await runInBatches(plans[0], context, settings.minReplications, canLengthen)]
+    const lone =
+      early ??
+      (first.batches && (await runInBatches(plans[0], context, settings.minReplications, canLengthen)));
+    const points = lone
+      ? [lone]
       : await runAtLength(plans, context, factor, canLengthen, lengthenings === 0 ? begun : []);
-    if (!canLengthen || !points.some((point) => isTooShort(point, lengthenings > 0))) return points;
+    const below = await plansBelowCapacity(planned, points, context);
+    if (below !== null) return runAsPlanned(alike(below), context);
+    if (early || !canLengthen || !points.some((point) => isTooShort(point, lengthenings > 0))) return points;
     attempt = nextAttempt(attempt, points, settings);
   }
 }

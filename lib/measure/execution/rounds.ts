@@ -259,7 +259,8 @@ export function runsOf(
   canLengthen: boolean,
 ): Runs {
   const measures = simulatedMetrics(asked);
-  const { system, workload, duration, isSpread, batches = 1 } = plan;
+  const { system, duration, isSpread, batches = 1, belowCapacity } = plan;
+  const workload = belowCapacity ? { ...plan.workload, load: belowCapacity } : plan.workload;
   const operations = operationsIn({ ...plan, operations: Math.floor(plan.operations / batches) }, summaries);
   const lengths = {
     operations,

@@ -62,6 +62,8 @@ export interface PointPlan {
   readonly warmUpUntil?: number;
   /** Present if the runs are too short for the protocol's cycle, and start at different phases of it. */
   readonly isSpread?: true;
+  /** Present if a stated rate seemed to overload the system, but proved to be this fraction of its capacity. */
+  readonly belowCapacity?: NonNullable<WorkloadSpec["load"]>;
 }
 
 /** Returns a copy of a plan that holds its system and workload, for code that reads them many times. */

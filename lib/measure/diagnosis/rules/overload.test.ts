@@ -6,6 +6,7 @@ import { cpu } from "../../../core/spec/machines.ts";
 import type { CpuSpec, WorkloadSpec } from "../../../core/spec/system.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { readSystem } from "../../../scenario/systems.ts";
+import type { ResourceUse } from "../../../simulation/timed/load-watch.ts";
 import { evidenceOf } from "../evidence.ts";
 import { findings, message } from "../rules.fixture.ts";
 import {
@@ -237,6 +238,30 @@ test("below a confirmed capacity, growth does not show an overload", () => {
   assert.deepEqual([growsAt({}), growsAt({ fraction: 0.99 })], [false, false]);
   assert.deepEqual(
     [growsAt({ fraction: 1 }), growsAt({ doubt: "collapses" }), growsAt({}, 60)],
+    [true, true, true],
+  );
+});
+
+const atLoad = (fraction: number, more: object = {}): Partial<Runs> => ({
+  workload: { ...workload.poisson(100), load: { fraction, capacity: 100 / fraction, ...more } },
+});
+
+test("below a confirmed capacity, a rise is suspect only if it exceeds the precision", () => {
+  // The halves differ by 50 s times the slope, and the latency is 20 s.
+  const rises = (slope: number): RunParts => ({ ...rising(slope), values: [20] });
+  startsAt(0.02, (slope) => suspectedGrowth(runs(rises(slope), atLoad(0.5))));
+  startsAt(0.005, (slope) => suspectedGrowth(runs(rises(slope), atLoad(1))));
+});
+
+test("a resource that is full far below the confirmed capacity is not near its own", () => {
+  const isNear = (more: Partial<Runs>, own: Partial<ResourceUse> = {}): boolean => {
+    const resources = [use("pool", 1, { backlog: [300, 100, 300], ...own })];
+    return message(settling.nearCapacity)(runs({ resources }, more)) !== null;
+  };
+  startsAt(0.95, (fraction) => isNear(atLoad(fraction)));
+  const ofMany = { pool: { size: 100, utilization: 0.7 } };
+  assert.deepEqual(
+    [isNear({}), isNear(atLoad(0.7, { isByLaw: true })), isNear(atLoad(0.7), ofMany)],
     [true, true, true],
   );
 });

@@ -42,14 +42,6 @@ export function slopeText({ latency: { change }, served, rate }: Evidence): stri
   return `latency grows by ${formatQuantity(mean, "time")} per second (${spanText(low, high, "time")})`;
 }
 
-/** Whether longer runs have sustained a higher rate. They had neither faults nor timeouts. */
-const isBelowCapacity = ({ workload: { load, timeout, retry }, regime }: Evidence): boolean =>
-  load !== undefined &&
-  load.fraction < 1 &&
-  load.doubt === undefined &&
-  (retry ?? timeout) === null &&
-  regime === "constant";
-
 /**
  * Whether growth may end: below a confirmed capacity, in a bounded queue that longer runs would fill, or in a backlog that
  * began with a slow event.
@@ -57,7 +49,7 @@ const isBelowCapacity = ({ workload: { load, timeout, retry }, regime }: Evidenc
 function mayEnd(e: Evidence): boolean {
   const { isCapped, canLengthen, slow, overloaded } = e;
   return (
-    isBelowCapacity(e) ||
+    e.isBelowCapacity ||
     (isCapped && canLengthen) ||
     (slow !== undefined && Number(overloaded?.backlog.first) < GROWTH * Number(overloaded?.backlog.second))
   );
@@ -195,7 +187,7 @@ export const growingMetric: Rule = {
   regimes: ["constant"],
   check: (e) =>
     (e.isFull || !e.canLengthen) &&
-    !isBelowCapacity(e) &&
+    !e.isBelowCapacity &&
     growingMetrics(e).map((symptom) => because(e, symptom)),
 };
 export const risingMetric: Rule = {

@@ -160,14 +160,18 @@ export const hiddenNearCapacity: Rule = {
   },
 };
 
-/** A rise need not be significant, because failing to prove an overload does not rule one out. */
+/**
+ * A rise need not be significant, because failing to prove an overload does not rule one out. A confirmed capacity does,
+ * and the rise must then matter for the precision.
+ */
 export const suspectedGrowth: Rule = {
   ...UNSETTLED,
   regimes: [...LOADED, ...LOOPS],
   check(e) {
     const { changes, change, isEven } = e.latency;
     const rising = changes.filter((one) => one > 0).length;
-    const isSuspect = e.isOpen && rising >= NEARLY_ALL * changes.length && change.mean > criticalRise(e) / 2;
+    const least = Math.max(criticalRise(e) / 2, e.isBelowCapacity ? e.precision * e.latency.mean : 0);
+    const isSuspect = e.isOpen && rising >= NEARLY_ALL * changes.length && change.mean > least;
     const message = `latency rises in ${rising} of ${changes.length} runs, which are too short to show whether it levels off`;
     return isSuspect && (isEven || e.regime === "constant") && { message, isFinal: !e.mayWarmUpLonger };
   },
