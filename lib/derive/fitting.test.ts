@@ -5,7 +5,7 @@ import { slow } from "../slow.fixture.ts";
 import { LOCAL, rounds } from "./behaviors.fixture.ts";
 import { exactEquations } from "./equations.ts";
 import { valuesAt } from "./evaluation.ts";
-import { affordableRate, allEquations, anywhere, inFlightLimit } from "./fitting.ts";
+import { affordableRate, allEquations, anywhere, inFlightLimit, limitAmong } from "./fitting.ts";
 import {
   constant,
   form,
@@ -34,6 +34,14 @@ slow("a shortfall is a limit on requests in flight only if it is the same at eve
   );
   const slow = { ...LOCAL, cpu: { ...LOCAL.cpu, receive: constant(0.001) } };
   assert.equal(await inFlightLimit(structureFor({ write }, subjectFor(slow))), null);
+});
+
+test("a window has the median of its shortfalls, and a lock the one at the user's delay", () => {
+  assert.equal(limitAmong([3, 3.2, 4.1]), 3.2);
+  assert.equal(limitAmong([1.05, 1, 1.02]), 1.02);
+  assert.equal(limitAmong([1.02, 1.09, 1.23]), 1.02);
+  assert.equal(limitAmong([1.1, 1.9, 1.8]), 1.1);
+  assert.deepEqual([[3], [3, 4.3], [1.1, 2]].map(limitAmong), [undefined, undefined, undefined]);
 });
 
 test("a capacity within 15% of the resources' shows no limit in the protocol", async () => {

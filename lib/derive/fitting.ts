@@ -1,5 +1,5 @@
 /** Completes the exact equations with the parts that need simulation under load. */
-import { mean, median, standardDeviation } from "simple-statistics";
+import { extent, mean, median, standardDeviation } from "simple-statistics";
 import { randomStreams } from "../core/random/random.ts";
 import { type Equations, exactEquations, mixed, mixesReads } from "./equations.ts";
 import { expectedAt, valuesAt } from "./evaluation.ts";
@@ -59,12 +59,20 @@ export async function inFlightLimit(structure: Structure): Promise<number | null
   if (behavior !== "timed" && !Number.isFinite((await limitAt(12)) ?? (await limitAt(1)))) return null;
   const found = await Promise.all((behavior === "timed" ? [1] : [1, 4, 12, 36]).map(limitAt));
   const limits = found.filter((limit): limit is number => Number.isFinite(limit));
-  // Such a limit is the same at every delay. Any other shortfall is not explained, and the validation reports it.
-  const isSteady =
-    behavior === "timed" || (limits.length > 1 && Math.max(...limits) < 1.4 * Math.min(...limits));
-  if (limits.length > 0 && isSteady) return rounded(structure.screened, median(limits));
+  const limit = behavior === "timed" ? limits[0] : limitAmong(limits);
+  return limit === undefined ? null : rounded(structure.screened, limit);
+}
+
+/** Returns the limit that some shortfalls show, which were measured at rising delays. Others are left to the validation. */
+export function limitAmong(limits: readonly number[]): number | undefined {
+  if (limits.length < 2) return undefined;
+  const [least, most] = extent([...limits]);
+  // A window is the same at every delay.
+  const isSteady = most < 1.4 * least;
   // A lock serves one request at a time. The next request overlaps with it, and more so at longer delays.
-  return limits.length > 1 && Math.max(...limits) < 2 ? rounded(structure.screened, limits[0]) : null;
+  const isLock = most < 2 && (!isSteady || limits.every((one, i) => i === 0 || one > limits[i - 1]));
+  if (isLock) return limits[0];
+  return isSteady ? median([...limits]) : undefined;
 }
 
 /** The most messages in one run under load. A point that needs more is simulated at a lower rate. */
