@@ -30,10 +30,12 @@ type Explanation = (row: StudyRow, metric: string) => string;
 const FACTOR_8 = /(?<![\w.]|\/\s*)8\s*\*|(?:\*|(?:bandwidth|gress)\s*\/)\s*8(?![\w.]|\s+[a-z])/i;
 
 function equationNotes({ model }: CompareSpec): Note[] {
-  const { id, text, latex } = model;
+  const { id, text, latex, traceAt } = model;
   if (text === undefined) return [];
   const convertsSize = (term: string): boolean => FACTOR_8.test(term) && !/cpu|rtt|fsync|delay/i.test(term);
-  const isDoubled = text.split(/[\n;,+]/).some(convertsSize) && /bandwidth|gress/i.test(text);
+  // In a derived formula, an 8 is a count.
+  const isDoubled =
+    traceAt === undefined && text.split(/[\n;,+]/).some(convertsSize) && /bandwidth|gress/i.test(text);
   const doubled = `Warning: ${id} has a factor of 8, but bytes and bits already convert by themselves.`;
   return [
     { code: "equation", model: id, text: `${modelLabel(model)}: ${text}` },
