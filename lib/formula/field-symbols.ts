@@ -55,6 +55,16 @@ export const FIELD = {
     "time",
     "time for which a payload stays unacknowledged on the busiest TCP connection, averaged over all requests",
   ],
+  idleCpu: [
+    ...sub("U", "cpu"),
+    "one",
+    "utilization of the busiest CPU without requests, as by heartbeats or empty rounds",
+  ],
+  idleLink: [
+    ...sub("U", "link"),
+    "one",
+    "utilization of the busiest link without requests, as by heartbeats or empty rounds",
+  ],
   tcpWindow: ["w", "w", "size", "TCP window"],
   packetFactor: ["k", "k", "one", "bytes on the wire per byte of a message, with the packets' headers"],
   meanBatch: ["B", "B", "one", "mean number of requests in a batch"],

@@ -108,3 +108,16 @@ test("the window's delay is that of the farthest follower, for the requests that
   assertNear(symbolAt("windowDelay", "raft", { ...tcp, readShare: 0.75, reads: "lease" }), 0.02, 0.01);
   assert.ok(Number.isNaN(symbolAt("windowDelay", "raft", { ...FAR, transport: "ideal" })));
 });
+
+test("without requests, a leader sends each follower a heartbeat per interval and receives its reply", () => {
+  const cpu = (4 * 10e-6) / 0.05;
+  assertNear(symbolAt("idleCpu", "raft", { nodes: 5 }), cpu, 0.02);
+  assertNear(
+    symbolAt("idleCpu", "raft", { nodes: 5, cores: 4, heartbeatInterval: "10 ms" }),
+    (5 * cpu) / 4,
+    0.02,
+  );
+  // A heartbeat has 64 B and a packet's 90 B of headers.
+  assertNear(symbolAt("idleLink", "raft", { nodes: 5 }), (4 * 154 * 8) / 1e9 / 0.05, 0.02);
+  assert.equal(symbolAt("idleCpu", "pbft", {}), 0);
+});

@@ -13,6 +13,7 @@ import type { Dimension } from "../core/units.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
 import { headerBytesOf } from "./header-bytes.ts";
 import { idleDelays, windowDelay } from "./idle-delays.ts";
+import { idleLoads } from "./idle-loads.ts";
 import { protocolNamed } from "./index.ts";
 
 interface SetupSymbol {
@@ -74,6 +75,8 @@ export const SETUP_SYMBOLS = {
   clientDelay: { dimension: "time", valueAt: (system, workload) => idleDelays(system, workload)?.client },
   delaySpread: { dimension: "time", valueAt: (system, workload) => idleDelays(system, workload)?.spread },
   windowDelay: { dimension: "time", valueAt: windowDelay },
+  idleCpu: { dimension: "one", valueAt: (system, workload) => idleLoads(system, workload)?.cpu },
+  idleLink: { dimension: "one", valueAt: (system, workload) => idleLoads(system, workload)?.link },
   packetFactor: { dimension: "one", valueAt: packetFactor },
   meanBatch: { dimension: "one", valueAt: meanBatch },
 } as const satisfies Readonly<Record<string, SetupSymbol>>;

@@ -142,3 +142,12 @@ test("a pool of servers is a load, although no CPU or link is busy", async () =>
 test("a plain sweep derives nothing", async () => {
   assert.equal((await raft.run({ ...RUN, operations: 50 })).closedForms.length, 0);
 });
+
+test("at low rates, the load formula has the heartbeats that no append replaces", async () => {
+  const quiet = study(scenario("raft", { nodes: 5 })).sweep({ rate: [4, 20, 100] });
+  const { rows, closedForms } = await quiet.compareWith("derived").run({ ...RUN, operations: 200 });
+  assert.match(closedForms[0].text, /idleCpu \* f_idle/);
+  // A write takes the leader 50 µs, and a round of heartbeats 40 µs. One follows each 50 ms without a write.
+  const loads = rows.map(({ point: { rate } }) => rate * (50e-6 + 40e-6 / Math.expm1(rate * 0.05)));
+  assertNear(predictions(rows, "utilization"), loads, 0.02);
+});

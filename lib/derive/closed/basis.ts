@@ -26,6 +26,7 @@ import { type Batching, withSetting } from "./batching.ts";
 import { type Demands, demandsOf, withWindow } from "./demands.ts";
 import { type Idle, idleOf } from "./idle.ts";
 import { IdleGaps } from "./idle-gaps.ts";
+import { utilizationOf } from "./idle-load.ts";
 import { withPackets } from "./packets.ts";
 import { termOf } from "./read-term.ts";
 import { type System, solved } from "./shorten.ts";
@@ -226,16 +227,20 @@ export async function basisOf(
   const capacity = capacityRatio === 1 || !situations.some(isOverloaded) ? limited : ofMachines;
   const isBusy =
     capacity !== ofMachines && isLimitBusy(structure, systemWith(capacity), situations[0], demands.busiest);
+  const utilization =
+    isBusy || batching !== null
+      ? { term: isBusy ? termOf("rate / capacity") : product([symbol("rate"), demands.busiest]), system: {} }
+      : utilizationOf(structure.screened.subject, fixed, demands.busiest, situations);
   const isAtClient =
     latencies[0] === "clientLatency" && Object.keys(structure.write.toClient ?? {}).length > 0;
   return {
     structure,
     batching,
     situations,
-    demands: { ...demands, fixed },
+    demands: { ...demands, fixed: { ...fixed, ...utilization.system } },
     idle,
     capacity,
-    utilization: isBusy ? termOf("rate / capacity") : product([symbol("rate"), demands.busiest]),
+    utilization: utilization.term,
     slots: batching === null && capacity !== ofMachines ? slots : null,
     rounds: slots && batching ? [`(${textOf(single)}) / ${textOf(slotTerm)}`] : [],
     capacityRatio,

@@ -15,7 +15,7 @@ import { inBytes } from "./situation.ts";
 import { QUEUE_TITLES } from "./symbols.ts";
 
 export interface Demands {
-  /** The equations that do not depend on the rate, up to the capacity. */
+  /** The equations that do not depend on the size of a batch, up to the capacity. */
   readonly fixed: System;
   /** The demands that depend on the size of a batch. */
   readonly ofBatches: System;

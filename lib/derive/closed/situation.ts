@@ -3,6 +3,7 @@ import { mapValues } from "../../core/collections/records.ts";
 import { type DistributionSpec, meanOf } from "../../core/distributions.ts";
 import { windowOf } from "../../core/spec/tcp.ts";
 import { idleDelays, windowDelay } from "../../protocols/idle-delays.ts";
+import { idleLoads } from "../../protocols/idle-loads.ts";
 import { SETUP_SYMBOLS } from "../../protocols/setup-symbols.ts";
 import { BANDWIDTHS } from "../costs.ts";
 import { inputsAt, type Values } from "../inputs.ts";
@@ -42,6 +43,7 @@ export function situationOf({ subject, point }: Covered, needsDelays: boolean): 
   const { requestDelay, readDelay = requestDelay } = system.cpu;
   const delays = needsDelays ? idleDelays(system, workload) : undefined;
   const window = windowDelay(system, workload);
+  const idle = idleLoads(system, workload);
   const inputs = {
     ...Object.fromEntries(numberSettings(subject).map(([name, value]) => [inputName(name), value])),
     ...costInputs(subject, point, "rate" in arrivals ? arrivals.rate : 0),
@@ -52,6 +54,7 @@ export function situationOf({ subject, point }: Covered, needsDelays: boolean): 
       meanOf(workload.payload) + subject.header <= framing.payload && { packetHeader: framing.overhead }),
     ...(framing && { packetOverhead: framing.overhead }),
     ...(window !== undefined && { setupWindow: window, tcpWindow: windowOf(system.network) }),
+    ...(idle && { setupIdleCpu: idle.cpu, setupIdleLink: idle.link }),
     ...(delays && { setupPath: delays.path, setupClient: delays.client, setupSpread: delays.spread }),
     ...(arrivals.process === "closed" && { userCount: arrivals.clients, thinkTime: meanOf(arrivals.think) }),
   };

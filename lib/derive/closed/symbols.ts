@@ -8,6 +8,8 @@ export const SETUP_INPUTS = {
   setupSpread: "delaySpread",
   setupPackets: "packetFactor",
   setupWindow: "windowDelay",
+  setupIdleCpu: "idleCpu",
+  setupIdleLink: "idleLink",
 } as const;
 
 /** The names of the parts of the wait. Their symbols and meanings depend on which terms were chosen. */
@@ -82,6 +84,13 @@ export const CLOSED_SYMBOLS: Symbols = symbolsFrom({
   setupSpread: renamed("R_spread", FIELD.delaySpread),
   setupPackets: FIELD.packetFactor,
   setupWindow: renamed("R_window", FIELD.windowDelay),
+  setupIdleCpu: FIELD.idleCpu,
+  setupIdleLink: FIELD.idleLink,
+  idleShare: [
+    ...sub("f", "idle"),
+    "one",
+    "fraction of the timer's messages that remain, because each request restarts that timer",
+  ],
   packetHeader: [...sub("h", "packet"), "size", "headers of a packet"],
   packetOverhead: [...sub("h", "packet"), "size", "headers of a packet"],
   tcpWindow: FIELD.tcpWindow,

@@ -61,6 +61,8 @@ const COVERED_BY: Readonly<Record<string, readonly Feature[]>> = {
   batchDelay: ["batch delay"],
   pipeline: ["limited pipeline", "a short pipeline behind a disk"],
   heartbeatInterval: ["heartbeats"],
+  idleCpu: ["heartbeats"],
+  idleLink: ["heartbeats"],
 };
 
 /** Whether a model of requests declares no features and reads no system, as equations and textbook formulas do. */

@@ -110,7 +110,7 @@ export interface InSettings {
 }
 
 /** The values that keep their names unless they are trivial, however rarely they are used. */
-const NAMED = ["batchWait", "aloneLatency", "kneeWait", "wait"];
+const NAMED = ["idleShare", "batchWait", "aloneLatency", "kneeWait", "wait"];
 /** An intermediate value with at most this many symbols is written out wherever it is used. */
 const TRIVIAL = 1;
 /** One that is used only once keeps its name if it has more symbols than this, or than this in parentheses. */

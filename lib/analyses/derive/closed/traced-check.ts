@@ -34,7 +34,7 @@ function metricsAt(model: EquationModel, at: Case, changes: Readonly<Record<stri
 /** Returns the metrics that a formula gives for a request that is alone, and the rate at which it gives them. */
 const aloneAt = (model: EquationModel, at: Case): Metrics => ({
   throughput: IDLE_RATE,
-  ...metricsAt(model, at, { rate: IDLE_RATE, users: 1 }),
+  ...metricsAt(model, at, { rate: IDLE_RATE, users: 1, idleCpu: 0, idleLink: 0 }),
 });
 
 /** Returns a latency's wait as a fraction of the idle one. It is the formula's wait or the traced demand's, whichever is longer. */
