@@ -102,6 +102,8 @@ export class KeyColumns {
 
   /** Returns the index of a key, assigning one if needed. */
   indexOf(key: number): number {
+    // A history of one register needs no lookup.
+    if (this.used === 1 && this.key[0] === key) return 0;
     const id = scattered(key);
     const index = this.indexes.get(id);
     if (index !== NONE) return index;

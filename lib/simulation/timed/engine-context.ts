@@ -342,7 +342,7 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
   /** Whether the reply to an operation uses the node's link even if the client is at that node. */
   private isValueOnLink(operation: Operation): boolean {
     return (
-      (this.clients as Clients).readsCrossLink &&
+      (this.clients as Clients).readsCrossLink === true &&
       this.valuesRead(operation) > 0 &&
       this.network.hasLimit(this.self)
     );
