@@ -22,7 +22,7 @@ import {
   textOf,
   valueAt,
 } from "./algebra.ts";
-import { type Batching, withSetting } from "./batching.ts";
+import { type Batching, mostAt, withSetting } from "./batching.ts";
 import { type Demands, demandsOf, withWindow } from "./demands.ts";
 import { type Idle, idleOf } from "./idle.ts";
 import { IdleGaps } from "./idle-gaps.ts";
@@ -154,7 +154,7 @@ async function capacityRatioOf(
     ends.map(({ point, inputs, expected }) =>
       expected.capacity > UNLIMITED_RATE
         ? null
-        : probedCapacity(structure, point, expected, batching?.limit ? inputs[inputName(batching.limit)] : 0),
+        : probedCapacity(structure, point, expected, (batching && mostAt(batching, inputs)) ?? 0),
     ),
   );
   for (const [i, { inputs, expected }] of ends.entries()) {

@@ -6,7 +6,9 @@ import { slow } from "../../slow.fixture.ts";
 import { rounds } from "../behaviors.fixture.ts";
 import type { Cost } from "../costs.ts";
 import type { Values } from "../inputs.ts";
+import { screen } from "../screening.ts";
 import { MACHINES, screenedFor, subjectFor } from "../structures.fixture.ts";
+import { subjectOf } from "../subject.ts";
 import { valueAt } from "./algebra.ts";
 import { batchingFor } from "./bases.fixture.ts";
 import { type Batching, batchForms, batchingOf, withoutLimit } from "./batching.ts";
@@ -63,3 +65,21 @@ slow("a batching timer is found by its effect, and holds reads only if they pass
   assert.deepEqual(found({}), ofWrites);
   assert.deepEqual(found({ readShare: 0.5, reads: "log" }), { ...ofWrites, hasReads: true });
 });
+
+test("bytes limit a batch to the requests that fill it", () => {
+  const inputs = { keepUp: 0, size: 2500, payload: 1000, batch: 2 };
+  const { sizes, waits } = formsAt({ timer: "linger", fullAt: "size" }, inputs);
+  assert.deepEqual([sizes[0], waits[0]], [3, 0.001]);
+  assert.equal(formsAt({ timer: "linger", fullAt: "size", limit: "batch" }, inputs).sizes[0], 2);
+});
+
+slow(
+  "a producer's batch ends at its bytes, and its limit of requests in flight is no limit of a batch",
+  () => {
+    for (const payload of ["1 kB", "5 kB"]) {
+      const one = study(scenario("kafka", { payload }));
+      const subject = subjectOf(one.systemAt({}), one.workloadAt({}), { seed: 1, pause: async () => {} });
+      assert.deepEqual(batchingOf(screen(subject)), batchingFor({ timer: "linger", fullAt: "batchSize" }));
+    }
+  },
+);

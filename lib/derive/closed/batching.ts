@@ -1,11 +1,12 @@
 /** Finds the settings with which a protocol batches, by their effects, and writes the size of its batches. */
+import type { Values } from "../inputs.ts";
 import { batches } from "../load.ts";
 import { evenGaps, probe } from "../probe.ts";
 import { ifAllowed, numberSettings, type Screened } from "../screening.ts";
 import { quietGap, shrunk } from "../slopes.ts";
 import type { Subject } from "../subject.ts";
 import { inputName } from "../symbols.ts";
-import { call, number, type Term } from "./algebra.ts";
+import { call, number, type Term, valueAt } from "./algebra.ts";
 import { termOf } from "./read-term.ts";
 
 export interface Batching {
@@ -13,12 +14,17 @@ export interface Batching {
   readonly limit: string | undefined;
   /** The input for the time that a batch's first request waits for others, if it does. */
   readonly timer: string | undefined;
+  /** The setting for the bytes at which a batch leaves before its timer. */
+  readonly fullAt?: string;
   /** Whether reads wait for that timer too. */
   readonly hasReads: boolean;
 }
 
-/** A limit that no burst of a probe reaches. */
+export type BatchLimits = Pick<Batching, "limit" | "fullAt">;
+
+/** The requests and the bytes that no burst of a probe reaches. */
 const UNREACHED = 4096;
+const UNREACHED_BYTES = 2 ** 26;
 const BURST = 32;
 /** Without batches, a burst needs at least this many times the messages. */
 const MORE_MESSAGES = 1.2;
@@ -32,9 +38,12 @@ export function withSetting(subject: Subject, name: string | undefined, value: n
 }
 
 /** Returns a subject whose batches are as large as a burst, so that a burst shows the work for each request alone. */
-export function withoutLimit(subject: Subject, { limit }: Pick<Batching, "limit">): Subject {
-  const [, , { max = UNREACHED } = {}] = numberSettings(subject).find(([name]) => name === limit) ?? [];
-  return withSetting(subject, limit, Math.min(max, UNREACHED));
+export function withoutLimit(subject: Subject, { limit, fullAt }: Partial<BatchLimits>): Subject {
+  const lifted = (own: Subject, setting: string | undefined, unreached: number): Subject => {
+    const [, , { max = unreached } = {}] = numberSettings(own).find(([name]) => name === setting) ?? [];
+    return withSetting(own, setting, Math.min(max, unreached));
+  };
+  return lifted(lifted(subject, limit, UNREACHED), fullAt, UNREACHED_BYTES);
 }
 
 function limitOf({ subject, typical, latency }: Screened): string | undefined {
@@ -55,15 +64,39 @@ function limitOf({ subject, typical, latency }: Screened): string | undefined {
   )?.[0];
 }
 
-/** Whether a request that follows another after half of a time waits that much less. */
-function sharesTimer({ subject, typical }: Screened, timer: string, reads: number): boolean {
+/** Returns the latencies of a request and of one that follows it after half of a timer, as multiples of that timer. */
+function pairOf({ subject, typical }: Screened, timer: string, reads: number): number[] {
   const small = shrunk(subject, { ...typical, reads });
   const time = quietGap(subject, small);
   const point = { ...small, costs: { ...small.costs, [timer]: time } };
   const plan = { gaps: [4 * time, 4 * time, 4 * time, time / 2], latency: time };
-  const [, , first, second] = ifAllowed(() => probe(subject, point, plan).latencies) ?? [];
+  const latencies = ifAllowed(() => probe(subject, point, plan).latencies) ?? [];
+  return latencies.slice(2).map((latency) => latency / time);
+}
+
+/** Whether the second request of such a pair waits that much less. */
+function sharesTimer(screened: Screened, timer: string, reads: number): boolean {
+  const [first, second] = pairOf(screened, timer, reads);
   // A time that a request meets more than once is work, and no timer.
-  return Math.abs((first - second) / time - 0.5) < 0.2 && first < 1.5 * time;
+  return Math.abs(first - second - 0.5) < 0.2 && first < 1.5;
+}
+
+/** Finds the limits of a timer's batches. One is real if a pair that reaches it no longer waits for the timer. */
+function limitsOf(screened: Screened, timer: string, reads: number): BatchLimits {
+  const { subject, typical } = screened;
+  const endsWait = (name: string, value: number): boolean => {
+    const [first] = pairOf({ ...screened, subject: withSetting(subject, name, value) }, timer, reads);
+    return Math.abs(first - 0.5) < 0.2;
+  };
+  const [fullAt] =
+    numberSettings(subject).find(
+      ([name, value, { dimension }]) =>
+        dimension === "size" && value > 0 && endsWait(name, 2 * typical.payload),
+    ) ?? [];
+  const limit = limitOf(screened);
+  if (fullAt === undefined) return { limit };
+  // Once bytes fill the batches of a burst, other settings change its messages too.
+  return { limit: limit !== undefined && endsWait(limit, 2) ? limit : undefined, fullAt };
 }
 
 /** Returns null if requests that arrive together need as much work each as single ones. */
@@ -77,7 +110,19 @@ export function batchingOf(screened: Screened): Batching | null {
   const hasBatchTimer = timer !== undefined && subject.at.costs[timer] > 0;
   if (ifAllowed(() => batches({ ...screened, hasBatchTimer }, reads)) !== true) return null;
   const hasReads = timer !== undefined && subject.at.reads > 0 && sharesTimer(screened, timer, 1);
-  return { limit: limitOf(screened), timer, hasReads };
+  const limits = timer === undefined ? { limit: limitOf(screened) } : limitsOf(screened, timer, reads);
+  return { ...limits, timer, hasReads };
+}
+
+/** Writes the most requests in a batch, if anything limits them. */
+export function mostOf({ limit, fullAt }: Batching): string | undefined {
+  const all = [limit && inputName(limit), fullAt && `ceil(${inputName(fullAt)} / payload)`].filter(Boolean);
+  return all.length > 1 ? `min(${all.join(", ")})` : all[0];
+}
+
+export function mostAt(batching: Batching, inputs: Values): number | undefined {
+  const most = mostOf(batching);
+  return most === undefined ? undefined : valueAt(termOf(most), inputs);
 }
 
 /** One way to write the size of a batch, and the wait for it. */
@@ -92,8 +137,9 @@ export interface BatchForm {
  * @param rate the rate of the requests that join batches
  * @param rounds the times during which a busy server may gather requests
  */
-export function batchForms({ limit, timer }: Batching, rate: string, rounds: readonly string[]): BatchForm[] {
-  const most = limit && inputName(limit);
+export function batchForms(batching: Batching, rate: string, rounds: readonly string[]): BatchForm[] {
+  const { timer } = batching;
+  const most = mostOf(batching);
   const limited = (size: Term): Term => (most ? call("min", [termOf(most), size]) : size);
   if (timer === undefined) {
     const loads = ["keepUp", ...rounds.map((time) => `max(keepUp, ${rate} * ${time})`)];

@@ -2,11 +2,11 @@
 import { average } from "../../core/math/sum.ts";
 import type { Values } from "../inputs.ts";
 import { type CallOf, resultsOf } from "../jobs.ts";
-import { inputName } from "../symbols.ts";
 import { USERS_JOB } from "../under-load.ts";
 import { call, number, product, substituted, sum, symbol, type Term } from "./algebra.ts";
 import type { Completed } from "./basis.ts";
 import { type Basis, weighted } from "./basis.ts";
+import { mostOf } from "./batching.ts";
 import { FACTOR_PRICE, PLAIN_ERROR } from "./choose-terms.ts";
 import { keepUpSizes } from "./demands.ts";
 import { withFewUsers } from "./few-users.ts";
@@ -68,9 +68,9 @@ export function waitsOf({ structure, batching, demands }: Basis): WaitTerm[] {
 /** Users who wait for the same timer stay together in one batch, as far as they fit. */
 function batchesOf({ batching }: Basis): System {
   if (batching === null) return {};
-  const { timer, limit } = batching;
+  const { timer } = batching;
   if (timer === undefined) return { batchRequests: number(1), batchWait: number(0) };
-  const most = limit && inputName(limit);
+  const most = mostOf(batching);
   return {
     batchRequests: termOf(most ? `min(${most}, userCount)` : "userCount"),
     batchWait: termOf(most ? `${timer} * min(1, ${most} - batchRequests)` : timer),

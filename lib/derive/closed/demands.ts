@@ -6,9 +6,8 @@ import type { Values } from "../inputs.ts";
 import type { Load } from "../load.ts";
 import { byResource } from "../load.ts";
 import type { RequestKind, Structure } from "../structure.ts";
-import { inputName } from "../symbols.ts";
 import { call, number, product, symbol, type Term, textOf, valueAt } from "./algebra.ts";
-import type { Batching } from "./batching.ts";
+import { type Batching, mostAt, mostOf } from "./batching.ts";
 import { termOf } from "./read-term.ts";
 import { type System, solved } from "./shorten.ts";
 import { inBytes } from "./situation.ts";
@@ -68,9 +67,10 @@ function busiestOf(structure: Structure, queue: string, inputs: Values, batchSiz
 /** The size of a batch under load if neither a timer nor a limit gives it. */
 const USUAL_BATCH = 8;
 
-function splitDemands(structure: Structure, { limit, timer }: Batching, inputs: Values): System {
+function splitDemands(structure: Structure, batching: Batching, inputs: Values): System {
+  const { timer } = batching;
   const gathered = timer && inputs["rate"] > 0 ? 1 + inputs["rate"] * inputs[timer] : USUAL_BATCH;
-  const size = Math.min(gathered, limit ? inputs[inputName(limit)] : gathered);
+  const size = Math.min(gathered, mostAt(batching, inputs) ?? gathered);
   const limits = limitsOf(structure, ({ alone, saturated }) => alone ?? saturated);
   const entries = [...new Set(limits.map(({ resource }) => QUEUES[resource]))].flatMap((queue) => {
     const timeOf = busiestOf(structure, queue, inputs, size);
@@ -120,7 +120,7 @@ export function demandsOf(structure: Structure, batching: Batching | null, input
   const batched = QUEUE_NAMES.filter((queue) => `${queue}PerBatch` in parts);
   const withSize = (queue: string, size: string | undefined): Term =>
     termOf(size === undefined ? `${queue}PerRequest` : `${queue}PerRequest + ${queue}PerBatch / ${size}`);
-  const full = highest(batched.map((queue) => withSize(queue, batching.limit && inputName(batching.limit))));
+  const full = highest(batched.map((queue) => withSize(queue, mostOf(batching))));
   return {
     fixed: { ...parts, capacity: product([], [full]) },
     ofBatches: Object.fromEntries(

@@ -10,7 +10,7 @@ import type { Structure } from "../structure.ts";
 import { type Point, type Subject, systemAt, workloadAt } from "../subject.ts";
 import { inputName } from "../symbols.ts";
 import { namesIn } from "./algebra.ts";
-import { withoutLimit } from "./batching.ts";
+import { type BatchLimits, withoutLimit } from "./batching.ts";
 
 /** One point of a sweep. */
 export interface Case {
@@ -79,9 +79,13 @@ function probedAt(screened: Screened, subject: Subject, point: Point): string | 
  * Returns a derivation's inputs at another point of the sweep, or null if its formulas do not cover that point. They do
  * if a derivation there would probe the same system.
  *
- * @param limit the setting that limits a batch, which the formulas contain
+ * @param limits the settings that limit a batch, which the formulas contain
  */
-export function coveredPoint(screened: Screened, other: Subject, limit?: string): Point | null {
+export function coveredPoint(
+  screened: Screened,
+  other: Subject,
+  limits: Partial<BatchLimits> = {},
+): Point | null {
   const { subject } = screened;
   const isClosed = ({ workload }: Subject): boolean => workload.arrivals.process === "closed";
   if (other.protocol !== subject.protocol || isClosed(other) !== isClosed(subject)) return null;
@@ -99,7 +103,7 @@ export function coveredPoint(screened: Screened, other: Subject, limit?: string)
       ? subject.at.costs[name] > 0 || point.costs[name] === 0
       : subject.costs.some((one) => one.name === name);
   if (isSwitched || !other.costs.every(isCounted)) return null;
-  const { system, workload, given, sendsWhole } = withoutLimit(other, { limit });
+  const { system, workload, given, sendsWhole } = withoutLimit(other, limits);
   const own = probedAt(screened, subject, point);
   return own !== null &&
     own === probedAt(screened, { ...subject, system, workload, given, sendsWhole }, point)

@@ -99,9 +99,9 @@ async function formsAt(
 }> {
   const screened = screen(chosen);
   const batching = batchingOf(screened);
-  const subject = withoutLimit(screened.subject, { limit: batching?.limit });
+  const subject = withoutLimit(screened.subject, batching ?? {});
   const pointsIn = (own: Screened): (Point | null)[] =>
-    alike.map((one) => (one === chosen ? own.subject.at : coveredPoint(own, one, batching?.limit)));
+    alike.map((one) => (one === chosen ? own.subject.at : coveredPoint(own, one, batching ?? {})));
   const isTraced = (i: number): boolean => traced?.has(caseOf(alike[i])) ?? true;
   const structure = await structureOf(
     { ...screened, subject, hasBatchTimer: batching?.timer !== undefined },
