@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential, pareto } from "../../../core/distributions.ts";
 import { fault } from "../../../core/spec/faults.ts";
-import { cpu } from "../../../core/spec/machines.ts";
+import { cpu, disk } from "../../../core/spec/machines.ts";
 import type { CpuSpec, WorkloadSpec } from "../../../core/spec/system.ts";
 import { workload } from "../../../core/spec/workloads.ts";
 import { readSystem } from "../../../scenario/systems.ts";
@@ -181,6 +181,19 @@ test("imprecise runs need an effective sample size of 10, or 100 if they can be 
   endsAt(10, (size) => withSize(size, { areMany: true }));
   endsAt(2 / 25, (precision) => withSize(5, { precision }));
   assert.match(String(withSize(5)), /of only 5$/);
+});
+
+test("at a light load, runs may differ by an fsync if their disks keep their phases", () => {
+  // The means have a standard deviation of 2 s.
+  const withFsync = (fsync: number, busy = 0.4) =>
+    fewIndependent(
+      runs(
+        [23, 25, 27].map((mean) => ({ values: [mean], resources: [use("CPU", busy)] })),
+        { system: { ...PLAIN, disk: disk.fsync(fsync) } },
+      ),
+    );
+  endsAt(2, withFsync);
+  startsAt(0.5, (busy) => withFsync(3, busy));
 });
 
 test("a system is still filling if the requests in flight exceed the warm-up and a tenth of the run", () => {

@@ -3,6 +3,7 @@ import { average } from "../../../core/math/sum.ts";
 import { formatQuantity } from "../../../core/units.ts";
 import { percent } from "../../../core/words.ts";
 import { Moments } from "../../../statistics/moments.ts";
+import { phaseErrorOf } from "../../planning/batches.ts";
 import { coversCycles, hasDrained, periodsOf } from "../cycles.ts";
 import type { Evidence } from "../evidence.ts";
 import { hasFreeQueues, hidesBusyQueue } from "../queues.ts";
@@ -113,9 +114,10 @@ export const fewIndependent: Rule = {
   check(e) {
     // Spread runs differ by design.
     if (e.isSpread) return [];
-    // A run draws the phases of a protocol's cycle only once, so longer runs would differ as much.
-    const differsByPhases =
-      coversCycles(e) && !e.system.cpu.stalls && !e.resources.some((one) => !one.batches && mayLimit(one));
+    // A run draws the phases of a protocol's cycle and of its disks only once, so longer runs would differ as much.
+    const isCalm = !e.system.cpu.stalls && !e.resources.some((one) => !one.batches && mayLimit(one));
+    const differsByPhases = isCalm && coversCycles(e);
+    const ofDisks = isCalm ? phaseErrorOf(e) : 0;
     const target = e.areMany ? TARGET_OF_MANY : TARGET_SIZE;
     const least = e.canLengthen && !differsByPhases ? target : MIN_EFFECTIVE_SIZE;
     return e.times
@@ -123,7 +125,7 @@ export const fewIndependent: Rule = {
       .map(({ samples, mean }) => {
         const { variance } = Moments.of(samples.map((one) => one.mean));
         const size = 1 + average(samples.map(({ m2, count }) => m2 / count)) / variance;
-        const isTooSmall = size < least && variance > (e.precision * mean) ** 2;
+        const isTooSmall = size < least && variance > Math.max(e.precision * mean, ofDisks) ** 2;
         return (
           isTooSmall &&
           `latencies are so correlated that a run has an effective sample size of only ${Number(size.toPrecision(2))}`
