@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { scenario, study } from "../../index.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
+import { subjectOf } from "../subject.ts";
 import { textOf, valueAt } from "./algebra.ts";
-import { closest, remainingAfter, withIdleLoad } from "./idle-load.ts";
+import { closest, remainingAfter, utilizationOf, withIdleLoad } from "./idle-load.ts";
 import { termOf } from "./read-term.ts";
+import { situationOf } from "./situation.ts";
 
 test("each resource gets its own idle load before the busiest is chosen", () => {
   assert.equal(
@@ -29,4 +32,18 @@ test("a later form must be closer to the probe by 4%", () => {
     return textOf(closest(forms, { first }, 2).term);
   };
   assert.deepEqual([2.07, 2.09, 1.93, 1.91].map(chosen), ["first", "second", "first", "second"]);
+});
+
+test("heartbeats get a term once they add 5% to the load, and writes replace them", () => {
+  // Three nodes take 30 µs for a write, and 20 µs every 50 ms for heartbeats.
+  const utilizationAt = (rate: number): string => {
+    const one = study(scenario("raft", { rate }));
+    const subject = subjectOf(one.systemAt({}), one.workloadAt({}), { seed: 1, pause: async () => {} });
+    const situations = [situationOf({ subject, point: subject.at }, false)];
+    return textOf(
+      utilizationOf(subject, { cpuDemand: termOf("3e-5") }, termOf("cpuDemand"), situations).term,
+    );
+  };
+  assert.equal(utilizationAt(280), "rate * cpuDemand");
+  assert.equal(utilizationAt(250), "rate * cpuDemand + setupIdleCpu * idleShare");
 });

@@ -31,3 +31,11 @@ test("a backlog is written once and in order, and only its rest is pending", () 
   const next = device.write(10, 0);
   assert.deepEqual([device.startNext(10), device.finish()], [11, [next]]);
 });
+
+test("a write takes its fsync and the bytes of its own records", () => {
+  const device = new Disk({ ...disk.fsync(1), bandwidth: 8 }, randomStreams(1).stream("disk"));
+  for (const time of [0, 0, 1, 20, 30]) device.write(time, 2);
+  assert.deepEqual([device.startNext(0), device.transferLeft(0)], [5, 10]);
+  device.finish();
+  assert.deepEqual([device.startNext(5), device.transferLeft(8)], [8, 4]);
+});
