@@ -27,18 +27,20 @@ export interface ProgressReport {
 }
 
 const REPORT_INTERVAL_MS = 200;
-/** Shorter runs send no pulse. Their ends show the progress, and a first pulse makes Node load its HTTP client. */
+/** Shorter tasks send no pulse. Their ends show the progress, and a first pulse makes Node load its HTTP client. */
 const FIRST_REPORT_MS = 600;
 
 // The sending side, on the thread that simulates.
 let current: (ProgressAddress & { readonly run: number; readonly begun: number }) | undefined;
 let samples = 0;
 let idleSamples = 0;
-let sentAt = 0;
+let dueAt = 0;
 
 /** Sends the pulses of this thread's next run to an address, or to nobody if it is undefined. */
 export function sendProgressTo(address: ProgressAddress | undefined, run = 0): void {
-  current = address && { run, begun: performance.now(), ...address };
+  const begun = performance.now();
+  current = address && { run, begun, ...address };
+  if (address && run === 0) dueAt = begun + FIRST_REPORT_MS;
   samples = 0;
   idleSamples = 0;
 }
@@ -49,8 +51,8 @@ export const watchRun: RunWatch = (events, now, issued, inFlight) => {
   samples++;
   idleSamples += Number(inFlight === 0);
   const time = performance.now();
-  if (time - sentAt < REPORT_INTERVAL_MS || time - current.begun < FIRST_REPORT_MS) return;
-  sentAt = time;
+  if (time < dueAt) return;
+  dueAt = time + REPORT_INTERVAL_MS;
   const { channel, id, run, begun } = current;
   send(channel, {
     id,
