@@ -56,7 +56,7 @@ export const ALONE: readonly RegExp[] = [
 
 /** Match fixtures that add a hook or define a protocol while they load, which affects their whole process. */
 const ADDS_HOOK = /^(?:after|before)\(/m;
-const DEFINES_PROTOCOL = /^\S[^=\n]*= (?:defineProtocol|simulation)\(/m;
+const DEFINES_PROTOCOL = /^\S[^=\n]*= (?:defineProtocol|simulation|stub)\(/m;
 
 /** Returns a key that is equal for the files that may share a process. */
 function kindOf(file: string): string {
