@@ -87,10 +87,17 @@ thorough("a tree has logarithmic depth, and the table compares it with the ring"
     table.cells.map((row) => row.slice(0, 3)),
     [
       ["Ring", "n", "n"],
-      ["Tree", "2⌊log_2(n)⌋", "2(n − 1)"],
+      ["Tree", "2·k_down", "2(n − 1)"],
     ],
   );
-  assert.match(table.latex(), /Tree & \\raggedright \$2 \\lfloor \\log_\{2\}\(n\) \\rfloor\$/);
+  assert.match(
+    String(table).replace(/\s+/g, " "),
+    /In Tree, k_down = ⌊log_2\(n \+ 1\/2\)⌋ \(.*In Tree, k_down2 = /,
+  );
+  assert.match(
+    table.latex(),
+    /In Tree, \$k_\{\\mathrm\{down\}\} = \\lfloor \\log_\{2\}\(n \+ 1\/2\) \\rfloor\$/,
+  );
   // Waiting for the slowest of several jittery links takes much longer than the mean delay suggests.
   assert.ok(Math.abs(down.at.error ?? 1) < 0.03, String(down.at.error));
   assert.equal(down.geography?.miss, null);

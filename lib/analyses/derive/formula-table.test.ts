@@ -55,6 +55,26 @@ test("the note has a caveat only for the rows that need one", () => {
   );
 });
 
+test("each row defines the named counts that it needs, even if another row uses the same name", () => {
+  const withCounts = (...laws: string[]) => {
+    const one = derivationOf();
+    const counts = laws.map((text) => ({ label: "votes & more", text, latex: text }));
+    const capacity = { ...one.capacity, text: "b/k_vote2" };
+    return Object.assign(one, { capacity, items: { sections: [], notes: [], counts } });
+  };
+  const table = formulaTable({
+    A: withCounts("k_vote = 2n", "k_ack = 7", "k_vote2 = k_vote + 1"),
+    B: withCounts("k_vote = 5", "k_vote2 = n"),
+  });
+  assert.deepEqual(
+    String(table)
+      .replace(/\s+/g, " ")
+      .match(/In [AB], [^(]*/g),
+    ["In A, k_vote = 2n ", "In A, k_vote2 = k_vote + 1 ", "In B, k_vote2 = n "],
+  );
+  assert.match(table.latex(), /In B, \$k_vote2 = n\$ \(votes \\& more\)\./);
+});
+
 test("a fitted count is printed as the model has it, with its mark", () => {
   const curve = { parts: [{ factor: 0.808, term: "nodes" }], isExact: false };
   const mine = derivationOf(structureFor({ write: kind(load(role("leader", { cpu: { cpuSend: curve } }))) }));

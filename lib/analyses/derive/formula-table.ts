@@ -3,6 +3,7 @@ import { show, UsageError } from "../../core/errors.ts";
 import { latexText } from "../../core/latex-text.ts";
 import { coveredRequests } from "../../derive/causal/model.ts";
 import type { Formula } from "../../derive/formulas.ts";
+import type { ItemRow, Written } from "../../formula/item-list.ts";
 import { type TableColumn, type TableFileOptions, TextTable } from "../../views/tables/text-table.ts";
 import { Derivation } from "./derivation.ts";
 
@@ -74,6 +75,19 @@ class FormulaTable extends TextTable {
   }
 }
 
+const wordsIn = (formulas: readonly Written[]): Set<string> =>
+  new Set(formulas.flatMap(({ text }) => text.match(/\p{L}[\p{L}\d_]*/gu) ?? []));
+
+const nameOf = ({ text }: ItemRow): string => text.split(" = ")[0];
+
+/** Returns the named counts that some formulas need. A count's law uses only earlier counts. */
+function countsIn(formulas: readonly Written[], { items }: Derivation): ItemRow[] {
+  const needed: ItemRow[] = [];
+  for (const count of items?.counts.toReversed() ?? [])
+    if (wordsIn([...formulas, ...needed]).has(nameOf(count))) needed.unshift(count);
+  return needed;
+}
+
 /** States a protocol's formulas for any geography in LaTeX, with the requests and sizes that they cover. */
 const geographySentences = (name: string, { geography, latency }: Derivation): string[] =>
   (geography?.formulas ?? []).map(({ kind, latex, parts, share, nodes }) => {
@@ -111,11 +125,19 @@ export function formulaTable(
       ],
     ],
   );
-  const printed = [
+  // Two protocols may give one name to different counts, so each row defines its own.
+  const counts = named.map(([, one], i) => countsIn(rows[i][1], one));
+  const laws = (write: (count: ItemRow) => string, plain = (text: string): string => text): string =>
+    counts
+      .flatMap((own, i) =>
+        own.map((count) => ` In ${plain(rows[i][0])}, ${write(count)} (${plain(count.label)}).`),
+      )
+      .join("");
+  const words = wordsIn([
     ...rows.flatMap(([, formulas]) => formulas),
+    ...counts.flat(),
     ...named.flatMap(([, one]) => one.geography?.formulas ?? []),
-  ];
-  const words = new Set(printed.flatMap(({ text }) => text.match(/[\p{L}_]+/gu) ?? []));
+  ]).difference(new Set(counts.flat().map(nameOf)));
   const symbols = [
     ...new Map(named.flatMap(([, one]) => one.symbols).map((symbol) => [symbol.text, symbol])).values(),
   ].filter(({ text }) => words.has(text));
@@ -143,7 +165,7 @@ export function formulaTable(
   const acrossSites = named.flatMap(([, one], i) => geographySentences(rows[i][0], one));
   return new FormulaTable(
     rows,
-    `${sentences} ${symbols.map(({ text, meaning }) => `${text}: ${meaning}`).join("; ")}.`,
-    `${latexText(sentences)} ${symbols.map(({ latex, meaning }) => `$${latex}$: ${latexText(meaning)}`).join("; ")}.${acrossSites.join("")}${acrossSites.length > 0 ? SITE_SYMBOLS : ""}`,
+    `${sentences} ${symbols.map(({ text, meaning }) => `${text}: ${meaning}`).join("; ")}.${laws(({ text }) => text)}`,
+    `${latexText(sentences)} ${symbols.map(({ latex, meaning }) => `$${latex}$: ${latexText(meaning)}`).join("; ")}.${laws(({ latex }) => `$${latex}$`, latexText)}${acrossSites.join("")}${acrossSites.length > 0 ? SITE_SYMBOLS : ""}`,
   );
 }
