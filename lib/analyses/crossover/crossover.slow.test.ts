@@ -115,7 +115,7 @@ thorough("commit latency is compared only with a warning if it means different t
   const both = study(scenario(["raft", "chain"], { rate: "100/s" }));
   const search = { ...SEARCH, over: { payload: "1KiB:2KiB" }, operations: 50, maxRuns: 5 };
   const { warnings } = await both.crossover({ ...search, measure: "commitLatency" });
-  assert.match(warnings[1].message, /does not mean the same on both sides: .* 25\d us longer with chain/);
+  assert.match(warnings[0].message, /does not mean the same on both sides: .* 25\d us longer with chain/);
   const partial = { ...formula("partial", "S"), fromSystem: () => ({ S: 0.001, rho: 0 }) };
   await assert.rejects(
     both.crossover({ ...search, models: { chain: partial } }),
