@@ -1,17 +1,21 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { SystemSpec } from "../core/spec/system.ts";
 import { scripted } from "./behaviors.fixture.ts";
-import { definitionOf } from "./definition.ts";
+import { definitionOf, modelOf } from "./definition.ts";
 import { exactEquations } from "./equations.ts";
 import { modelFile } from "./model-file.ts";
 import type { Structure } from "./structure.ts";
 import {
   BATCHED,
+  copies,
   kind,
   LEADER,
   load,
   MIXED,
   READ,
+  RING,
+  role,
   screenedFor,
   structureFor,
   subjectFor,
@@ -44,6 +48,27 @@ test("a model of lone requests applies only below 90% utilization", () => {
   );
   assert.match(modelFile(batched), /hardly batches.*requires: \["utilization < 0.9"\]/s);
   assert.doesNotMatch(modelFile(plain), /hardly batches|requires/);
+});
+
+test("on a shared link, a model of several copies applies only to payloads that are sent like its own", () => {
+  const network = { ...RING.network, transport: "tcp", framing: { payload: 1000, overhead: 50 } } as const;
+  const definedAt = (value: number, sent: number, system: SystemSpec = { ...RING, network }) => {
+    const write = kind(load(role("leader", { cpu: { cpuSend: 1 }, egress: copies(sent) })));
+    return define(
+      structureFor({ write }, subjectFor(system, { payload: { distribution: "deterministic", value } })),
+    );
+  };
+  // Four packets hold 3,936 bytes besides a header.
+  const small = definedAt(3936, 2);
+  const large = definedAt(3937, 2);
+  assert.deepEqual(
+    [small, large, definedAt(3936, 1), definedAt(3936, 2, RING)].map(({ requires }) => requires),
+    [["payload <= unsplitPayload"], ["payload > unsplitPayload"], [], []],
+  );
+  const inputs = { rate: 1, payload: 3937, delay: 1, bandwidth: 1e9, cpuSend: 1e-6 };
+  assert.throws(() => modelOf(small)(inputs), /payload 3937 must be <= unsplitPayload 3936/);
+  assert.ok(modelOf(large)(inputs)["capacity"] > 0);
+  assert.deepEqual([small.represents, definedAt(1e5, 2).represents], [undefined, ["shared links"]]);
 });
 
 test("a model ignores reads and other features that its probes did not have", () => {

@@ -10,6 +10,7 @@ import { defineModel } from "../formula/model.ts";
 import type { AnyModel, NumberInput, Quantity } from "../formula/model-types.ts";
 import { unrepresented } from "../protocols/declarations.ts";
 import { BANDWIDTHS, FIXED_DELAY } from "./costs.ts";
+import { ZERO } from "./counts.ts";
 import {
   type DerivedScope,
   derivedInputs,
@@ -20,7 +21,7 @@ import {
 import { type Equations, mixesReads, staysUnbatched } from "./equations.ts";
 import { HANDLER_PER_BYTE, HANDLER_TIME } from "./handler-time.ts";
 import type { Structure } from "./structure.ts";
-import type { Subject } from "./subject.ts";
+import { type Subject, unsplitPayload } from "./subject.ts";
 import { INPUTS, inputName, PATH_INPUTS, RESULTS } from "./symbols.ts";
 
 /** A model definition as plain data. */
@@ -74,7 +75,7 @@ const KEPT_FROM_SYSTEM: readonly Feature[] = [
 ];
 
 /** Like `KEPT_FROM_SYSTEM`, for features that a model covers only if it says so. */
-const REPRESENTED_IF_USED: readonly Feature[] = ["cost of execution", "one fsync per record"];
+const REPRESENTED_IF_USED: readonly Feature[] = ["cost of execution", "one fsync per record", "shared links"];
 
 /** Returns the notation of everything that the equations can contain. */
 export function symbolsFor({ protocol, counts }: Subject): Symbols {
@@ -117,6 +118,32 @@ function fixedSettings(
 /** Above this utilization, a protocol that can batch does so, and a formula for lone requests no longer applies. */
 const UNBATCHED_LIMIT = 0.9;
 
+/** A range in which a model holds, as an inequality and as a sentence. */
+interface Condition {
+  readonly requires: string;
+  readonly assumes: string;
+}
+
+const UNBATCHED: Condition = {
+  requires: `utilization < ${UNBATCHED_LIMIT}`,
+  assumes:
+    "The latency holds for rates at which the protocol hardly batches. The capacity assumes full batches.",
+};
+
+/** Returns the payloads whose copies leave a shared link as the user's do, if a node sends several copies. */
+function likePayloads({ screened: { subject }, finder, write }: Structure): Condition[] {
+  const limit = unsplitPayload(subject.system);
+  const broadcasts = (write.alone ?? write.saturated).roles.some(({ busy }) =>
+    finder.shapes.some((shape) => finder.at(busy.egress["bandwidth:payload"] ?? ZERO, shape) > 1),
+  );
+  if (!(limit > 0 && limit < Infinity && broadcasts)) return [];
+  const [sign, sizes, effect] = subject.sendsWhole
+    ? ["<=", "up to", "leave a link one after another"]
+    : [">", "over", "share a link and finish together"];
+  const assumes = `Payloads have ${sizes} ${limit} bytes, so that their copies ${effect}. For others, derive again.`;
+  return [{ requires: `payload ${sign} unsplitPayload`, assumes }];
+}
+
 function ignoredBy(structure: Structure): Feature[] {
   const { system, workload } = structure.screened.subject;
   const used = unrepresented({ id: "derive", ignores: KEPT_FROM_SYSTEM }, system, workload);
@@ -139,6 +166,11 @@ export function definitionOf(
   const symbols = symbolsFor(subject);
   const outputs = OUTPUTS.filter((name) => name in equations);
   const needed = neededFor(equations, outputs);
+  // A formula for any geography follows the messages over the system's own links.
+  const followsLinks = PATH_INPUTS.some(({ input }) => needed.has(input));
+  const payloads = needed.has("payload") && !followsLinks ? likePayloads(structure) : [];
+  if (payloads.length > 0) needed.add("unsplitPayload");
+  const conditions = [...(staysUnbatched(structure) ? [UNBATCHED] : []), ...payloads];
   const quantities = (names: readonly string[]): Record<string, Quantity> =>
     Object.fromEntries(
       names.map((name) => [
@@ -152,6 +184,7 @@ export function definitionOf(
   const defaults: Readonly<Record<string, number>> = {
     header: subject.header,
     fieldSize: subject.field,
+    unsplitPayload: unsplitPayload(system),
     ...Object.fromEntries(MEASURED.map((name) => [name, Number(subject.at.costs[name]?.toPrecision(4))])),
   };
   const isRead = (name: string): boolean =>
@@ -168,11 +201,7 @@ export function definitionOf(
     assumes: [
       "Derived from simulations of the protocol, so agreement with the simulator is not independent evidence.",
       "Poisson arrivals, identical links and machines, constant costs, and no faults.",
-      ...(staysUnbatched(structure)
-        ? [
-            "The latency holds for rates at which the protocol hardly batches. The capacity assumes full batches.",
-          ]
-        : []),
+      ...conditions.map(({ assumes }) => assumes),
       evidence,
     ],
     ignores: ignoredBy(structure),
@@ -192,7 +221,7 @@ export function definitionOf(
     equations: Object.entries(equations).flatMap(([name, text]) =>
       needed.has(name) ? [`${name} = ${text}`] : [],
     ),
-    requires: staysUnbatched(structure) ? [`utilization < ${UNBATCHED_LIMIT}`] : [],
+    requires: conditions.map(({ requires }) => requires),
     stable: ["utilization < 1"],
     scope: {
       protocol: protocol.name,

@@ -77,6 +77,9 @@ const DEFAULT_HEADER = 64;
 /** The size of an identifier or a counter. */
 const DEFAULT_FIELD = 8;
 
+/** Returns the largest payload that leaves a link in one piece. It is negative if every message is split. */
+export const unsplitPayload = ({ network }: SystemSpec): number => unsplitBytes(network) - DEFAULT_HEADER;
+
 /**
  * Describes a system for derivation.
  *
@@ -113,9 +116,7 @@ export function subjectOf(
     handler: null,
     variables: [],
     readsRegions: false,
-    sendsWhole:
-      sharesLinks(system.network) &&
-      meanOf(workload.payload) + DEFAULT_HEADER <= unsplitBytes(system.network),
+    sendsWhole: sharesLinks(system.network) && meanOf(workload.payload) <= unsplitPayload(system),
     at: {
       shape: { nodes: system.network.placement.length },
       costs: machineCosts(system),

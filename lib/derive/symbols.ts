@@ -29,6 +29,7 @@ export const INPUTS: Symbols = symbolsFrom({
     "size",
     "size of a field that some messages carry besides the header, such as a digest, a dependency, or a record's own header",
   ],
+  unsplitPayload: [...sub("s", "whole"), "size", "largest payload that leaves a shared link in one piece"],
   delay: ["δ", "\\delta", "time", "one-way delay between nodes, which is half of rtt plus any cpuDelay"],
   bandwidth: FIELD.bandwidth,
   fsync: FIELD.fsync,

@@ -194,9 +194,10 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
   };
   const hasReads = result.symbols.some(({ name }) => name === "readShare");
   const [wait, ...terms] = latency.wait.map((equation) => style.math(equation));
+  const unprinted = ["unsplitPayload", ...PATH_INPUTS.map(({ input }) => input)];
   const inputs = result.model
     .symbols()
-    .filter(({ role, name }) => role === "input" && !PATH_INPUTS.some(({ input }) => input === name))
+    .filter(({ role, name }) => role === "input" && !unprinted.includes(name))
     .map(({ name }) => name);
   const mentioned = [capacity, ...latency.wait].map(({ text }) => text).join();
   const symbols = result.symbols.filter(
