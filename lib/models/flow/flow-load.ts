@@ -95,7 +95,8 @@ export interface FlowLoad {
 export const bytesOf = ({ operations, bytes = 0 }: Carried, costs: FlowCosts): number =>
   costs.headerBytes + operations * costs.payload + bytes;
 /** Returns the bytes that a message between nodes takes on a link. */
-export const onWire = (bytes: number, { savedBytes = 0 }: FlowCosts): number => bytes - savedBytes;
+export const onWire = (bytes: number, { savedBytes = 0 }: FlowCosts): number =>
+  Math.max(0, bytes - savedBytes);
 export const receiveTime = (bytes: number, costs: FlowCosts): number =>
   costs.cpuReceive + bytes * costs.cpuPerByte;
 export const sendTime = (bytes: number, costs: FlowCosts): number => costs.cpuSend + bytes * costs.cpuPerByte;

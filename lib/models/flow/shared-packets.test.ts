@@ -11,8 +11,8 @@ const near = (found: number, expected: number, within = 1e-6): void =>
 
 test("in a backlog, a small message saves the headers of the room that it leaves unused", () => {
   assert.deepEqual(
-    [250, 1000, 3500, 4500].map((bytes) => mostSaved(bytes, PACKETS)),
-    [75, 0, 50, 0],
+    [20, 250, 1000, 3500, 4500].map((bytes) => mostSaved(bytes, PACKETS)),
+    [20, 75, 0, 50, 0],
   );
   assert.equal(mostSaved(250, {}), 0);
 });

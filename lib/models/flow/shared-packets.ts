@@ -14,7 +14,9 @@ export const packetsOf = ({ transport, framing, tcpAckBytes = 0 }: NetworkSpec):
 /** Returns the bytes that a message saves in a backlog, in proportion to the room that its last packet leaves unused. */
 export function mostSaved(wireBytes: number, { packetBytes = 0, packetHeader = 0 }: Packets): number {
   const packets = wireBytes / packetBytes;
-  return packets <= UNSPLIT_PACKETS ? (Math.ceil(packets) - packets) * packetHeader : 0;
+  const saved = packets <= UNSPLIT_PACKETS ? (Math.ceil(packets) - packets) * packetHeader : 0;
+  // Inputs that were typed by hand may leave the headers out of a message's size.
+  return Math.min(saved, wireBytes);
 }
 
 /** An outgoing link, if no message shared a packet. */
