@@ -160,3 +160,17 @@ test("Mencius catches up only on the commands since the last heartbeats", () => 
   // Half a heartbeat interval brings 2.5 commands, against the 5 that proposals alone would leave.
   assertNear(slotWait({ cpuExecute: "100 us" }) - slotWait({}), 5 * -Math.expm1(-0.5) * 100e-6, 0.001);
 });
+
+test("Mencius has no model for several proposers whose disks drift apart", () => {
+  const hasModel = (mean: string, more: ScenarioSettings = {}): boolean =>
+    predicted("mencius", { rtt: "1 ms", fsync: `lognormal(mean=${mean}, scv=0.25)`, ...more }) !== undefined;
+  assert.deepEqual(
+    [
+      hasModel("0.31 ms"),
+      hasModel("0.29 ms"),
+      hasModel("2 ms", { clients: "leader" }),
+      hasModel("2 ms", { fsync: "2 ms" }),
+    ],
+    [false, true, true, true],
+  );
+});

@@ -151,7 +151,18 @@ test("the sketched curve is within 3% of the exact curve", () => {
   }
 });
 
-const OVER_RATES = Object.keys(PRESETS).filter((id) => systemNamed(id).axis === "rate");
+/** Their models do not cover proposers at every node, which collide or wait for disks that vary. */
+const UNMODELED = ["fast-paxos", "mencius"];
+const OVER_RATES = Object.keys(PRESETS).filter(
+  (id) => systemNamed(id).axis === "rate" && !UNMODELED.includes(id),
+);
+
+test("a system whose model does not cover its preset is simulated without one", () => {
+  for (const id of UNMODELED) {
+    const explored = new Explored(readState(`system=${id}`));
+    assert.deepEqual([explored.hasModel, explored.steps().length > 2], [false, true], id);
+  }
+});
 
 for (const id of few([...new Set(["raft", "mmc", "balancer", ...OVER_RATES])], 3))
   test(`${id}: the model agrees with the simulation at light load`, async () => {

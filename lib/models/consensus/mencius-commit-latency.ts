@@ -8,7 +8,10 @@
  * takes the longest round trip.
  */
 
-import { majority } from "../../core/spec/system.ts";
+import { distributionFrom } from "../../core/distributions.ts";
+import { DomainError } from "../../core/errors.ts";
+import { longestRtt } from "../../core/spec/longest-rtt.ts";
+import { majority, type SystemSpec } from "../../core/spec/system.ts";
 import {
   announcing,
   type CommitCosts,
@@ -87,6 +90,18 @@ function catchUpTime(
   return held * kept * execute * (1 + Math.min(1, rate * execute) ** 2 / 2);
 }
 
+/** Random writes that take more than this fraction of a round trip make the model over 10% too slow. */
+const BRIEF_WRITE = 0.3;
+
+/**
+ * Whether disks drift far apart. The flow waits for the slowest one, but a server that proposes gives up its earlier
+ * slots without a write.
+ */
+function hasUnevenDisks({ disk, network }: SystemSpec): boolean {
+  const write = disk && distributionFrom(disk.fsync);
+  return write !== null && write.variance > 0 && write.mean > BRIEF_WRITE * longestRtt(network, "nodes");
+}
+
 /**
  * Predicts the commit latency, client latency, and latency breakdown of Mencius.
  *
@@ -140,6 +155,8 @@ export const menciusCommitLatency = defineFlowModel({
     const { oneWay, clients, arrivalRate } = read;
     const quorum = Number(settings.quorum);
     const proposers = new Set(clients.map(({ replica }) => replica)).size;
+    if (proposers > 1 && hasUnevenDisks(system))
+      throw new DomainError("menciusCommitLatency does not model several proposers whose fsync times vary");
     if (proposers > 1) checkLinkBudget("menciusCommitLatency", oneWay.length, proposers);
     const given = { oneWay, clients, arrivalRate, quorum, skipDelay: Number(settings.skipDelay) };
     const wan = proposers > 1 ? solvedOnce(menciusWanCommit, given, () => menciusWanCommit(given)) : null;
