@@ -6,7 +6,6 @@
 import { messageOf } from "../../core/errors.ts";
 import { axisName } from "../explore/axis.ts";
 import type { ListedSystem } from "../explore/knobs.ts";
-import { testbedOf } from "../explore/knobs.ts";
 import { hasVaryingDisk } from "../explore/settings.ts";
 import { STORIES, subjectOf } from "../explore/stories.ts";
 import {
@@ -377,9 +376,6 @@ const note = element(
   { class: "note" },
   hasVaryingDisk(system, state.values)
     ? "Disk write times vary, with a standard deviation of half the mean. "
-    : null,
-  state.versus?.name === "system" && "place" in state.values && testbedOf(state.values) === undefined
-    ? "All clients use one node here, and Nodes includes any master. For a fair comparison, choose a testbed as Location. "
     : null,
   "Browser results can differ from Node's in the last digits. To compute numbers for publication, use a notebook or ",
   element("code", {}, "npx protolab sweep"),
