@@ -112,7 +112,9 @@ thorough(
   "an integer parameter is resolved to neighbors, and a fraction is not mistaken for one",
   async () => {
     const short = { ...RUN, operations: 100, grid: 2 };
-    const cluster = study(scenario("raft", { rtt: "1 ms", rate: "100/s", payload: "16 KiB" }));
+    const cluster = study(
+      scenario("raft", { rtt: "1 ms", rate: "100/s", payload: "16 KiB", transport: "ideal" }),
+    );
     const nodes = await cluster.whereItHolds({
       ...short,
       model: "rttPlusFsync",

@@ -34,7 +34,12 @@ const EXACT: readonly (readonly [
   ["rare stalls", "raft", { nodes: 1, stalls: "1 s every 10 s" }, 0.9 / 10e-6],
   ["frequent stalls", "raft", { nodes: 1, stalls: "1 ms every 10 ms" }, 0.9 / 10e-6],
   ["eight queues", "balancer", { servers: 8, policy: "random" }, 8 / 0.001],
-  ["a replica that no reply waits for", "quorum-store", { machine: "node 2: cpuReceive=95 us" }, 1 / 100e-6],
+  [
+    "a replica that no reply waits for",
+    "quorum-store",
+    { machine: "node 2: cpuReceive=95 us", clients: "leader" },
+    1 / 100e-6,
+  ],
 ];
 
 for (const [limit, system, settings, exact] of sampled(EXACT, 2))
