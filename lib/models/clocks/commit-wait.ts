@@ -1,6 +1,8 @@
 /** Spanner's commit wait: the latency that clock uncertainty adds to an externally consistent commit. */
 
+import { meanOf } from "../../core/distributions.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { unsplitBytes } from "../../core/spec/tcp.ts";
 import { defineModel } from "../../formula/model.ts";
 import { TRAFFIC_FEATURES } from "../readers/coverage.ts";
 import { numbersOf, requireSystem } from "../readers/settings.ts";
@@ -25,9 +27,14 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
   requireSystem(where, system, ["commit-wait"]);
   const { replicas, groups } = numbersOf(system, "replicas", "groups");
   const traffic = new Traffic(clusterOf(where, system, workload, 0));
-  const logLatency = traffic.serve((_, share) =>
-    traffic.replicate(firstNodes(replicas), share / Math.min(groups, workload.keys), 1),
-  );
+  const { headerBytes, payload, egressPerByte } = traffic.cluster;
+  // Copies that share a link finish together, so the first one also takes the time of the others.
+  const others = meanOf(workload.payload) > unsplitBytes(system.network) ? Math.max(0, replicas - 2) : 0;
+  const logLatency =
+    others * (headerBytes + payload) * egressPerByte +
+    traffic.serve((_, share) =>
+      traffic.replicate(firstNodes(replicas), share / Math.min(groups, workload.keys), 1),
+    );
   const clock = leaderClock(system, traffic.cluster, system.network.placement.length - 1);
   const load = workload.arrivals.process === "closed" ? {} : loadOf(where, system, workload, traffic, 0);
   return { ...load, ...clock, logLatency, overlap: logLatency };
@@ -70,7 +77,11 @@ export const commitWait = defineModel({
     "the leader timestamps a commit with the upper end of its uncertainty interval, and replies once that time has certainly passed",
     "the uncertainty is uniformly distributed between its minimum and maximum, as for a clock that drifts between polls",
   ],
-  covers: [...TRAFFIC_FEATURES.filter((feature) => feature !== "cpu" && feature !== "cores"), "disk"],
+  covers: [
+    ...TRAFFIC_FEATURES.filter((feature) => feature !== "cpu" && feature !== "cores"),
+    "disk",
+    "shared links",
+  ],
   inputs: {
     uncertainty: time("\\bar\\varepsilon", "mean uncertainty of the leader's clock"),
     swing: {
