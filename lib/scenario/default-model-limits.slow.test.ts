@@ -161,6 +161,61 @@ test("Mencius catches up only on the commands since the last heartbeats", () => 
   assertNear(slotWait({ cpuExecute: "100 us" }) - slotWait({}), 5 * -Math.expm1(-0.5) * 100e-6, 0.001);
 });
 
+test("on a busy link, small appends get a model in which they share packets", () => {
+  const small = { bandwidth: "10 Mbit/s", payload: "64 B" };
+  // The simulation gives 4,597/s and 1.23 ms. With a packet per append, the link would be full at 2,867/s.
+  assertNear(predicted("raft", { ...small, rate: 100 }, "capacity"), 4597, 0.05);
+  assertNear(predicted("raft", { ...small, rate: 2800 }), 1.234e-3, 0.1);
+  const modelAt = (settings: ScenarioSettings): string =>
+    defaultModels([caseOf("raft", { ...small, ...settings })])[0].model.id;
+  assert.deepEqual(
+    [{ rate: 1400 }, { rate: 1500 }, { rate: 2000, transport: "ideal" }, { rate: 500, payload: "1 KiB" }].map(
+      modelAt,
+    ),
+    ["leaderCommitLatency", "routedCommitLatency", "leaderCommitLatency", "leaderCommitLatency"],
+  );
+});
+
+test("no model applies if many values on a slow link are sent otherwise than the mean one", () => {
+  const hasModel = (name: string, mean: string, more: ScenarioSettings = {}): boolean =>
+    predicted(name, { payload: `exponential(mean=${mean})`, bandwidth: "120 Mbit/s", rate: 90, ...more }) !==
+    undefined;
+  assert.deepEqual(
+    [
+      hasModel("raft", "4 KiB"),
+      hasModel("raft", "1 KiB"),
+      hasModel("raft", "64 KiB", { rate: 10 }),
+      hasModel("raft", "4 KiB", { transport: "ideal" }),
+      hasModel("chain", "4 KiB"),
+    ],
+    [false, true, true, true, true],
+  );
+});
+
+test("Dynamo has no model if writers at several nodes leave siblings on a slow disk", () => {
+  const hasModel = (more: ScenarioSettings): boolean =>
+    predicted("dynamo-store", {
+      keys: 1000,
+      rate: 90,
+      fsync: "50 us",
+      diskBandwidth: "15 Mbit/s",
+      ...more,
+    }) !== undefined;
+  assert.deepEqual([{}, { clients: "leader" }, { keys: 1e6 }, { diskBandwidth: "10 Gbit/s" }].map(hasModel), [
+    false,
+    true,
+    true,
+    true,
+  ]);
+});
+
+test("the copies of a large commit record finish together", () => {
+  // The simulation gives 8.73 ms, and 7.18 ms on ideal links.
+  const large = { rate: 7.6, payload: "16 KiB", bandwidth: "40.2 Mbit/s" };
+  assertNear(predicted("commit-wait", large), 8.73e-3, 0.05);
+  assertNear(predicted("commit-wait", { ...large, transport: "ideal" }), 7.18e-3, 0.05);
+});
+
 test("Mencius has no model for several proposers whose disks drift apart", () => {
   const hasModel = (mean: string, more: ScenarioSettings = {}): boolean =>
     predicted("mencius", { rtt: "1 ms", fsync: `lognormal(mean=${mean}, scv=0.25)`, ...more }) !== undefined;

@@ -1,8 +1,8 @@
 /** Finds the service times, windows, and timers that a model omits and that decide the result at a point. */
-import { meanOf } from "../../core/distributions.ts";
+import { deterministic, distributionFrom, meanOf } from "../../core/distributions.ts";
 import { mayFillWindow } from "../../core/spec/features.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
-import { unsplitBytes, windowOf } from "../../core/spec/tcp.ts";
+import { packetSavings, unsplitBytes, windowOf } from "../../core/spec/tcp.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { unsampledDemands } from "../planning/offered-load.ts";
 import type { ComparableModel } from "./comparison.ts";
@@ -14,6 +14,13 @@ const QUEUES_FORM = 1 / 6;
 const NOTABLE = 0.05;
 /** Blocks' worth of users from which every block is full, whenever their replies arrive. */
 const FULL_BLOCKS = 4;
+/** With more keys, a run of the default length rewrites few of them. */
+const REWRITTEN_KEYS = 30_000;
+/** Utilization of a link from which many messages find an earlier one of their connection waiting. */
+const BACKLOG = 0.5;
+/** The models that give every append its own packet. Other models of a leader replace them on a busy link. */
+const WITH_OWN_PACKETS = ["leaderCommitLatency", "batchedCommitLatency", "leaderServiceTime"];
+const CHAINS = ["chain", "craq"];
 
 /** Whether the CPU time of requests and replies, beyond that of other messages, adds much to a latency or a load. */
 function costsMore({ cpu }: SystemSpec, rate: number, latency: number): boolean {
@@ -49,6 +56,47 @@ function transactionsCrowdLink(
   return (seconds * rate) / Number(settings.servers) > QUEUES_FORM / 2;
 }
 
+/**
+ * Whether many values leave a link otherwise than one of the mean size does. The copies of a small value leave in turn,
+ * and those of a large one finish together, so a quorum waits for about half of the nodes' copies more.
+ */
+function mixesSplitValues(
+  { network, protocol }: SystemSpec,
+  { payload }: WorkloadSpec,
+  latency: number,
+): boolean {
+  const limit = unsplitBytes(network);
+  if (network.egress === null || !Number.isFinite(limit) || CHAINS.includes(protocol)) return false;
+  const size = distributionFrom(payload);
+  const otherBytes =
+    size.mean <= limit ? size.survival(limit) * (limit + size.mean) : (size.cdf(limit) * limit) / 2;
+  const copies = Math.floor((network.placement.length - 1) / 2);
+  return (8 * copies * otherBytes) / network.egress > NOTABLE * latency;
+}
+
+/** Whether small copies wait at a leader's link, and save much by sharing packets. */
+function sharesPackets(system: SystemSpec, workload: WorkloadSpec, rate: number): boolean {
+  const { egress, framing, placement } = system.network;
+  if (egress === null || Number(system.settings.batchMax) > 1) return false;
+  // The copy of a read has no value.
+  const value = meanOf(workload.payload) * (1 - workload.reads);
+  if (packetSavings(system, { ...workload, payload: deterministic(value).spec }) <= NOTABLE) return false;
+  const bytes = value + Number(system.settings.headerBytes) + Number(framing?.overhead);
+  return (8 * (placement.length - 1) * bytes * rate) / egress > BACKLOG;
+}
+
+/** Whether a run often rewrites a key from another node, whose version then stays in the value on a slow disk. */
+function keepsSiblings(
+  { settings, disk }: SystemSpec,
+  { clients, keys, payload }: WorkloadSpec,
+  rate: number,
+  latency: number,
+): boolean {
+  if (settings.conflicts !== "siblings" || keys > REWRITTEN_KEYS) return false;
+  const seconds = (8 * (clients.length - 1) * meanOf(payload)) / (disk?.bandwidth ?? Infinity);
+  return seconds > NOTABLE * latency || seconds * rate > QUEUES_FORM;
+}
+
 /** Whether users return within the pause between blocks. Each then waits for a whole pause, not for half of one. */
 function keepsStep({ settings }: SystemSpec, { arrivals, clients }: WorkloadSpec): boolean {
   return (
@@ -65,7 +113,7 @@ function keepsStep({ settings }: SystemSpec, { arrivals, clients }: WorkloadSpec
  * @param predicted the model's predictions, by metric
  */
 export function omittedLimit(
-  { inputs = {} }: ComparableModel,
+  { id, inputs = {} }: ComparableModel,
   ignored: readonly string[],
   system: SystemSpec,
   workload: WorkloadSpec,
@@ -81,6 +129,13 @@ export function omittedLimit(
     return "the time of read values on the link";
   if ("writeShare" in inputs && "shards" in inputs && transactionsCrowdLink(system, workload, rate))
     return "how the values of transactions share a busy link";
+  const splitsByMean = "splitBytes" in inputs || id === "batchedCommitLatency";
+  if (splitsByMean && mixesSplitValues(system, workload, commitLatency || clientLatency))
+    return "a mix of values below and above four packets";
+  if (WITH_OWN_PACKETS.includes(id) && sharesPackets(system, workload, rate))
+    return "the packets that small messages share";
+  if ("siblings" in inputs && keepsSiblings(system, workload, rate, commitLatency || clientLatency))
+    return "the siblings that writers at different nodes leave";
   if (
     omits("limited pipeline") &&
     unsampledDemands(system, workload).some(({ utilization }) => utilization * rate > QUEUES_FORM)
@@ -89,7 +144,7 @@ export function omittedLimit(
   if (omits("long chains of dependencies")) return "long chains of dependencies";
   // A chain's tail replies to clients near its head, over a delay that flow models know only with its software part.
   const software = system.cpu.delay === undefined ? 0 : meanOf(system.cpu.delay);
-  if (["chain", "craq"].includes(system.protocol) && "oneWay" in inputs && software > NOTABLE * clientLatency)
+  if (CHAINS.includes(system.protocol) && "oneWay" in inputs && software > NOTABLE * clientLatency)
     return "that a reply to a client has no cpuDelay";
   // `mayFillWindow` tests half of a window, and each location of clients may have its own connections.
   if (omits("TCP window") && mayFillWindow(system, workload, 2 * clients.length * windowOf(system.network)))
