@@ -63,7 +63,7 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
     run: { operations: 4000, warmUp: 200 },
   },
   leaderServiceTime: {
-    system: "raft",
+    system: "raft transport=ideal",
     metric: "capacity",
     scale: 0.001,
     points: { "overload in bursts": "arrivals=on-off" },

@@ -20,11 +20,11 @@ export const SYSTEMS: Readonly<Record<string, string>> = {
   rttPlusFsync: "raft hardware=ideal",
   zabCommitLatency: "zab",
   pigPaxosCommitLatency: "pig-paxos nodes=5",
-  fastPaxosCommitLatency: "fast-paxos",
+  fastPaxosCommitLatency: "fast-paxos clients=leader",
   leaderlessCommitLatency: "epaxos keys=100000",
   epaxosWanCommit: "epaxos hardware=ideal keys=100000",
-  menciusCommitLatency: "mencius",
-  menciusWanCommit: "mencius hardware=ideal",
+  menciusCommitLatency: "mencius clients=leader",
+  menciusWanCommit: "mencius hardware=ideal clients=leader",
   multiRaftLatency: "multi-raft keys=1000",
   abdCommitLatency: "abd",
   dynamoLatency: "dynamo-store keys=1000",
@@ -68,7 +68,7 @@ export const pointsFor = (t: number): Partial<Record<Feature, Settings>> => ({
   "client distance": { clients: "LAN", rtt: time(t) },
   forwarding: { forwarding: "true", clients: "node 1" },
   "payload size": { payload: "16KiB", bandwidth: taking(16_384, t / 2) },
-  "payload spread": { payload: "exponential(mean=4KiB)", bandwidth: taking(4096, t / 2) },
+  "payload spread": { payload: "exponential(mean=1KiB)", bandwidth: taking(1024, t / 2) },
   reads: { readShare: 0.5, bandwidth: taking(1024, t / 2) },
   "reads that bypass the log": { reads: "readIndex", readShare: 0.8, fsync: time(t), rate: 2 / t },
   "uneven keys": { keys: 100_000, zipfExponent: 0.7 },
@@ -108,7 +108,12 @@ const OWN_POINTS: Readonly<Record<string, Partial<Record<Feature, string>>>> = {
   balancedLatency: { reads: "readShare=0.5 bandwidth=10Mbit/s clients=leader" },
   shardedLatency: { reads: "readShare=0.5 bandwidth=10Mbit/s clients=leader" },
   crdtLatency: { "uneven keys": "keys=20 zipfExponent=0.99" },
-  lockLatency: { "in-order links": "cpuDelay=lognormal(mean=5ms,scv=0.04)" },
+  batchedCommitLatency: { reads: "readShare=0.5 bandwidth=20Mbit/s clients=leader" },
+  dynamoLatency: { "disk bandwidth": "fsync=50us diskBandwidth=15Mbit/s clients=leader" },
+  lockLatency: {
+    "in-order links": "cpuDelay=lognormal(mean=5ms,scv=0.04)",
+    reads: "readShare=0.5 bandwidth=1.6Mbit/s clients=leader",
+  },
 };
 
 /** The scale of the points is at most this, so that no cost comes near a protocol's timeouts. */

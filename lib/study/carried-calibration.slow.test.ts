@@ -38,7 +38,7 @@ thorough("costs are solved together, whichever target each is paired with", asyn
     [{ throughput: 10_000 }, { system: "craq" }],
     [{ throughput: 6250 }, { system: "raft" }],
   ] as const;
-  const both = study(scenario(["craq", "raft"], { ...BUSY, nodes: 5 }));
+  const both = study(scenario(["craq", "raft"], { ...BUSY, nodes: 5, clients: "leader", keys: 1 }));
   for (const [first, second] of [targets, [targets[1], targets[0]]]) {
     const { calibrations } = await both
       .calibrate(CPU, first[0], first[1])
