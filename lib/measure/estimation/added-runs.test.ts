@@ -40,3 +40,16 @@ for (const [measure, statistic = "mean"] of [
     const shown = pickEstimate(estimate(STOPPED, [0.5], 0.95), reference);
     assert.deepEqual([shown?.halfWidth, shown?.level], [stopped.halfWidth, 0.95]);
   });
+
+test("batches halve the degrees of freedom of a mean latency, but not those of a quantile", () => {
+  const batches = FIXED.map((run): RunSummary => ({ ...run, isBatch: true }));
+  const widening = (statistic: string): number => {
+    const [ofBatches, ofRuns] = [batches, FIXED].map((all) =>
+      intervalOf(all, { measure: "clientLatency", statistic }, 0.95),
+    );
+    assert.equal(ofBatches?.level, 0.95);
+    return Number(ofBatches?.halfWidth) / Number(ofRuns?.halfWidth);
+  };
+  assert.ok(Math.abs(widening("mean") - WIDER) < 1e-4);
+  assert.equal(widening("p50"), 1);
+});

@@ -32,7 +32,7 @@ import {
   SHARE_NAMES,
   type ShareName,
 } from "../metrics/metrics.ts";
-import { afterStopping, levelFor, type MarkedRuns } from "./added-runs.ts";
+import { afterStopping, levelFor, levelForMean, type MarkedRuns } from "./added-runs.ts";
 import { columnInterval } from "./column-values.ts";
 import { type EndedRequests, requestsIn } from "./requests.ts";
 import { latencyValues, ownValues, scalarValues } from "./run-values.ts";
@@ -253,8 +253,10 @@ export function meanInterval(
 }
 
 /** Like `meanInterval`, but allows for the stopping rule that chose the number of `runs`. */
-const meanOfRuns = (runs: MarkedRuns, values: readonly number[], level: number): Interval =>
-  afterStopping(runs, level, (strict) => meanInterval(values, strict));
+const meanOfRuns = (runs: MarkedRuns, values: readonly number[], level: number): Interval => ({
+  ...meanInterval(values, levelForMean(runs, level)),
+  level,
+});
 
 /** Like `meanInterval`, but allows for the choice of the busiest resource if every run knows its rivals. */
 export function loadInterval(

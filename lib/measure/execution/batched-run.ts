@@ -27,7 +27,8 @@ export async function runInBatches(
   context.begins?.(plan, count);
   const reached = await runRound(plan, context, { first: 0, count, warmUp }, wholes);
   const limit = reached ?? (wholes.every(({ batches }) => batches) ? null : STOPPED);
-  const summaries = limit === null ? wholes.flatMap(({ batches = [] }) => batches) : [];
+  const parts = limit === null ? wholes.flatMap(({ batches = [] }) => batches) : [];
+  const summaries = parts.map((batch): RunSummary => ({ ...batch, isBatch: true }));
   const runs: Runs = {
     ...runsOf(plan, context, summaries, warmUp, canLengthen),
     ...(!limit && { wholes }),
