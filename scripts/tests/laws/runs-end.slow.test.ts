@@ -43,7 +43,7 @@ for (const [variant, settings] of Object.entries(VARIANTS))
       // A run with clients has no time limit, so it must end by itself.
       const length = withClients ? { operations: sized(15, 40), warmUp: sized(3, 10) } : { maxSeconds: 2 };
       try {
-        const run = runOnce(scenario(name, settings), { seed: 1, maxEvents: 3e5, ...length });
+        const run = runOnce(scenario(name, settings), { seed: 1, maxEvents: 5e5, ...length });
         const busiest = Math.max(...Object.values(run.utilisation).flat());
         if (!(busiest <= 1 + 1e-9)) problems.push(`${name}: a utilization is ${busiest}`);
       } catch (error) {
