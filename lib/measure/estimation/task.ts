@@ -152,8 +152,6 @@ export interface RunSummary
   readonly digest?: string;
   /** Present if the stopping rule added this run after it had seen earlier ones. */
   readonly isAdded?: true;
-  /** Present if this is a part of a longer run that stands in for a run of its own. */
-  readonly isBatch?: true;
   /** Present if this summarizes only a batch of a run. */
   readonly isBatch?: true;
   /** The summaries of the run's consecutive batches. Absent unless the task asks for them. */

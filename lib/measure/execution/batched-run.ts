@@ -27,8 +27,7 @@ export async function runInBatches(
   context.begins?.(plan, count);
   const reached = await runRound(plan, context, { first: 0, count, warmUp }, wholes);
   const limit = reached ?? (wholes.every(({ batches }) => batches) ? null : STOPPED);
-  const parts = limit === null ? wholes.flatMap(({ batches = [] }) => batches) : [];
-  const summaries = parts.map((batch): RunSummary => ({ ...batch, isBatch: true }));
+  const summaries = limit === null ? wholes.flatMap(({ batches = [] }) => batches) : [];
   const runs: Runs = {
     ...runsOf(plan, context, summaries, warmUp, canLengthen),
     ...(!limit && { wholes }),
