@@ -32,7 +32,7 @@ const SYSTEMS: readonly (readonly [name: string, settings: object])[] = [
   ["sentinel", {}],
   ["chain", {}],
   ["epaxos", {}],
-  ["fast-paxos", {}],
+  ["fast-paxos", { clients: "node 0" }],
 ];
 const MACHINES = ["bandwidth=10 Mbit/s", "cpuReceive=3 ms"];
 

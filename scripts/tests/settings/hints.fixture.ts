@@ -81,7 +81,7 @@ export const HINTS: Table<Table<string>> = {
   epaxos: { ...BATCHES, execution: CONCURRENT },
   mencius: { ...BATCHES, execution: CONCURRENT },
   zab: LEADER_BATCHES,
-  chain: LEADER_BATCHES,
+  chain: { ...LEADER_BATCHES, batchMax: "batchDelay=5 ms" },
   craq: LEADER_BATCHES,
   "multi-raft": BATCHES,
   tendermint: {
@@ -397,7 +397,7 @@ export const THRESHOLDS: Readonly<Record<string, Table<string>>> = {
     "multi-paxos": "answerWhen",
     "flexible-paxos": "answerWhen",
     "pig-paxos": "answerWhen",
-    epaxos: "execution",
+    epaxos: "execution answerWhen",
     "dynamo-store": "conflicts",
     "atomic-commit": "variant",
     "transaction-store": "deadlocks restartDelay",
@@ -406,6 +406,12 @@ export const THRESHOLDS: Readonly<Record<string, Table<string>>> = {
     "lock-service": "wakes",
     redlock: "retryDelay",
     "proof-of-work": "rule tieSwitch",
+  },
+  "a cost that only a queue or a migration would show, of which there were none": {
+    chain: "batchMax",
+    hotstuff: "noDelay",
+    "llm-serving": "headerBytes",
+    "sharded-store": "keySpace",
   },
   "choices that coincide here, because delays are constant or timestamps have the same size": {
     "clock-sync": "method",

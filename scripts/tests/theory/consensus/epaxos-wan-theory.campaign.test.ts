@@ -84,7 +84,7 @@ async function amongChains(fastVotes: "first" | "named") {
   })
     .sweep({ commands: [0.6, 1, 2, 4] })
     .compareWith(epaxosWanCommit, { tolerance: 0.02, map: { commitLatency: "commitLatency" } })
-    .run({ seed: 1, precision: 0.005, maxRuns: 20, operations: 8000, progress: false });
+    .run({ seed: 1, runs: 20, operations: 8000, progress: false });
   return result.rows.map(({ comparisons: [{ verdict, error }] }) => ({ verdict, error: Number(error) }));
 }
 
