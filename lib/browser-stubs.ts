@@ -21,6 +21,7 @@ import { THREADS } from "./runs/backend-name.ts";
 import type * as places from "./runs/backends.ts";
 import type * as protocolCode from "./runs/code/protocol-code.ts";
 import { inThisThread } from "./runs/executor.ts";
+import type * as runProgress from "./runs/run-progress.ts";
 import type * as scenarioFiles from "./scenario/files.ts";
 import type * as storedResults from "./study/stored-result.ts";
 import type * as references from "./views/export/references.ts";
@@ -49,6 +50,8 @@ export const forecast: typeof forecasts.forecast = (executor) => ({
   ended() {},
 });
 export const planningForecast: typeof forecasts.planningForecast = () => (pass) => pass;
+export const sendProgressTo: typeof runProgress.sendProgressTo = () => {};
+export const watchRun: typeof runProgress.watchRun = () => {};
 
 /** In a browser, user-defined protocols run directly, so there is no code to bundle. */
 export const currentCode: typeof protocolCode.currentCode = () => undefined;

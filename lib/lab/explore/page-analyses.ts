@@ -37,4 +37,5 @@ export {
   unavailable as findSensitivity,
   unavailable as findValidity,
   unavailable as perRequestFrom,
+  unavailable as readSpans,
 };

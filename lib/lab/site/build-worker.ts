@@ -48,6 +48,7 @@ const UNUSED = [
   "views/tables/score-table",
   "analyses/sensitivity/sensitivity",
   "analyses/sweep/over-time",
+  "analyses/where-it-holds/axis",
   "analyses/where-it-holds/gap",
   "analyses/where-it-holds/holds",
 ];

@@ -28,6 +28,7 @@ const STUBBED = [
   "public-library",
   "runs/backends",
   "runs/code/protocol-code",
+  "runs/run-progress",
   "scenario/files",
   "measure/comparison/model-file",
   "measure/comparison/protocol-formulas",
