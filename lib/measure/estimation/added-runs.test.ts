@@ -44,9 +44,9 @@ for (const [measure, statistic = "mean"] of [
 test("batches halve the degrees of freedom of a mean latency, but not those of a quantile", () => {
   const batches = FIXED.map((run): RunSummary => ({ ...run, isBatch: true }));
   const widening = (statistic: string): number => {
-    const [ofBatches, ofRuns] = [batches, FIXED].map((all) =>
-      intervalOf(all, { measure: "clientLatency", statistic }, 0.95),
-    );
+    const metric = { measure: "clientLatency", statistic };
+    const ofBatches = intervalOf(batches, metric, 0.95);
+    const ofRuns = intervalOf(FIXED, metric, 0.95);
     assert.equal(ofBatches?.level, 0.95);
     return Number(ofBatches?.halfWidth) / Number(ofRuns?.halfWidth);
   };
