@@ -18,19 +18,12 @@ test("every default model that claims a feature is listed", () => {
   );
 });
 
-/** The claims that do not hold at their points. `docs/reference/default-models.md` gives their errors. */
-const MISSES: Readonly<Record<string, Feature>> = {
-  batchedCommitLatency: "limited pipeline",
-  twoPhaseCommitFlow: "cores",
-  commitWait: "headers",
-};
-
 function testModel(id: string, check: (id: string, feature: Feature) => Outcome | Promise<Outcome>): void {
   test(`${id} agrees with the simulation where a feature that it covers matters`, async () => {
     const misses: string[] = [];
     for (const feature of shippedModel(id).covers ?? []) {
       const { holds, text } = await check(id, feature);
-      if (holds === (MISSES[id] === feature)) misses.push(text);
+      if (!holds) misses.push(text);
     }
     assert.deepEqual(misses, []);
   });

@@ -49,11 +49,8 @@ const WITH_MODELS = [
   "atomic-commit",
 ];
 
-/** The protocols whose latency misses its validation. `docs/reference/methods.md` names them. */
-const MISSES = ["pig-paxos", "abd"];
-
 for (const name of WITH_MODELS)
-  test(`${name}: the validation has its documented result, and the idle latency is within 3% of the hand-written model's`, async (t) => {
+  test(`${name}: the derived formulas hold, and the idle latency is within 3% of the hand-written model's`, async (t) => {
     const started = process.cpuUsage();
     const derived = await derive(name);
     t.diagnostic(
@@ -61,7 +58,7 @@ for (const name of WITH_MODELS)
     );
     assert.ok(derived.validation.capacity.fits, derived.validation.text);
     assert.ok(Math.abs(derived.at.error ?? 1) <= 0.05, String(derived));
-    assert.equal(derived.validation.fits, !MISSES.includes(name), derived.validation.text);
+    assert.ok(derived.validation.fits, derived.validation.text);
     // The hand-written model of two-phase commit states that it ignores CPU time and bandwidth.
     const free = name === "two-phase-commit" ? { cpuSend: 0, cpuReceive: 0, bandwidth: "none" } : {};
     const ratios = POINTS.map((settings) => againstHandWritten(derived, { ...settings, ...free })).filter(
