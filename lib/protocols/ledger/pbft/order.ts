@@ -101,8 +101,11 @@ function sendCommit(node: Replica, proposal: Proposal, context: Ctx): void {
   chargeSignatures(context, 1);
   const vote = node.commits.sign(proposal.commit, context);
   context.broadcast({ kind: "commit", proposal, vote });
-  // This node's commit vote counts only once its prepared certificate is durable.
-  context.send(context.self, { kind: "commit", proposal, vote });
+  // The node's own vote counts at once, because replies and messages wait for the disk anyway. If it had to pass
+  // the CPU's queue, a lagging node would verify one more vote per batch than the others, and never catch up.
+  node.commits.add(vote);
+  node.saving.add(proposal);
+  context.send(context.self, { kind: "saved", proposal });
 }
 
 /**
@@ -120,7 +123,8 @@ export function advance(node: Replica, proposal: Proposal, context: Ctx): void {
     sendCommit(node, proposal, context);
   }
   if (!node.commits.has(commit)) return;
-  context.claim("batch", batch.slot, batch.id);
+  // Until its own vote is durable, a crash may undo this node's decision, which no one else has seen.
+  if (!node.saving.has(proposal)) context.claim("batch", batch.slot, batch.id);
   if (batch.slot <= slotOf(node.last)) return;
   node.committed.set(batch.slot, batch);
   execute(node, context);

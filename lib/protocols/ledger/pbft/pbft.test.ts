@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cases } from "../../../cases.fixture.ts";
 import { fault } from "../../../core/spec/faults.ts";
+import { cpu, disk } from "../../../core/spec/machines.ts";
 import { networks } from "../../../core/spec/networks.ts";
 import { workload } from "../../../core/spec/workloads.ts";
-import { ms } from "../../../core/units.ts";
+import { ms, us } from "../../../core/units.ts";
 import { campaign } from "../../../fuzzing/campaign.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type SimulateOptions, simulateRun } from "../../../simulation/timed/run.ts";
@@ -31,6 +32,28 @@ test("signing time adds to the commit latency", () => {
   // Three signatures are on the critical path: the pre-prepare, the prepare, and the commit.
   const { own } = run(system, 1, { seed: 1, warmUp: 0, operations: 50 });
   assert.ok(Math.abs(own["batchTime"] / ms(31.5) - 1) < 1e-6, `${own["batchTime"]} s`);
+});
+
+test("a lagging backup does not fall further behind while the CPUs are full", () => {
+  const system = build({
+    network: networks.lan({ nodes: 4, rtt: ms(0.2) }),
+    cpu: cpu({ receive: us(5), send: us(5) }),
+    disk: disk.fsync(ms(0.5)),
+    faults: [fault.pause({ node: 3, at: 0.1, lasts: ms(50) })],
+  });
+  const load = workload.poisson(5000, { clients: ["node 0", "node 1", "node 2", "node 3"], timeout: 60 });
+  const options = { seed: 1, warmUp: 0, operations: 10_000, history: "keep" } as const;
+  const { history } = simulateRun(erased(pbft), system, load, options);
+  const longestAfter = (time: number): number =>
+    Math.max(
+      ...history
+        .filter(({ invoked }) => invoked >= time && invoked < time + 0.1)
+        .map(({ invoked, completed }) => completed - invoked),
+    );
+  const early = longestAfter(0.5);
+  const late = longestAfter(1.5);
+  // One more signature per batch would add about 100 ms of backlog per second.
+  assert.ok(late < early + ms(10), `${early} s, then ${late} s`);
 });
 
 test("a crashed primary causes one outage of three timeouts", () => {

@@ -81,6 +81,7 @@ function boot({ self, nodes, rules }: Ctx, disk: Disk | null): Replica {
     committed: new Map(),
     prepares: new Certificates<Proposal>(quorum, rules.voterOf),
     commits: new Certificates<object>(quorum, rules.voterOf),
+    saving: new Set(),
     checkpoints: new Certificates(quorum),
     changes: new Map(),
     last: executed?.last ?? null,
@@ -158,10 +159,14 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
       node.prepares.add(vote);
       advance(node, vote.of, context);
     },
-    commit(node, { proposal, vote }, from, context) {
+    commit(node, { proposal, vote }, _from, context) {
       if (proposal.batch.slot <= slotOf(node.stable?.of) || node.commits.has(proposal.commit)) return;
-      if (from !== context.self) verifySignatures(node, 1, context);
+      verifySignatures(node, 1, context);
       if (vote.of === proposal.commit) node.commits.add(vote);
+      advance(node, proposal, context);
+    },
+    saved(node, { proposal }, _from, context) {
+      node.saving.delete(proposal);
       advance(node, proposal, context);
     },
     checkpoint(node, { vote }, from, context) {

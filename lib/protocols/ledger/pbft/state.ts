@@ -89,6 +89,8 @@ export type Message =
   | ({ readonly kind: "prePrepare" } & PrePrepare)
   | { readonly kind: "prepare"; readonly vote: Vote<Proposal> }
   | { readonly kind: "commit"; readonly proposal: Proposal; readonly vote: Vote<object> }
+  /** A node's note to itself, which arrives once its prepared certificate is durable. */
+  | { readonly kind: "saved"; readonly proposal: Proposal }
   | { readonly kind: "checkpoint"; readonly vote: Vote<Batch> }
   | {
       /**
@@ -152,6 +154,8 @@ export interface Replica {
   readonly committed: Map<number, Batch>;
   readonly prepares: Certificates<Proposal>;
   readonly commits: Certificates<object>;
+  /** The proposals for which this node has voted to commit, but whose prepared certificate is not yet durable. */
+  readonly saving: Set<Proposal>;
   readonly checkpoints: Certificates<Batch>;
   stable: Certificate<Batch> | null;
   readonly changes: Map<NodeId, Vote<ViewChange>>;
