@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { readSystem } from "../../scenario/systems.ts";
 import { slow } from "../../slow.fixture.ts";
 import { saturationOf } from "../execution/capacities.ts";
-import { boundsOf, type Saturation } from "./saturation-search.ts";
+import { boundsOf, isStillBatching, type Saturation } from "./saturation-search.ts";
 
 test("the bounds of a capacity combine the resolution of the search with the noise", () => {
   const errorOf = (utilization: number, more: Partial<Saturation> = {}): number => {
@@ -15,6 +15,20 @@ test("the bounds of a capacity combine the resolution of the search with the noi
   assert.deepEqual(
     [errorOf(1), errorOf(0.9), errorOf(0.9, { margin: 0.04 }), errorOf(1, { lead: 0.02 })],
     [10, 30, 50, 30],
+  );
+});
+
+test("a flat throughput may rise again if requests became a tenth cheaper, and no resource is 90% busy", () => {
+  const run = (utilization: number, throughput: number) =>
+    ({ throughput, load: { resources: [{ utilization }] } }) as unknown as Parameters<
+      typeof isStillBatching
+    >[0];
+  const before = run(0.5, 1000);
+  assert.deepEqual(
+    [run(0.449, 1000), run(0.451, 1000), run(0.4, 800), run(0.89, 4000), run(0.9, 4000)].map((now) =>
+      isStillBatching(now, before),
+    ),
+    [true, false, false, true, false],
   );
 });
 

@@ -217,7 +217,8 @@ function attempt(
 
 export const limitIn = ({ load }: Pick<RunResult, "load">): ResourceUse | null =>
   load?.resources.find(({ utilization }) => utilization >= BUSY) ?? null;
-const busiestIn = ({ load }: RunResult): number => load?.resources[0]?.utilization ?? 0;
+type Costs = Pick<RunResult, "load" | "throughput">;
+const busiestIn = ({ load }: Costs): number => load?.resources[0]?.utilization ?? 0;
 
 const unlimited = ({ protocol }: Subject): DomainError =>
   new DomainError(
@@ -258,10 +259,22 @@ function balanced(subject: Subject, users: number, best: Trial | undefined): Tri
   return roomOf({ run, result }) < 2 ? null : balanced({ ...subject, scale: 4 * scale }, users, best);
 }
 
+/** Ratio of the busiest resource's time per request in two runs, below which batches are still growing. */
+const CHEAPER = 0.9;
+
+/**
+ * Whether more users made requests cheaper, and left every resource with spare time. The users then travel in a
+ * few large batches, so a flat throughput may rise again.
+ */
+export const isStillBatching = (now: Costs, before: Costs): boolean =>
+  limitIn(now) === null &&
+  busiestIn(now) / now.throughput < (CHEAPER * busiestIn(before)) / before.throughput;
+
 /** Adds users until the throughput stops growing. It starts again with longer runs if few requests prove to decide that. */
 function peakOf(subject: Subject): Saturation {
   const { protocol, system, scale = 1 } = subject;
   let best: Trial | undefined;
+  let previous: RunResult | undefined;
   let users = 1;
   for (; users <= MAX_USERS; users *= users < MANY_USERS ? 4 : 2) {
     const before = best?.result.throughput ?? 0;
@@ -287,7 +300,9 @@ function peakOf(subject: Subject): Saturation {
     const mayBeLucky = users <= MIN_USERS && operations.failed === 0 && (scale > 1 || protocol.isUserDefined);
     const luck = best && mayBeLucky ? luckOf(best.result) : 0;
     if (throughput >= Math.min(needed, 1 - luck) * before) best = { run, result };
-    if (users >= MIN_USERS ? throughput < GAIN * before : users > 4 && throughput < COLLAPSE * before) break;
+    const isFlat = throughput < GAIN * before && !(previous && isStillBatching(result, previous));
+    if (users >= MIN_USERS ? isFlat : users > 4 && throughput < COLLAPSE * before) break;
+    previous = result;
     // Users that pause and are rejected only imitate the open arrivals of the confirmation.
     if (subject.pauses && operations.failed > operations.ok) break;
     if (scale > 1 && users >= MIN_USERS && busiestIn(result) > 0.999 && roomOf(trial) < 4) break;

@@ -143,7 +143,9 @@ thorough("PBFT's batches absorb a load below its capacity, however long they tak
     progress: false,
     warn() {},
   });
-  assert.notEqual(rows[0].state, "unstable");
+  assert.equal(rows[0].state, "steady");
   assert.equal(rows[0].replications, 5);
+  // Closed loops stall at about 100,000/s until their batches grow further.
+  assert.ok(Number(rows[0].rate) > 0.7 * 150_000, `${rows[0].rate}/s`);
   assertNear(rows[0], "throughput", Number(rows[0].rate), 0.01);
 });
