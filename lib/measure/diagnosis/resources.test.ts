@@ -3,6 +3,7 @@ import { test } from "node:test";
 import type { Backlog, ResourceUse } from "../../simulation/timed/load-watch.ts";
 import { evidenceOf } from "./evidence.ts";
 import {
+  absorbsLoad,
   backlogText,
   causeText,
   type MeasuredResource,
@@ -77,6 +78,14 @@ test("a resource may limit throughput from 50% utilization, and is full from 97%
 test("a resource has no spare capacity if it is saturated, may be 99.9% busy, and does not batch", () => {
   assert.ok(neverRests(about(0.98, 0.999)));
   assert.deepEqual([about(0.98, 0.9989), about(0.96), pool(1, { batches: true })].filter(neverRests), []);
+});
+
+test("a full leader absorbs a load although its pool is less busy, unless another node is the busiest in each run", () => {
+  const pooled = (node: number) => [use("CPU", 1, { node, pool: { size: 10, utilization: 0.7 } })];
+  const [leader] = measured(pooled(0), pooled(0));
+  const [any] = measured(pooled(0), pooled(1));
+  assert.deepEqual([absorbsLoad(leader, 0.7), absorbsLoad(any, 0.7)], [true, false]);
+  assert.deepEqual([absorbsLoad(leader, 0.96), absorbsLoad(any, 0.6)], [false, true]);
 });
 
 test("a resource is called the bottleneck from 90%, and the protocol is suspected below 50%", () => {

@@ -37,6 +37,8 @@ export interface MeasuredResource {
   readonly isOverloaded: boolean;
   /** Present if most runs found many resources of this kind. */
   readonly pool?: Pool;
+  /** Whether the busiest of a pool differs between runs, and so may be full only through sampling noise. */
+  readonly busiestVaries?: boolean;
 }
 
 type BusyResource = Pick<MeasuredResource, "resource" | "utilization">;
@@ -117,6 +119,7 @@ export function measuredResources(
         isOverloaded: isFull && isGrowing && (users === Infinity || backlog.second > users),
         ...(pools.length > uses.length / 2 && {
           pool: { size: mean("size"), utilization: mean("utilization") },
+          busiestVaries: uses.some((use) => use.node !== uses[0].node || use.label !== uses[0].label),
         }),
       };
     })
@@ -183,15 +186,14 @@ export const neverRests = (resource: MeasuredResource): boolean =>
  *
  * @param load the rate as a fraction of the confirmed capacity
  */
-export const absorbsLoad = (
-  {
-    isFull,
-    isOverloaded,
-    pool,
-    utilization,
-  }: Pick<MeasuredResource, "isFull" | "isOverloaded" | "pool" | "utilization">,
+export function absorbsLoad(
+  resource: Pick<MeasuredResource, "isFull" | "isOverloaded" | "pool" | "busiestVaries" | "utilization">,
   load: number,
-): boolean => isFull && !isOverloaded && (pool?.utilization ?? utilization.mean) > load + TIE;
+): boolean {
+  const { isFull, isOverloaded, pool, busiestVaries, utilization } = resource;
+  const busy = pool && busiestVaries ? pool.utilization : utilization.mean;
+  return isFull && !isOverloaded && busy > load + TIE;
+}
 
 export const backlogText = (queue: MeasuredResource, cause = queue): string =>
   `the ${queue.resource} is saturated, and its backlog keeps growing${cause === queue ? "" : causeText(cause)}`;
