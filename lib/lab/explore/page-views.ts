@@ -6,6 +6,7 @@ const unavailable = needsNode("a result's view or a calibration");
 export const NUMERIC_X_KEYS: readonly string[] = [];
 
 export {
+  unavailable as againstMetric,
   unavailable as attributionTable,
   unavailable as capacitiesOf,
   unavailable as closedFormsHtml,
@@ -15,12 +16,16 @@ export {
   unavailable as comparisonTable,
   unavailable as drawnOf,
   unavailable as fitsWhole,
+  unavailable as latencyThroughputPlot,
   unavailable as latexTable,
   unavailable as panelLabels,
   unavailable as releasedSettings,
   unavailable as resultJson,
+  unavailable as scalingPlot,
   unavailable as shownClosedForms,
+  unavailable as studyPlot,
   unavailable as studyTable,
   unavailable as sweepPlot,
+  unavailable as tailPlot,
   unavailable as wordsOf,
 };

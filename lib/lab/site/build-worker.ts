@@ -59,6 +59,8 @@ const UNSHOWN = [
   "upgrade/calibration-settings",
   "views/export/result-json",
   "views/closed-forms",
+  "views/plots/main-figure",
+  "views/plots/standard-plots",
   "views/plots/sweep-plot",
   "views/tables/detail-tables",
   "views/tables/latex-layout",
