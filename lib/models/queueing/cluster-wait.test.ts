@@ -181,3 +181,30 @@ test("the gamma approximation is exact for M/M/1 and within 2% of the M/D/1 99th
   assert.equal(waitQuantile(0.3, 1, 0.5, 1), 0);
   near(gammaQuantile(1, 0.5), Math.LN2);
 });
+
+const together = (count: number) => new Array(count).fill({ time: 0, visit: 0, mean: 1, variance: 0 });
+
+test("jobs that arrive together at idle servers run side by side", () => {
+  assert.deepEqual(clusterWaits("mg1", 0, together(7), 1, 3).own, [0, 0, 0, 1, 1, 1, 2]);
+  assert.deepEqual(clusterWaits("mg1", 0, together(3), 1, 64).own, [0, 0, 0]);
+});
+
+test("near saturation, each earlier job of a cluster adds its time divided by the servers", () => {
+  near(clusterWaits("mg1", 0.999, together(4), 1, 4).own[3], 3 / 4, 0.01);
+  // At half load, the other of two servers is busy half of the time.
+  near(clusterWaits("mg1", 0.5, together(2), 1, 2).own[1], 1 / 4);
+});
+
+test("clusters of b equal jobs on c servers wait like single jobs on c / b servers", () => {
+  for (const groups of [1, 2, 3])
+    near(
+      clusterWaits("mg1", 0.6 * groups, together(4), 1, 4 * groups).others,
+      stationWait("md1", 0.6 * groups, 1, 1, 1, groups),
+    );
+  const waitOn = (servers: number): number => clusterWaits("mg1", 0.3, together(4), 1, servers).others;
+  const waits = [4, 5, 6, 7, 8].map(waitOn);
+  assert.deepEqual(
+    waits,
+    waits.toSorted((a, b) => b - a),
+  );
+});

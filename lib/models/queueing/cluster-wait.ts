@@ -21,7 +21,7 @@
  * simulation up to ρ = 0.9.
  */
 import { millsRatio, normalCdf, normalDensity } from "../../core/math/special.ts";
-import { stationWait, type Waiting } from "./station-wait.ts";
+import { erlangC, stationWait, type Waiting } from "./station-wait.ts";
 
 /** A wait below this fraction of the gap between two jobs is treated as zero, to avoid underflow. */
 const NO_WAIT = 1e-12;
@@ -106,14 +106,55 @@ function integral(of: (x: number) => number, from: number, to: number): number {
   return sum * (to - from);
 }
 
-/** Returns each job's wait if the cluster had the server to itself (Lindley's recursion). */
-function isolatedWaits(jobs: readonly ClusterJob[]): number[] {
-  let free = 0;
+/** Returns each job's wait if the cluster had the servers to itself. A job takes the server that is free first. */
+function isolatedWaits(jobs: readonly ClusterJob[], servers: number): number[] {
+  const free = new Array<number>(Math.min(servers, jobs.length)).fill(0);
   return jobs.map(({ time, mean }) => {
-    const start = Math.max(time, free);
-    free = start + mean;
+    const first = Math.min(...free);
+    const start = Math.max(time, first);
+    free[free.indexOf(first)] = start + mean;
     return start - time;
   });
+}
+
+/**
+ * Returns the work that earlier jobs of the same visit have left when job `j` arrives, and the wait that it causes.
+ *
+ * The k-th latest of them delays the job only if other clusters occupy c − k of the c servers, which is taken to have
+ * the probability ρ^(c − k). All servers then share its work.
+ */
+function behindOwnJobs(
+  jobs: readonly ClusterJob[],
+  j: number,
+  servers: number,
+  rho: number,
+  others: number,
+): { readonly work: number; readonly wait: number } {
+  const { time, visit } = jobs[j];
+  let work = 0;
+  let wait = 0;
+  let spare = servers;
+  for (let i = j - 1; i >= 0; i--) {
+    if (jobs[i].visit !== visit) continue;
+    const left = jobs[i].mean * residualFraction(time - jobs[i].time, jobs[i].mean, rho, others);
+    spare = Math.max(0, spare - 1);
+    work += left;
+    wait += (rho ** spare * left) / servers;
+  }
+  return { work, wait };
+}
+
+/**
+ * Returns the factor by which jobs that arrive together raise the probability that all servers are busy. If `width`
+ * jobs run side by side, c servers fill up like c / width servers for single jobs.
+ */
+function crowding(servers: number, rho: number, width: number): number {
+  const allBusy = (count: number): number => erlangC(count, count * rho);
+  if (servers === 1 || !(width > 1) || rho >= 1 || allBusy(servers) === 0) return 1;
+  const groups = Math.max(1, servers / width);
+  const whole = Math.floor(groups);
+  const part = groups - whole;
+  return (allBusy(whole) ** (1 - part) * allBusy(whole + 1) ** part) / allBusy(servers);
 }
 
 /** A stream of clusters that all have the same jobs. */
@@ -140,15 +181,20 @@ export function mixedClusterWaits(
 ): { readonly others: number; readonly own: readonly (readonly number[])[]; readonly typicalJob: number } {
   let work = 0;
   let count = 0;
+  let apart = 0;
   for (const { rate, jobs } of clusters) {
     count += rate * jobs.length;
-    for (const job of jobs) work += rate * job.mean;
+    for (const { mean, variance } of jobs) {
+      work += rate * mean;
+      apart += rate * (mean * mean + variance);
+    }
   }
   const load = work / servers;
   // The caller has checked that the load is below 1, but rounding may push this sum to 1.
   const rho = load >= 1 && load < 1 + ROUNDING ? 1 - ROUNDING : load;
   const rounded = load > 0 ? rho / load : 1;
-  const alone = clusters.map(({ jobs }) => isolatedWaits(jobs));
+  const alone = clusters.map(({ jobs }) => isolatedWaits(jobs, servers));
+  const inTurn = servers === 1 ? alone : clusters.map(({ jobs }) => isolatedWaits(jobs, 1));
   let others = 0;
   let own: number[][] = alone;
   let typicalJob = 0;
@@ -157,20 +203,17 @@ export function mixedClusterWaits(
     let square = 0;
     own = clusters.map(({ rate, jobs }, c) =>
       jobs.map((job, j) => {
-        let behind = 0;
-        for (let i = 0; i < j; i++) {
-          if (jobs[i].visit !== job.visit) continue;
-          behind += jobs[i].mean * residualFraction(job.time - jobs[i].time, jobs[i].mean, rho, others);
-        }
-        const wait = Math.max(alone[c][j], behind);
-        square += rate * (job.mean * job.mean + job.variance + 2 * job.mean * wait);
-        return wait;
+        const behind = behindOwnJobs(jobs, j, servers, rho, others);
+        const ahead = Math.max(inTurn[c][j], behind.work);
+        square += rate * (job.mean * job.mean + job.variance + 2 * job.mean * ahead);
+        return Math.max(alone[c][j], behind.wait);
       }),
     );
     typicalJob = work > 0 ? square / work : 0;
     const next =
       count > 0
-        ? stationWait(waiting, rounded * count, work / count, square / count, arrivalScv, servers, peak)
+        ? stationWait(waiting, rounded * count, work / count, square / count, arrivalScv, servers, peak) *
+          crowding(servers, rho, square / apart)
         : 0;
     const done = Math.abs(next - others) <= 1e-10 * next;
     // Where the iteration contracts, a secant step skips most of its geometric approach.
