@@ -1,11 +1,12 @@
 /** Spanner's commit wait: the latency that clock uncertainty adds to an externally consistent commit. */
 
 import { meanOf } from "../../core/distributions.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { sum } from "../../core/math/sum.ts";
+import { majority, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { unsplitBytes } from "../../core/spec/tcp.ts";
 import { defineModel } from "../../formula/model.ts";
 import { TRAFFIC_FEATURES } from "../readers/coverage.ts";
-import { numbersOf, requireSystem } from "../readers/settings.ts";
+import { numbersOf, requireSystem, requireThat } from "../readers/settings.ts";
 import {
   CLIENT_LATENCY,
   type Cluster,
@@ -25,20 +26,51 @@ import {
 function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
   const where = "commitWait";
   requireSystem(where, system, ["commit-wait"]);
-  const { replicas, groups } = numbersOf(system, "replicas", "groups");
+  const { replicas, groups, heartbeatInterval } = numbersOf(
+    system,
+    "replicas",
+    "groups",
+    "heartbeatInterval",
+  );
   const traffic = new Traffic(clusterOf(where, system, workload, 0));
-  const { headerBytes, payload, egressPerByte } = traffic.cluster;
-  // Copies that share a link finish together, so the first one also takes the time of the others.
-  const others = meanOf(workload.payload) > unsplitBytes(system.network) ? Math.max(0, replicas - 2) : 0;
-  const logLatency =
-    others * (headerBytes + payload) * egressPerByte +
-    traffic.serve((_, share) =>
-      traffic.replicate(firstNodes(replicas), share / Math.min(groups, workload.keys), 1),
-    );
-  const clock = leaderClock(system, traffic.cluster, system.network.placement.length - 1);
-  const load = workload.arrivals.process === "closed" ? {} : loadOf(where, system, workload, traffic, 0);
-  return { ...load, ...clock, logLatency, overlap: logLatency };
+  const { headerBytes, payload, egressPerByte, oneWay } = traffic.cluster;
+  const shards = Math.min(groups, workload.keys);
+  // The deciding copy leaves after those of the rest of the quorum. Copies that share a link all finish together.
+  const isSplit = meanOf(workload.payload) > unsplitBytes(system.network);
+  const ahead = Math.max(0, (isSplit ? replicas : majority(replicas)) - 2);
+  const idleLatency =
+    ahead * (headerBytes + payload) * egressPerByte +
+    traffic.serve((_, share) => traffic.replicate(firstNodes(replicas), share / shards, 1));
+  const clock = leaderClock(system, traffic.cluster, oneWay.length - 1);
+  if (workload.arrivals.process === "closed")
+    return { ...clock, logLatency: idleLatency, overlap: idleLatency };
+  const load = loadOf(where, system, workload, traffic, 0);
+  const requests = { rate: load.arrivalRate, time: load.messageTime };
+  const beats = {
+    rate: heartbeatRate(load.arrivalRate / shards, heartbeatInterval),
+    time: (replicas - 1) * headerBytes * egressPerByte,
+  };
+  if (requests.rate * requests.time >= 1) return { ...load, ...clock };
+  const wait = waitBehind([requests, beats]);
+  requireThat(where, Number.isFinite(wait), "heartbeats must not fill the leader's link");
+  // The equations add the wait behind requests alone.
+  const logLatency = idleLatency + wait - waitBehind([requests]);
+  // A poll of the time server waits at the same link, and half of its round trip is uncertain.
+  const uncertainty = clock.uncertainty + (system.settings.wait === true ? wait / 2 : 0);
+  return { ...load, ...clock, uncertainty, logLatency, overlap: logLatency };
 }
+
+/** Returns the M/G/1 wait at a resource that serves several streams of constant jobs, or Infinity if they overload it. */
+function waitBehind(streams: readonly Readonly<Record<"rate" | "time", number>>[]): number {
+  const idle = 1 - sum(streams.map(({ rate, time }) => rate * time));
+  return idle > 0
+    ? sum(streams.map(({ rate, time }) => rate * time ** 2)) / (2 * idle)
+    : Number.POSITIVE_INFINITY;
+}
+
+/** Returns the heartbeats per second of a leader that sends one after each `interval` without a Poisson arrival. */
+export const heartbeatRate = (rate: number, interval: number): number =>
+  rate > 0 ? rate / Math.expm1(rate * interval) : 1 / interval;
 
 /** Returns the clock uncertainty that node 0 waits out, if it polls the node `server` for the time. */
 export function leaderClock(
@@ -115,7 +147,8 @@ export const commitWait = defineModel({
   equations: [
     "messageLoad = arrivalRate * messageTime",
     `queueing = ${MESSAGE_WAIT}`,
-    "commitWait = meanExcess(uncertainty, swing, overlap + queueing)",
+    // Only the requests that find the bottleneck busy wait, so the others keep their whole commit wait.
+    "commitWait = messageLoad * meanExcess(uncertainty, swing, overlap + messageTime / (2 * (1 - messageLoad))) + (1 - messageLoad) * meanExcess(uncertainty, swing, overlap)",
     "commitLatency = logLatency + queueing + commitWait",
     "clientLatency = commitLatency + clientDelay",
   ],
