@@ -73,6 +73,8 @@ export function majorGap(
   const limit =
     isOfRequests || isOfCapacity ? omittedLimit(model, ignored, system, workload, predicted) : undefined;
   if (limit !== undefined) return limit;
+  if (isOfRequests && outputs?.pipelinesDrift === 1)
+    return "how a batch delay shifts the full pipelines of followers against each other";
   if (ignored.includes("disk")) return "disk writes";
   if (ignored.includes("one fsync per record")) return "disks without group commit";
   if (ignored.includes("forwarding")) return "forwarding to the leader";

@@ -141,6 +141,10 @@ export function omittedLimit(
     unsampledDemands(system, workload).some(({ utilization }) => utilization * rate > QUEUES_FORM)
   )
     return "a busy pipeline";
+  // By Little's law, more requests are then in flight than the pipeline has slots.
+  const overflows = rate * (commitLatency || clientLatency) > Number(system.settings.pipeline);
+  if (omits("limited pipeline") && omits("batch delay") && overflows)
+    return "batches that wait for a pipeline";
   if (omits("long chains of dependencies")) return "long chains of dependencies";
   // A chain's tail replies to clients near its head, over a delay that flow models know only with its software part.
   const software = system.cpu.delay === undefined ? 0 : meanOf(system.cpu.delay);

@@ -6,9 +6,10 @@ import type { Distribution } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import type { Gathered } from "../../core/math/gathering.ts";
 import { gather } from "../../core/math/gathering.ts";
+import { incompleteGammaQ } from "../../core/math/special.ts";
 import type { ModelAnswer, ModelGiven, ModelOutputs } from "../../formula/model.ts";
 import { stationWait } from "../queueing/station-wait.ts";
-import { backlog, pipeline } from "./batching.ts";
+import { backlog, driftsApart, pipeline, restartedTimerWait } from "./batching.ts";
 import { type COMMIT_INPUTS, type COMMIT_OUTPUTS, readDelay } from "./commit-symbols.ts";
 import { leaderCommitLatency } from "./leader-commit-latency.ts";
 import type { SlotWait } from "./quorums/quorum-round.ts";
@@ -29,6 +30,8 @@ export interface BatchSolution {
    */
   readonly pipelineUtilisation: number;
   readonly leaderUtilisation: number;
+  /** Whether the phases of the followers' pipelines decide the latency. Defaults to false. */
+  readonly drifts?: boolean;
   /**
    * Outputs of the `leaderCommitLatency` model, or undefined if the system is unstable at every batch size
    * tried.
@@ -69,6 +72,24 @@ function repliesInLockstep(leader: LeaderGiven): boolean {
   return isSteady && constant && trips.every((trip) => trip === trips[0]);
 }
 
+/**
+ * Returns the fraction of rounds in which followers with their own pipelines get the same batch at once.
+ *
+ * An operation that arrives between two followers' replies starts the batching timer, which holds back the second
+ * follower's append. The followers meet again when a timer expires after the round, with all pipelines empty.
+ */
+function lockstepFraction(leader: LeaderGiven, gathered: Gathered, limits: Limits, outputs: Outputs): number {
+  if (limits.pipeline > 1 || !repliesInLockstep(leader)) return 0;
+  const rate = Number(leader.arrivalRate);
+  const spacing = Math.max(Number(leader.cpuReceive ?? 0), outputs.egressTransmission);
+  const splits = -Math.expm1(-rate * spacing * (leader.links.length - 1));
+  if (gathered.wait === 0 || splits <= 0) return 1;
+  const meets = Math.exp(
+    Math.min(0, gathered.batch - 1 - rate * (outputs.commitLatency - outputs.batchWait)),
+  );
+  return meets / (meets + splits);
+}
+
 function evaluateAtBatch(
   leader: LeaderGiven,
   gathered: Gathered,
@@ -95,9 +116,9 @@ function throughPipeline(
   gathered: Gathered,
   limits: Limits,
   outputs: Outputs,
-): { readonly batch: number; readonly load: number; readonly extra: object } {
-  const rate = Number(leader.arrivalRate) / gathered.batch;
-  const most = limits.batchMax / gathered.batch;
+): { readonly batch: number; readonly load: number; readonly extra: object; readonly drifts?: boolean } {
+  const rate = Number(leader.arrivalRate);
+  const most = limits.batchMax;
   const shared = outputs.commitLatency - outputs.batchWait;
   const rest = shared - outputs.propagation - outputs.quorumWait;
   const rounds = roundTrips(leader).map((trip) => trip + rest);
@@ -110,34 +131,37 @@ function throughPipeline(
     const gatherWait = load < 1 ? stationWait("md1", rate, round, round ** 2, 1, limits.pipeline) : 0;
     return { batch: 1, load, extra: { gatherWait, gatherLongest: Math.max(round, 3 * gatherWait) } };
   }
-  if (limits.kind === "shared" || (limits.pipeline === 1 && repliesInLockstep(leader))) {
-    const found = pipeline(rate, shared, limits.pipeline);
-    const arrivals = (rate * shared) / limits.pipeline;
-    const left = backlog(arrivals, most) / rate;
+  const arrivals = (rate * shared) / limits.pipeline;
+  // A full batch starts no timer.
+  const unused =
+    limits.kind === "shared" && gathered.batch > 1
+      ? incompleteGammaQ(most, arrivals) *
+        restartedTimerWait(rate, shared, limits.pipeline, (gathered.batch - 1) / rate)
+      : 0;
+  const common = pipeline(rate, shared + unused, limits.pipeline, gathered);
+  const inStep = limits.kind === "shared" ? 1 : lockstepFraction(leader, gathered, limits, outputs);
+  const together = {
+    gatherWait: gathered.wait + inStep * (common.wait + backlog(arrivals, most) / rate),
+    gatherLongest: Math.max(gathered.longest, inStep * shared),
+  };
+  if (inStep === 1)
     return {
-      batch: gathered.batch * Math.min(found.growth, most),
+      batch: Math.min(common.growth, most),
       load: arrivals / most,
-      extra: {
-        gatherWait: gathered.wait + found.wait + left,
-        gatherLongest: Math.max(gathered.longest, shared),
-        arrivalScv: gathered.gapScv * (1 - found.full),
-      },
+      extra: { ...together, arrivalScv: gathered.gapScv * (1 - common.full) },
     };
-  }
-  const each = rounds.map((round) => pipeline(rate, round, limits.pipeline));
-  const slotWaits: SlotWait[] = each.map(({ full, wait }, i) => ({
-    chance: full,
-    longest:
-      full > 0
-        ? (2 * (wait + (full * backlog((rate * rounds[i]) / limits.pipeline, most)) / rate)) / full
-        : 0,
-  }));
+  const each = rounds.map((round) => pipeline(rate, round, limits.pipeline, gathered));
+  const slotWaits: SlotWait[] = each.map(({ full, wait }, i) => {
+    const mean = wait + (full * backlog((rate * rounds[i]) / limits.pipeline, most)) / rate;
+    return { chance: full, longest: full > 0 ? (2 * (1 - inStep) * mean) / full : 0 };
+  });
   const messages = each.reduce((sum, { growth }) => sum + 1 / Math.min(growth, most), 0);
   const full = each.reduce((sum, one) => sum + one.full, 0) / Math.max(1, each.length);
   return {
-    batch: messages > 0 ? (gathered.batch * each.length) / messages : gathered.batch,
+    batch: messages > 0 ? each.length / messages : gathered.batch,
     load: (rate * deciding) / limits.pipeline / most,
-    extra: { slotWaits, arrivalScv: gathered.gapScv * (1 - full) },
+    drifts: driftsApart(rate, deciding, limits.pipeline, gathered),
+    extra: { ...together, slotWaits, arrivalScv: gathered.gapScv * (1 - full) },
   };
 }
 
@@ -190,7 +214,7 @@ export function settleBatches(
       i > 0 && Math.abs(next.batch - batch) <= TOLERANCE * batch && Math.abs(next.load - load) <= TOLERANCE;
     load = next.load;
     extra = next.extra;
-    if (done) return { ...settled, pipelineUtilisation: load };
+    if (done) return { ...settled, pipelineUtilisation: load, drifts: next.drifts === true };
     batch += 0.7 * (next.batch - batch);
   }
   throw new DomainError(

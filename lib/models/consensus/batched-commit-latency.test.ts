@@ -9,7 +9,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { publishedTable } from "../../input/published-table.ts";
 import { slow } from "../../slow.fixture.ts";
 import { batchedCommitLatency } from "./batched-commit-latency.ts";
-import { backlog, pipeline } from "./batching.ts";
+import { backlog, driftsApart, pipeline, restartedTimerWait } from "./batching.ts";
 import { COMMIT_OUTPUTS } from "./commit-symbols.ts";
 import { leaderCommitLatency } from "./leader-commit-latency.ts";
 
@@ -232,4 +232,74 @@ slow("without batching, the slots of a pipeline are the servers of an M/D/c queu
         0.03,
       );
   }
+});
+
+test("a batching timer runs while the only slot is busy", () => {
+  const random = randomStreams(1).stream("arrivals");
+  const rate = 2;
+  const gap = (): number => -Math.log(1 - random.uniform()) / rate;
+  const delay = 0.7;
+  const round = 1.5;
+  let waited = 0;
+  let operations = 0;
+  let blocked = 0;
+  const batches = 40_000;
+  for (let i = 0; i < batches; i++) {
+    let arrival = gap();
+    const sent = Math.max(round, arrival + delay);
+    blocked += rate * (sent - arrival - delay) + Number(sent === round);
+    for (; arrival < sent; arrival += gap()) {
+      waited += sent - arrival;
+      operations++;
+    }
+  }
+  const timer = gather(rate, delay, 1000);
+  const found = pipeline(rate, round, 1, timer);
+  near(timer.wait + found.wait, waited / operations, 0.01);
+  near(found.growth, operations / batches, 0.01);
+  near(found.full, blocked / operations, 0.02);
+  assert.deepEqual(pipeline(rate, delay / 2, 1, timer), { full: 0, growth: timer.batch, wait: 0 });
+});
+
+test("a slot that becomes free waits for the rest of a restarted timer", () => {
+  // At a high rate, timers follow each other without a gap. The second runs from 4 s to 8 s.
+  near(restartedTimerWait(1e4, 5, 1, 4), 3, 1e-3);
+  near(restartedTimerWait(1e4, 11, 2, 4), 1, 1e-3);
+  assert.equal(restartedTimerWait(1e4, 5, 2, 4), 0);
+  assert.equal(restartedTimerWait(1, 5, 1, 0), 0);
+  // After many timers, one runs 2/3 of the time, and half of it is left.
+  for (const round of [40, 1000]) near(restartedTimerWait(1, round, 1, 2), 2 / 3, 0.01);
+});
+
+test("a shared pipeline proposes when a timer ends, and followers' pipelines when a slot is free", () => {
+  const given = { leader: { links: LAN, arrivalRate: 1e5 }, batchMax: 1e4, batchDelay: 0.008, pipeline: 1 };
+  near(batchedCommitLatency(given).batch, 1600, 0.01);
+  near(batchedCommitLatency(given).commitLatency, 0.018, 0.01);
+  near(batchedCommitLatency({ ...given, sharing: "each follower" }).commitLatency, 0.015, 0.01);
+});
+
+test("followers whose replies are apart take turns, unless their pipelines often drain", () => {
+  const latency = (arrivalRate: number, sharing: "shared" | "each follower"): number =>
+    batchedCommitLatency({
+      leader: { links: LAN.slice(2), arrivalRate, cpuReceive: 1e-5 },
+      batchMax: 1000,
+      batchDelay: 1e-5,
+      pipeline: 1,
+      sharing,
+    }).commitLatency;
+  near(latency(100, "each follower"), latency(100, "shared"), 0.002);
+  // The earlier of two independent slots is free after a third of a round.
+  near(latency(2000, "each follower"), 0.01 * (4 / 3), 0.02);
+});
+
+test("pipelines drift apart if a timer runs, a slot is rarely free, and the wait for one is notable", () => {
+  const timer = { batch: 2, wait: 0.01 };
+  // One slot is free after the timer with a probability of exp(1 − rate).
+  assert.deepEqual(
+    [3.2, 3.4].map((rate) => driftsApart(rate, 1, 1, timer)),
+    [false, true],
+  );
+  assert.equal(driftsApart(100, 1, 1, { batch: 1, wait: 0 }), false);
+  assert.equal(driftsApart(100, 1, 25, timer), true);
+  assert.equal(driftsApart(1000, 1, 1, gather(1000, 0.99, 1e4)), false);
 });

@@ -151,6 +151,12 @@ export const batchedCommitLatency = defineModel({
       dimension: "one",
       meaning: "pipeline utilization: operations that arrive per round, divided by the capacity per round",
     },
+    pipelinesDrift: {
+      tex: "\\delta_P",
+      dimension: "one",
+      meaning:
+        "1 if a batching timer shifts the followers' full pipelines against each other, so that the latency is rough; else 0",
+    },
     ...COMMIT_OUTPUTS,
   },
   functions: {
@@ -169,6 +175,9 @@ export const batchedCommitLatency = defineModel({
       "utilization of the pipeline",
       (s) => s.pipelineUtilisation,
     ),
+    driftOf: read("drift", "one", "1 if the followers' pipelines drift apart", (s) =>
+      Number(s.drifts === true),
+    ),
     leaderUtilisationOf: read(
       "bottleneck",
       "one",
@@ -181,6 +190,7 @@ export const batchedCommitLatency = defineModel({
     "solution = settleBatches(leader, batchMax, batchDelay, pipeline, sharing)",
     "batch = batchOf(solution)",
     "pipelineUtilisation = pipelineUtilisationOf(solution)",
+    "pipelinesDrift = driftOf(solution)",
     "leaderUtilisation = leaderUtilisationOf(solution)",
     ...NAMES.map((name) => `${name} = ${name}Of(solution)`),
   ],

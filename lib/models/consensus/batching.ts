@@ -9,6 +9,7 @@
  * A limit B on the batch size leaves a backlog. The backlog is modeled as a Gaussian random walk (Spitzer
  * 1956). Each step adds the arrivals during one slot time and subtracts B.
  */
+import type { Gathered } from "../../core/math/gathering.ts";
 import { incompleteGammaP, normalDensity, normalSurvival } from "../../core/math/special.ts";
 
 /** A pipeline in steady state. */
@@ -17,7 +18,7 @@ export interface Pipeline {
   readonly full: number;
   /** Mean number of operations per message, given that operations that wait for a slot share one message. */
   readonly growth: number;
-  /** Mean wait for a slot, over all operations. */
+  /** Mean time that the limit on slots adds to an operation's wait. */
   readonly wait: number;
 }
 
@@ -45,20 +46,80 @@ function remainingRoundMoments(rate: number, round: number, arrivals: number): r
  * slots are released in the same pattern. The pipeline is therefore full from the P-th arrival until the
  * first round ends, and arrivals in that interval wait. A cycle lasts one round, plus the time to the next
  * arrival if no operation is waiting when the round ends.
+ *
+ * A batching timer runs while earlier rounds are in flight. Without the times in which batches are open, the
+ * operations that open them form a Poisson process, and a round is shorter by P such times.
+ *
+ * @param timer the batches that a timer would gather without a limit on the pipeline
  */
-export function pipeline(rate: number, round: number, slots: number): Pipeline {
-  if (slots === 0 || rate * round === 0) return { full: 0, growth: 1, wait: 0 };
-  const load = rate * round;
-  const cycle = round + Math.exp(-load) / rate;
-  const [left, leftSquare] = remainingRoundMoments(rate, round, slots - 1);
+export function pipeline(
+  rate: number,
+  round: number,
+  slots: number,
+  timer: Pick<Gathered, "batch" | "wait"> = { batch: 1, wait: 0 },
+): Pipeline {
+  const joining = timer.batch - 1;
+  const load = rate * round - slots * joining;
+  if (slots === 0 || load <= 0) return { full: 0, growth: timer.batch, wait: 0 };
+  const [left, leftSquare] = remainingRoundMoments(rate, load / rate, slots - 1);
   const waiting = rate * left;
+  const outsideTimers = load + Math.exp(-load);
   // In each cycle, the operations that wait share one message. The others are sent individually.
-  const messages = rate * cycle - waiting + 1 - Math.exp(-waiting);
+  const merged = waiting + Math.expm1(-waiting);
+  const messages = outsideTimers - merged;
+  const operations = outsideTimers + messages * joining;
+  // The timer's batch waits as long as its first operation. Those that join it later have no timer to wait for.
+  const waited = (rate * leftSquare) / 2 + (joining * merged) / rate - merged * timer.wait;
   return {
-    full: Math.min(1, left / cycle),
-    growth: Math.max(1, (rate * cycle) / messages),
-    wait: leftSquare / 2 / cycle,
+    full: Math.min(1, waiting / operations),
+    growth: Math.max(1, operations / messages),
+    wait: Math.max(0, waited / operations),
   };
+}
+
+/** A pipeline that drains in fewer than this fraction of its rounds keeps its phase for many rounds. */
+const RARELY = 0.1;
+/** Fraction of a round from which the wait for a slot takes half of the tolerance of a model. */
+const NOTABLE = 0.05;
+
+/**
+ * Whether followers that each have a pipeline drift into phases that decide the latency.
+ *
+ * One follower's reply restarts the batching timer, which holds back the appends of the others. They can lock into
+ * step or alternate, and only a round that leaves a slot free brings them together again.
+ */
+export function driftsApart(
+  rate: number,
+  round: number,
+  slots: number,
+  timer: Pick<Gathered, "batch" | "wait">,
+): boolean {
+  if (timer.wait === 0 || pipeline(rate, round, slots, timer).wait <= NOTABLE * round) return false;
+  return incompleteGammaP(slots, rate * round - slots * (timer.batch - 1)) > 1 - RARELY;
+}
+
+/** After this many timers in one round, their phase at its end is taken to be random. */
+const MANY_TIMERS = 50;
+
+/**
+ * Returns the mean time for which a free slot stays unused, if every operation that finds no timer running starts one,
+ * and the leader proposes only between timers. The first `slots` timers after a proposal are left to `pipeline`.
+ *
+ * @param open the time for which a timer runs
+ */
+export function restartedTimerWait(rate: number, round: number, slots: number, open: number): number {
+  if (open === 0) return 0;
+  const period = open + 1 / rate;
+  if (round > (slots + MANY_TIMERS) * period) return (open * open) / (2 * period);
+  let wait = 0;
+  // Timer k starts after k − 1 timers and k exponential gaps.
+  for (let k = slots + 1; (k - 1) * open < round && k <= 3 * (slots + MANY_TIMERS); k++) {
+    const gaps = round - (k - 1) * open;
+    const [sinceStart] = remainingRoundMoments(rate, gaps, k);
+    const [sinceEnd] = remainingRoundMoments(rate, Math.max(0, gaps - open), k);
+    wait += open * incompleteGammaP(k, rate * gaps) - sinceStart + sinceEnd;
+  }
+  return wait;
 }
 
 /**
