@@ -7,7 +7,7 @@ import { scenario } from "../../scenario/scenario.ts";
 import { slow } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 import { predict } from "./comparison.ts";
-import { closedLoopOf, type OpenModel, stabilityLimit } from "./operational-laws.ts";
+import { closedLoopOf, FIRST_CLIENTS, type OpenModel, stabilityLimit } from "./operational-laws.ts";
 import { someOutputs } from "./some-outputs.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, operations: 500, maxRuns: 5 } as const;
@@ -32,6 +32,24 @@ test("P7: a closed loop weights sites by their requests", () => {
     clientLatency: mix.reduce((sum, { at, share }) => sum + (share * Number(at)) / 1000, 0),
   });
   near(closedLoopOf(delays, users(10), clients).clientLatency, 0.1041);
+});
+
+test("users at a slow server do not hold up those at a fast one", () => {
+  const capacities: Readonly<Record<string, number>> = { slow: 100, fast: 300 };
+  const servers: OpenModel = (rate, mix = []) => {
+    const latencies = mix.map(({ at, share }) => 0.1 + 1 / (capacities[at] - rate * share));
+    if (mix.some(({ at, share }) => rate * share >= capacities[at])) return null;
+    const clientLatency = mix.reduce((sum, { share }, i) => sum + share * latencies[i], 0);
+    return { clientLatency, [FIRST_CLIENTS]: latencies[0] };
+  };
+  const sites = Object.keys(capacities).map((at) => ({ at, share: 0.5 }));
+  for (const count of [20, 40]) {
+    // Each half of the users is a closed loop of its own.
+    const apart = sites.map(
+      ({ at }) => closedLoopOf(servers, users(count / 2), [{ at, share: 1 }]).throughput,
+    );
+    near(closedLoopOf(servers, users(count), sites).throughput, apart[0] + apart[1], 0.05);
+  }
 });
 
 slow("A20: a system without clients shows the model of its main metric, by default or by name", async () => {

@@ -26,6 +26,8 @@ export interface FlowLatency {
   readonly diskWait: number;
   readonly waiting: number;
   readonly service: number;
+  /** Mean latency of the first group of clients, without the delay of requests. */
+  readonly firstClients: number;
   /** Distribution of the commit latency. */
   readonly law: Atoms;
   readonly clients: readonly ClientGroup[];
@@ -72,6 +74,7 @@ export function flowLatency(
     diskWait: 0,
     waiting: 0,
     service: 0,
+    firstClients: 0,
   };
   for (const { share, roundTrip } of places) total.clientPropagation += share * (roundTrip ?? 0);
   const clients: ClientGroup[] = [];
@@ -107,6 +110,7 @@ export function flowLatency(
       const delay =
         (place.roundTrip ?? 0) + Math.max(0, detour) + onLink(Number(place.roundTrip !== null)) * egress;
       clients.push({ share: place.share * (flow.share ?? 1), commit: own, delay });
+      if (place === places[0]) total.firstClients += (flow.share ?? 1) * (moment.mean + delay);
     }
   }
   if (law === null) throw new DomainError("flow: at least one flow must receive client requests");
