@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { predict } from "../measure/comparison/comparison.ts";
+import { specOf } from "../measure/comparison/model-choice.ts";
 import { menciusCommitLatency } from "../models/consensus/mencius-commit-latency.ts";
+import { menciusWanCommit } from "../models/consensus/wan/mencius-wan-commit.ts";
 import { study } from "../study/study.ts";
 import { defaultModels, whyNoModel } from "./default-models.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
@@ -152,13 +154,35 @@ test("the column of the saturated resource names a full block, and only a full o
   }
 });
 
-test("Mencius catches up only on the commands since the last heartbeats", () => {
+test("Mencius catches up only on the writes since the last heartbeats", () => {
   const slotWait = (settings: ScenarioSettings): number => {
-    const { system, workload } = caseOf("mencius", { nodes: 7, rate: 100, skipDelay: "50 ms", ...settings });
+    const { system, workload } = caseOf("mencius", { rate: 0.1, skipDelay: "50 ms", ...settings });
     return Number(menciusCommitLatency.fromSystem?.(system, workload).slotWait);
   };
-  // Half a heartbeat interval brings 2.5 commands, against the 5 that proposals alone would leave.
-  assertNear(slotWait({ cpuExecute: "100 us" }) - slotWait({}), 5 * -Math.expm1(-0.5) * 100e-6, 0.001);
+  // Two of three commands are another server's. Half of them lack a skip, for half of a heartbeat interval.
+  const held = ((2 / 3) * 0.1 * 0.025) / 2;
+  assertNear(slotWait({ cpuExecute: "100 us" }) - slotWait({}), held * 100e-6, 0.01);
+  assertNear(slotWait({ cpuExecute: "100 us", readShare: 0.75 }) - slotWait({}), held * 25e-6, 0.01);
+});
+
+test("on ideal machines, both models of Mencius give one mean, whichever is evaluated first", () => {
+  for (const rate of [2, 200]) {
+    const at = caseOf("mencius", { hardware: "ideal", rtts: "10 ms,20 ms,70 ms,80 ms", rate });
+    const [flow, wan] = [menciusCommitLatency, menciusWanCommit].map(
+      (model) => predict(specOf(model, ["mencius"], ["commitLatency"]), at).outputs?.commitLatency,
+    );
+    assertNear(flow, Number(wan), 1e-6);
+  }
+});
+
+test("Raft has no model if a batch delay shifts pipelines that are always full", () => {
+  const batches = { batchMax: 64, batchDelay: "1 ms", pipeline: 1, rtt: "5 ms" };
+  assert.equal(predicted("raft", { ...batches, rate: 1000 }), undefined);
+  assert.match(whyNoModel(caseOf("raft", { ...batches, rate: 1000 }), "commitLatency"), /full pipelines/);
+  assert.ok(predicted("raft", { ...batches, rate: 300 }));
+  assert.ok(predicted("raft", { ...batches, rate: 1000, batchDelay: 0 }));
+  assert.ok(predicted("multi-paxos", { ...batches, rate: 1000 }));
+  assertNear(predicted("raft", { ...batches, rate: 300 }, "capacity"), 10_300, 0.1);
 });
 
 test("on a busy link, small appends get a model in which they share packets", () => {

@@ -60,7 +60,7 @@ export const settingsIn = (text: string): Settings =>
   );
 
 /** Returns the bandwidth at which some bytes take a time. */
-const taking = (bytes: number, seconds: number): string => `${Math.round((8 * bytes) / seconds)}bit/s`;
+export const taking = (bytes: number, seconds: number): string => `${Math.round((8 * bytes) / seconds)}bit/s`;
 const time = (seconds: number): string => `${seconds.toPrecision(3)}s`;
 
 /** Returns the settings under which each feature matters in a system whose latency is about `t` without it. */
@@ -137,14 +137,14 @@ export function keepToClaims(id: string, all: Record<string, string | number>): 
   }
 }
 
-function pointOf(id: string, settings: Settings): Point {
-  const [name] = SYSTEMS[id].split(" ");
-  const all: Record<string, string | number> = { ...settingsIn(SYSTEMS[id]), ...settings };
+function pointOf(id: string, settings: Settings, system = SYSTEMS[id]): Point {
+  const [name] = system.split(" ");
+  const all: Record<string, string | number> = { ...settingsIn(system), ...settings };
   const model = shippedModel(id);
   if ("users" in all) delete all.rate;
   keepToClaims(id, all);
   if (typeof all.rtts === "number") {
-    const nodes = pointOf(id, {}).system.network.placement.length;
+    const nodes = pointOf(id, {}, system).system.network.placement.length;
     all.rtts = Array.from({ length: Math.max(2, nodes - 1) }, (_, i) =>
       time((2 * i + 1) * Number(all.rtts)),
     ).join();
@@ -177,25 +177,45 @@ function meanLatency({ protocol, system, workload, metric }: Point, operations: 
 export interface Outcome {
   /** False also if the model declines to predict the point, or if the feature is not in use there. */
   readonly holds: boolean;
+  /** Whether there was no prediction to compare. */
+  readonly isDeclined?: boolean;
   readonly text: string;
 }
 
+/** Another point for a claim. */
+export interface Variant {
+  /** Replaces the settings of the feature's common point. */
+  readonly own?: string | undefined;
+  /** Replaces the entry in `SYSTEMS`. */
+  readonly system?: string;
+  readonly points?: typeof pointsFor;
+}
+
 /** Returns the point that tests a claim. It has no prediction if the feature is not in use there. */
-function pointOfClaim(id: string, feature: Feature, own: string | undefined): Point {
-  const idle = pointOf(id, { rate: 0.01 }).predicted ?? Number.NaN;
-  const one = pointOf(id, {
+function pointOfClaim(id: string, feature: Feature, { own, system, points = pointsFor }: Variant): Point {
+  const idle = pointOf(id, { rate: 0.01 }, system).predicted ?? Number.NaN;
+  const settings = {
     ...(!SYSTEMS[id].includes("rate=") && { rate: 0.05 / Math.min(idle, 0.1) }),
-    ...(own === undefined ? pointsFor(Math.min(LONGEST, idle))[feature] : settingsIn(own)),
-  });
+    ...(own === undefined ? points(Math.min(LONGEST, idle))[feature] : settingsIn(own)),
+  };
+  const one = pointOf(id, settings, system);
   return isActive(feature, one.system, one.workload) ? one : { ...one, predicted: undefined };
 }
 
 /** Compares the mean latency of one run with the model, at the default tolerance. */
-export function testClaim(id: string, feature: Feature, own = OWN_POINTS[id]?.[feature]): Outcome {
-  const one = pointOfClaim(id, feature, own);
+export function testClaim(
+  id: string,
+  feature: Feature,
+  variant: Variant = { own: OWN_POINTS[id]?.[feature] },
+): Outcome {
+  const one = pointOfClaim(id, feature, variant);
   const { predicted, command } = one;
   if (predicted === undefined)
-    return { holds: false, text: `${feature}: no prediction with this feature for ${command}` };
+    return {
+      holds: false,
+      isDeclined: true,
+      text: `${feature}: no prediction with this feature for ${command}`,
+    };
   const errorOver = (operations: number): number => meanLatency(one, operations) / predicted - 1;
   // A long run settles a point that a short one leaves near the tolerance or beyond it.
   const first = errorOver(OPERATIONS);

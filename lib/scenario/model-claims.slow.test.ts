@@ -8,7 +8,7 @@ import { shippedModel } from "../measure/comparison/protocol-formulas.ts";
 import { modelIndex } from "../models/index.ts";
 import { mysticetiLatency, narwhalLatency } from "../models/ledger/dag-latency.ts";
 import { SUBJECTS, testMetricClaim } from "./metric-claims.fixture.ts";
-import { type Outcome, SYSTEMS, testClaim } from "./model-claims.fixture.ts";
+import { type Outcome, SYSTEMS, taking, testClaim } from "./model-claims.fixture.ts";
 
 test("every default model that claims a feature is listed", () => {
   const claiming = [...modelIndex.values()].filter(({ reads, covers }) => reads && covers?.length);
@@ -32,6 +32,30 @@ function testModel(id: string, check: (id: string, feature: Feature) => Outcome 
 for (const id of few(Object.keys(SYSTEMS), 3)) testModel(id, testClaim);
 for (const id of few(Object.keys(SUBJECTS))) testModel(id, testMetricClaim);
 
+/** The systems of `SYSTEMS` that have one proposer there, with their default clients at every node. */
+const MENCIUS = { menciusCommitLatency: "mencius", menciusWanCommit: "mencius hardware=ideal" };
+
+for (const [id, system] of few(Object.entries(MENCIUS)))
+  test(`${id} agrees with the simulation for clients at every node`, () => {
+    const outcomes = (shippedModel(id).covers ?? []).map((feature) => testClaim(id, feature, { system }));
+    assert.deepEqual(
+      outcomes.filter(({ holds }) => !holds),
+      [],
+    );
+  });
+
+test("with values of 4 KiB on average, a model of their spread is right or does not apply", () => {
+  const points = (t: number) => ({
+    "payload spread": { payload: "exponential(mean=4KiB)", bandwidth: taking(4096, t / 2) },
+  });
+  const ids = Object.keys(SYSTEMS).filter((id) => shippedModel(id).covers?.includes("payload spread"));
+  const outcomes = few(ids, 3).map((id) => testClaim(id, "payload spread", { points }));
+  assert.deepEqual(
+    outcomes.filter(({ holds, isDeclined }) => !holds && !isDeclined),
+    [],
+  );
+});
+
 const FURTHER_POINTS: readonly (readonly [id: string, feature: Feature, settings: string])[] = [
   ["crdtLatency", "reads", "readShare=0.9 payload=4KiB bandwidth=50Mbit/s"],
   ["sentinelLatency", "reads", "readShare=0.2 payload=4KiB bandwidth=100Mbit/s rate=300"],
@@ -50,11 +74,15 @@ const FURTHER_POINTS: readonly (readonly [id: string, feature: Feature, settings
     "non-Poisson arrivals",
     "arrivals=deterministic batchDelay=5ms bandwidth=20Mbit/s rate=500",
   ],
+  ["leaderCommitLatency", "cores", "nodes=7 rate=545 cores=4 cpuReceive=275us"],
+  ["leaderCommitLatency", "cores", "nodes=9 rate=2000 cores=8 cpuReceive=275us"],
+  ["batchedCommitLatency", "limited pipeline", "batchMax=4 batchDelay=2ms rate=500 pipeline=1 rtt=5ms"],
+  ["commitWait", "egress bandwidth", "nodes=5 bandwidth=2Mbit/s pollInterval=1s rate=7.6"],
 ];
 
 for (const [id, feature, settings] of FURTHER_POINTS)
   test(`${id} agrees with the simulation at ${settings}`, () => {
-    const { holds, text } = testClaim(id, feature, settings);
+    const { holds, text } = testClaim(id, feature, { own: settings });
     assert.ok(holds, text);
   });
 
