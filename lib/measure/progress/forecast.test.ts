@@ -32,6 +32,8 @@ interface Job extends Partial<Outlook> {
   readonly seconds: number;
   /** Duration of the first step, which includes compilation. */
   readonly firstStep?: number;
+  /** Number of further steps in which the first run only serves its backlog. */
+  readonly draining?: number;
   readonly inFlight?: number;
   /** Relative half-width after the first five runs. */
   readonly width?: number;
@@ -43,17 +45,18 @@ interface Job extends Partial<Outlook> {
 async function noticesOf(t: TestContext, job: Job): Promise<{ notices: string[]; after: number }> {
   t.mock.method(performance, "now", () => now);
   const { shape, seconds, inFlight = 1, width, settings = FIVE_RUNS } = job;
-  let { firstStep = 0 } = job;
+  let { firstStep = 0, draining = 0 } = job;
   const task = { kind: "measure", point: "0", first: 0, seeds: [1, 2, 3, 4, 5], ...USUAL, ...shape };
   const steps = Math.ceil(seconds * 4);
   const run = (given: Task) =>
     runSeeds(given, () => {
-      for (let step = 1; step <= steps; step++) {
+      for (let step = 1; step <= steps + draining; step++) {
         now = now + 1000 * (seconds / steps + firstStep);
         firstStep = 0;
-        const issued = (step / steps) * ((task.operations ?? 0) + (task.warmUp ?? 0));
+        const issued = Math.min(1, step / steps) * ((task.operations ?? 0) + (task.warmUp ?? 0));
         watchRun(300 * issued, (step / steps) * (task.span ?? 1), issued, inFlight);
       }
+      draining = 0;
       return { is: "done", value: 0 };
     });
   const work: Work<Task, number> = { module: "m", name: "run", where: "test", run };
@@ -89,6 +92,10 @@ test("a long job is announced once, within seconds, although its first run takes
 test("a job of less than a minute is not announced, even if it starts slowly", async (t) => {
   assert.deepEqual((await noticesOf(t, { seconds: 10, firstStep: 5 })).notices, []);
   assert.equal((await noticesOf(t, { seconds: 13 })).notices.length, 1);
+});
+
+test("the seconds in which a run serves its backlog are not taken for the job's speed", async (t) => {
+  assert.deepEqual((await noticesOf(t, { seconds: 2, draining: 24 })).notices, []);
 });
 
 slow("the notice names the setting that dominates", async (t) => {

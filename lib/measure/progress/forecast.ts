@@ -19,6 +19,7 @@ import { ROUGH_SPEED } from "../planning/study-size.ts";
 import { isWorthNotice, longJobNotice, SETTLING_SECONDS } from "./progress.ts";
 import {
   dayCorrection,
+  isDraining,
   isHeldUp,
   lengthOf,
   manyPoints,
@@ -198,6 +199,8 @@ class Forecaster implements Forecast {
 
   /** Counts a task's progress, and updates the estimate at the end of each interval. */
   private advance(one: Pending, reached: number, pulse: ProgressReport | null): void {
+    // The time of this phase counts toward the next interval with progress.
+    if (pulse !== null && reached === one.reached && isDraining(one.task, pulse)) return;
     // A task that moves to another thread starts again.
     this.work += reached < one.reached ? reached : reached - one.reached;
     one.reached = reached;

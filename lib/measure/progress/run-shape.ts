@@ -72,6 +72,10 @@ function rateOf({ workload }: RunShape): number | null {
   return workload && workload.arrivals.process !== "closed" ? workload.arrivals.rate : null;
 }
 
+/** Whether an open loop has sent all its requests, so that its run only serves the backlog. */
+export const isDraining = (shape: RunShape, { issued }: ProgressReport): boolean =>
+  shape.day === undefined && rateOf(shape) !== null && issued >= (requestsOf(shape) ?? Infinity);
+
 /** Returns true if most events of a run are unrelated to requests, as heartbeats at a low rate are. */
 const isMostlyIdle = (pulse: ProgressReport | null): boolean => pulse !== null && pulse.idle > 0.8;
 
