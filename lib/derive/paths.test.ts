@@ -126,7 +126,10 @@ test("a slow path needs a conflict that costs message delays, and four sizes fro
 
 test("the targets favor the operating point, and let each cost dominate in turn", () => {
   const { points } = anyCosts(structureFor({ sampled: [{ nodes: 5 }, { nodes: 9 }] }), 0);
-  assert.equal(points.map(([, weight]) => weight).join(""), `6${"22".repeat(5)}${"211111".repeat(2)}`);
+  assert.equal(
+    points.map(([, weight]) => weight).join(""),
+    `6${"22".repeat(5)}${"211111".repeat(2)}${"1".repeat(16)}`,
+  );
   assert.equal(points[4][0].shape.nodes, 9);
   near(points[4][0].costs.fsync, 0.004);
   near(points[6][0].costs.bandwidth, 0.016 / 1040);

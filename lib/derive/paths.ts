@@ -19,12 +19,25 @@ import type { Point, Shape } from "./subject.ts";
 
 /** Each shape is sampled once with costs that differ from the operating point by up to each of these factors. */
 const SPREADS = [1, 4, 8, 16, 32];
-const MAX_PATHS = 5;
-const MAX_REGIMES = 12;
-/** The search gives up after this many sets of costs in a row that yield no useful path. */
-const MAX_FAILURES = 4;
-/** Each atom of a path must reduce the mean relative error by this much, and a count without a law by that much. */
-const ATOM_PRICE = 0.0001;
+/** More samples at the two largest shapes, because paths that coincide in a small cluster differ most there. */
+const LARGE_SAMPLES = 16;
+
+/** The limits of a search for paths. */
+interface Effort {
+  readonly paths: number;
+  /** The most points and sets of costs to try, together. */
+  readonly attempts: number;
+  /** The search gives up after this many sets of costs in a row that yield no useful path. */
+  readonly failures: number;
+  /** Each atom of a path must reduce the mean relative error by this much. */
+  readonly atomPrice: number;
+}
+
+/** A sweep's formulas must stay short, and its costs span a narrow range. */
+const FOR_SWEEP: Effort = { paths: 5, attempts: 24, failures: 4, atomPrice: 1e-4 };
+/** Each round of a protocol can be limited by its sends, its link, or its receives, so two rounds have many paths. */
+const FOR_ANY_COSTS: Effort = { paths: 12, attempts: 60, failures: 6, atomPrice: 3e-5 };
+/** A count without a law must reduce the mean relative error by this much. */
 const LISTED_PRICE = 0.04;
 /** A path that is too long by this fraction does not describe a cluster in which it has other steps. */
 const OTHER_PATH = 0.05;
@@ -45,6 +58,7 @@ export interface PathGoal {
   readonly tolerance: number;
   /** Number of events after which the search for more paths ends. */
   readonly budget: number;
+  readonly effort: Effort;
 }
 
 /** Aims at costs far around the operating point. Each cost also dominates once, so that its path is found. */
@@ -55,6 +69,7 @@ export function anyCosts({ screened, sampled }: TimedShapes, budget: number): Pa
     const value = (typical.costs["delay"] * factor) / (perByte ? typical.payload + subject.header : 4);
     return { ...typical, shape: sampled[sampled.length - 1], costs: { ...typical.costs, [name]: value } };
   };
+  const largest = sampled.slice(-2);
   const points: PathGoal["points"] = [
     [subject.at, 3 * sampled.length],
     ...variableCosts(subject).flatMap((cost) =>
@@ -64,8 +79,12 @@ export function anyCosts({ screened, sampled }: TimedShapes, budget: number): Pa
       [{ ...subject.at, shape }, 2] as const,
       ...SPREADS.map((spread) => [pointNear(screened, shape, random, spread), 1] as const),
     ]),
+    ...Array.from(
+      { length: LARGE_SAMPLES },
+      (_, i) => [pointNear(screened, largest[i % largest.length], random), 1] as const,
+    ),
   ];
-  return { points, tolerance: 0.004, budget };
+  return { points, tolerance: 0.004, budget, effort: FOR_ANY_COSTS };
 }
 
 /** Most distinct points of a sweep at which the idle latency is traced, besides those beyond it. */
@@ -97,6 +116,7 @@ export function sweptCosts(
     ],
     tolerance: 0.02,
     budget,
+    effort: FOR_SWEEP,
   };
 }
 
@@ -137,8 +157,8 @@ interface Candidate {
 }
 
 /** A long path is harder to read, and one with a count without a law holds only where that is listed. */
-export const priceOf = (form: Form): number =>
-  ATOM_PRICE * Object.keys(form).length + (isExact(form) ? 0 : LISTED_PRICE);
+export const priceOf = (form: Form, { atomPrice }: Effort = FOR_SWEEP): number =>
+  atomPrice * Object.keys(form).length + (isExact(form) ? 0 : LISTED_PRICE);
 
 /** Returns the relative error at each target, less its sampling error. */
 export const errorsOf = (paths: readonly Candidate[], targets: readonly Target[]): number[] =>
@@ -154,10 +174,11 @@ export function improved<Path extends Candidate>(
   paths: readonly Path[],
   candidates: readonly Path[],
   targets: readonly Target[],
+  most = FOR_SWEEP.paths,
 ): Path[] {
   const total = targets.reduce((sum, { weight }) => sum + weight, 0);
   const scoreOf = (set: readonly Candidate[]): number =>
-    set.length === 0 || set.length > MAX_PATHS
+    set.length === 0 || set.length > most
       ? Number.POSITIVE_INFINITY
       : errorsOf(set, targets).reduce((sum, one, i) => sum + one * targets[i].weight, 0) / total +
         set.reduce((sum, { price }) => sum + price, 0);
@@ -165,7 +186,7 @@ export function improved<Path extends Candidate>(
   const neighbors = smaller.flatMap((set) => [[...set], ...candidates.map((path) => [...set, path])]);
   const scores = neighbors.map(scoreOf);
   const best = scores.indexOf(Math.min(...scores));
-  return best === 0 ? neighbors[0] : improved(neighbors[best], candidates, targets);
+  return best === 0 ? neighbors[0] : improved(neighbors[best], candidates, targets, most);
 }
 
 export interface Paths {
@@ -203,8 +224,8 @@ export async function criticalPaths(
   const lastEvent = subject.spent.events + goal.budget;
   let failures = 0;
   const mayGoOn = (): boolean =>
-    tried.size < 2 * MAX_REGIMES &&
-    failures < MAX_FAILURES &&
+    tried.size < goal.effort.attempts &&
+    failures < goal.effort.failures &&
     (chosen.length === 0 || subject.spent.events < lastEvent);
   for (let worst: Target | undefined = first; worst !== undefined && mayGoOn();) {
     tried.add(worst);
@@ -224,9 +245,10 @@ export async function criticalPaths(
       }
       const ratios = targets.map((target) => ratioAt(path, target));
       const text = JSON.stringify(path.form);
-      if (!candidates.has(text)) candidates.set(text, { path, ratios, price: priceOf(path.form) });
+      if (!candidates.has(text))
+        candidates.set(text, { path, ratios, price: priceOf(path.form, goal.effort) });
       const before = chosen;
-      chosen = improved(before, [...candidates.values()], targets);
+      chosen = improved(before, [...candidates.values()], targets, goal.effort.paths);
       failures = chosen.every((one) => before.includes(one)) ? failures + 1 : 0;
     }
     const errors = errorsOf(chosen, targets);

@@ -23,6 +23,8 @@ export interface Threshold {
 
 /** A law of two terms needs this many shapes, and its second term is the cluster size or a setting. */
 const SHAPES_FOR_TWO = 10;
+/** In a cluster of up to this size, a broadcast is too short to decide every race. */
+const SMALL_CLUSTER = 6;
 const PLAIN_RANK = 2.5;
 /** A third or a quarter beside another term would match by accident. */
 const SUM_RANK = 1.8;
@@ -131,6 +133,23 @@ export class CountLaws {
     if (ofGroups !== null) return { term: this.written(ofGroups, wish), equalGroups: ofGroups.equalGroups };
     const ofTwo = inShares((...given) => this.asTwoTerms(...given));
     return ofTwo && { term: ofTwo };
+  }
+
+  /**
+   * Returns the law that a count has in all but the smallest clusters, where a race can end the other way.
+   *
+   * @param isMinor whether the law may miss the count at a shape by this much
+   */
+  beyondSmallest(
+    samples: readonly Sample[],
+    wish: Wish,
+    isMinor: (shape: Shape, miss: number) => boolean,
+  ): Found | null {
+    const larger = samples.filter(({ shape }) => shape.nodes > SMALL_CLUSTER);
+    const law = larger.length < SHAPES_FOR_TWO ? null : exactLaw(this.plain, larger);
+    if (law === null) return null;
+    const isClose = samples.every(({ shape, value }) => isMinor(shape, Math.abs(lawAt(law, shape) - value)));
+    return isClose ? { term: this.written(law, wish) } : null;
   }
 
   /** Returns the law of a duration that the code computes. Its unit need not be the cost in which it is counted. */

@@ -103,7 +103,7 @@ export function itemsOf(subject: Subject, laws: CountLaws, series: Series): Item
     const all = [...tallies].map(([shape, tally]) => ({ shape, item: tally.get(key) }));
     const present = all.flatMap(({ shape, item }) => (item ? { shape, item } : []));
     const wish = { letter: "k", index: kind || cost, meaning: `${WHAT[activity](kind)} ${where}` };
-    /** Returns a law, or else a plain number if that is close enough, or else listed values. */
+    /** Returns a law, or else the law of larger clusters or a plain number if that is close enough, or else listed values. */
     const termOf = (
       samples: readonly Sample[],
       own: Wish,
@@ -114,11 +114,15 @@ export function itemsOf(subject: Subject, laws: CountLaws, series: Series): Item
         laws.find(samples, own, shared) ??
         (OWN_TIME.includes(activity) ? laws.inAnyUnit(samples, own) : null);
       if (found !== null) return found;
+      const isMinor = (shape: Shape, miss: number): boolean =>
+        miss * perUnit(shape) <= MINOR * wholeAt(shape);
       const plain = Math.round(median(samples.map(({ value }) => value)));
-      const isMinor = samples.every(
-        ({ shape, value }) => Math.abs(value - plain) * perUnit(shape) <= MINOR * wholeAt(shape),
+      const isPlain = samples.every(({ shape, value }) => isMinor(shape, Math.abs(value - plain)));
+      return (
+        laws.beyondSmallest(samples, own, isMinor) ?? {
+          term: isPlain ? number(plain) : laws.listed(samples, own),
+        }
       );
-      return { term: isMinor ? number(plain) : laws.listed(samples, own) };
     };
     const once = { value: 1, error: 0 };
     const counts = all.map(({ shape, item }) => ({ shape, ...(item?.count ?? { value: 0, error: 0 }) }));
