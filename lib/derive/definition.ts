@@ -15,11 +15,13 @@ import {
   type DerivedScope,
   derivedInputs,
   isInput,
+  packetInputs,
   sharedSettings,
   structuralSettings,
 } from "./derived-inputs.ts";
 import { type Equations, mixesReads, staysUnbatched } from "./equations.ts";
 import { HANDLER_PER_BYTE, HANDLER_TIME } from "./handler-time.ts";
+import { withFraming } from "./items/framing.ts";
 import type { Structure } from "./structure.ts";
 import { type Subject, unsplitPayload } from "./subject.ts";
 import { INPUTS, inputName, PATH_INPUTS, RESULTS } from "./symbols.ts";
@@ -58,7 +60,6 @@ const MEASURED = [FIXED_DELAY, HANDLER_TIME, HANDLER_PER_BYTE];
 const ALWAYS_IGNORED: readonly Feature[] = [
   "jitter",
   "unequal links",
-  "framing",
   "payload spread",
   "non-Poisson arrivals",
   "client timeout",
@@ -150,19 +151,18 @@ function ignoredBy(structure: Structure): Feature[] {
   const hasReads = mixesReads(structure) || (structure.read === null && workload.reads > 0);
   return [
     ...ALWAYS_IGNORED,
+    ...(system.network.framing === undefined ? ["framing" as const] : []),
     ...KEPT_FROM_SYSTEM.filter((feature) => !used.includes(feature)),
     ...(hasReads ? [] : ["reads" as const]),
   ];
 }
 
 /** @param evidence a sentence on how the model fared in its validation */
-export function definitionOf(
-  structure: Structure,
-  equations: Equations,
-  evidence: string,
-): DerivedDefinition {
+export function definitionOf(structure: Structure, counted: Equations, evidence: string): DerivedDefinition {
   const { subject } = structure.screened;
   const { protocol, system } = subject;
+  const equations = withFraming(system, counted);
+  const packets = packetInputs(system);
   const symbols = symbolsFor(subject);
   const outputs = OUTPUTS.filter((name) => name in equations);
   const needed = neededFor(equations, outputs);
@@ -182,13 +182,16 @@ export function definitionOf(
     (name) => needed.has(name) && !(name in equations),
   );
   const defaults: Readonly<Record<string, number>> = {
+    ...packets,
     header: subject.header,
     fieldSize: subject.field,
     unsplitPayload: unsplitPayload(system),
     ...Object.fromEntries(MEASURED.map((name) => [name, Number(subject.at.costs[name]?.toPrecision(4))])),
   };
   const isRead = (name: string): boolean =>
-    name === "header" ? system.settings["headerBytes"] === subject.header : !(name in defaults);
+    name === "header"
+      ? system.settings["headerBytes"] === subject.header
+      : name in packets || !(name in defaults);
   const words = protocol.name
     .split(/[^A-Za-z0-9]+/)
     .map((word) => word.charAt(0).toUpperCase() + word.slice(1));
@@ -210,10 +213,10 @@ export function definitionOf(
       ...(input as NumberInput),
       ...(name === "nodes"
         ? { integer: true, min: Math.min(...described.map(({ nodes }) => nodes)) }
-        : BANDWIDTHS.includes(name)
+        : [...BANDWIDTHS, "packetPayload"].includes(name)
           ? { above: 0 }
           : { min: 0 }),
-      ...(name === "readShare" ? { max: 1 } : {}),
+      ...(["readShare", "sharesPackets"].includes(name) ? { max: 1 } : {}),
       ...(name in defaults ? { default: defaults[name] } : {}),
     })),
     between: quantities(Object.keys(equations).filter((name) => needed.has(name) && !outputs.includes(name))),

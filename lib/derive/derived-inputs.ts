@@ -9,7 +9,7 @@ import { serversOf } from "../protocols/usual-load.ts";
 import { upgradeScope } from "../upgrade/derived-model.ts";
 import { predict } from "./causal/sampling.ts";
 import { BANDWIDTHS, machineCosts } from "./costs.ts";
-import { inputName, PATH_INPUTS } from "./symbols.ts";
+import { inputName, type PACKET_INPUTS, PATH_INPUTS } from "./symbols.ts";
 
 /** The bandwidth, in bit/s, that stands for an unlimited one. Model inputs must be finite. */
 export const UNLIMITED = 1e18;
@@ -61,6 +61,18 @@ export function structuralSettings(system: SystemSpec): string[] {
 export const isInput = (setting: string, inputs: readonly string[]): boolean =>
   inputs.includes(inputName(setting));
 
+/** Returns the inputs that describe a system's packets. Without framing, they add no bytes. */
+export function packetInputs({ network }: SystemSpec): Record<(typeof PACKET_INPUTS)[number], number> {
+  const { payload = 1, overhead = 0 } = network.framing ?? {};
+  const sharesPackets = network.transport === "tcp" && network.framing !== undefined;
+  return {
+    packetPayload: payload,
+    packetHeaders: overhead,
+    packetAck: sharesPackets ? (network.tcpAckBytes ?? 0) : 0,
+    sharesPackets: Number(sharesPackets),
+  };
+}
+
 const knownPaths = new WeakMap<object, Memo<Record<string, number>>>();
 
 function pathInputs(where: string, system: SystemSpec, workload: WorkloadSpec): Record<string, number> {
@@ -80,7 +92,8 @@ function pathInputs(where: string, system: SystemSpec, workload: WorkloadSpec): 
 /**
  * Reads a derived model's inputs from a system, for the model's `fromSystem`. The inputs can be `nodes`, `rate`,
  * `readShare`, `payload`, `header`, `delay` (one way), the machine costs under their names in `simulate`, and the
- * protocol's numeric settings. A random cost is replaced by its mean. `commitPath`, `clientPath`, and their
+ * protocol's numeric settings. `packetPayload`, `packetHeaders`, `packetAck`, and `sharesPackets` describe the
+ * framing. A random cost is replaced by its mean. `commitPath`, `clientPath`, and their
  * quantiles, such as `clientPathP99`, evaluate the protocol's formula for any geography on the system's own links
  * and disks.
  *
@@ -120,6 +133,7 @@ export function derivedInputs<const Name extends string>(
   const values: Readonly<Record<string, number>> = {
     ...Object.fromEntries(costs),
     ...(PATH_INPUTS.some(({ input }) => inputs.includes(input)) && pathInputs(where, system, workload)),
+    ...packetInputs(system),
     nodes: system.network.placement.length,
     rate: workload.arrivals.rate,
     readShare: workload.reads,

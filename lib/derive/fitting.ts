@@ -105,7 +105,10 @@ export type WaitProbe = readonly [point: Point, utilization: number, weight: num
 /** Plans a fit for all cluster sizes, and for costs far around the operating point. */
 export const anywhere = (structure: Structure, ownRate: number): WaitPlan => ({
   probes(known) {
-    const { screened, sampled } = structure;
+    const { screened, others = [] } = structure;
+    // Where requests take another path, the error of the idle latency would pass for a wait.
+    const described = structure.sampled.filter((shape) => !others.includes(shape));
+    const sampled = described.length > 0 ? described : structure.sampled;
     const { subject } = screened;
     const random = randomStreams(subject.seed).stream("waits");
     const own = expectedAt(structure, known, subject.at);

@@ -7,6 +7,7 @@ import { type Equations, type Limit, limitsOf } from "./equations.ts";
 import { valuesAt } from "./evaluation.ts";
 import { call, countText, FormWriter } from "./expressions.ts";
 import { type Form, formAt, isExact } from "./forms.ts";
+import { withOwnFraming } from "./items/framing.ts";
 import { type Load, RESOURCES } from "./load.ts";
 import { ROUND_TRIP_SYMBOL, type Typeset, typeset } from "./notation.ts";
 import type { RequestKind, Structure } from "./structure.ts";
@@ -131,12 +132,15 @@ export class FormulaWriter {
   /** Returns the capacity, and the resource that limits it at the operating point. */
   capacity(equations: Equations): Formula & { readonly bottleneck: string } {
     const { structure } = this;
-    const values = valuesAt(structure, equations, structure.screened.subject.at, 0);
+    const { system, at } = structure.screened.subject;
+    const values = valuesAt(structure, withOwnFraming(system, equations), at, 0);
+    const valueOfRate = (capacity: string): number =>
+      evaluated(withOwnFraming(system, { capacity })["capacity"], values);
     const limits = limitsOf(structure, ({ saturated }) => saturated);
     const window = WINDOW.exec(equations["capacity"])?.slice(1) ?? [];
     const rates = [...limits.map(({ rate }) => rate), ...window];
-    const lowest = Math.min(...rates.map((rate) => evaluated(rate, values)));
-    const tightest = limits.find(({ rate }) => evaluated(rate, values) <= lowest * (1 + 1e-9));
+    const lowest = Math.min(...rates.map(valueOfRate));
+    const tightest = limits.find(({ rate }) => valueOfRate(rate) <= lowest * (1 + 1e-9));
     const isExactLoad = ({ saturated }: RequestKind): boolean =>
       saturated.roles.every(({ busy }) => RESOURCES.every((name) => isExact(busy[name])));
     return {

@@ -25,6 +25,8 @@ export interface RoleLoad {
   /** Busy seconds of each resource. */
   readonly busy: Readonly<Record<Resource, Form>>;
   readonly syncs: Count;
+  /** If the role's nodes take turns at some duty, the busy seconds of a node whose turn it is. */
+  readonly onDuty?: RoleLoad["busy"];
 }
 
 export const byResource = (formFor: (resource: Resource) => Form): RoleLoad["busy"] =>

@@ -9,6 +9,9 @@ export const PATH_INPUTS = (["commit", "client"] as const).flatMap((metric) =>
   }),
 );
 
+/** The inputs that describe packets. Only the model has them, and the printed formulas do not. */
+export const PACKET_INPUTS = ["packetPayload", "packetHeaders", "packetAck", "sharesPackets"] as const;
+
 const pathRows = (role: "input" | "output", letter: string, more = ""): Record<string, SymbolCells> =>
   Object.fromEntries(
     PATH_INPUTS.map(({ metric, statistic, [role]: name }) => [
@@ -30,6 +33,14 @@ export const INPUTS: Symbols = symbolsFrom({
     "size of a field that some messages carry besides the header, such as a digest, a dependency, or a record's own header",
   ],
   unsplitPayload: [...sub("s", "whole"), "size", "largest payload that leaves a shared link in one piece"],
+  packetPayload: [...sub("s", "packet"), "size", "most bytes of data in one packet"],
+  packetHeaders: [...sub("h", "packet"), "size", "size of the headers of one packet"],
+  packetAck: [
+    ...sub("h", "ack"),
+    "size",
+    "part of a message's fixed size that stands for its TCP acknowledgment",
+  ],
+  sharesPackets: [...sub("g", "tcp"), "one", "1 if waiting messages share packets, as with TCP, or else 0"],
   delay: ["δ", "\\delta", "time", "one-way delay between nodes, which is half of rtt plus any cpuDelay"],
   bandwidth: FIELD.bandwidth,
   fsync: FIELD.fsync,
@@ -52,6 +63,11 @@ export const INPUTS: Symbols = symbolsFrom({
 
 export const RESULTS: Symbols = symbolsFrom({
   ...pathRows("output", "T"),
+  wirePayload: [...sub("s", "wire"), "size", "payload size, with the headers of all packets but the first"],
+  wireHeader: [...sub("h", "wire"), "size", "fixed size of a message, with the headers of its first packet"],
+  fullPacketFactor: [...sub("f", "full"), "one", "bytes on the wire per byte of data, in full packets"],
+  busyPayload: [...sub("s", "busy"), "size", "size of a payload on a link with a backlog"],
+  busyHeader: [...sub("h", "busy"), "size", "fixed size of a message on a link with a backlog"],
   writeLatency: [...sub("T", "write"), "time", "latency of a write in an idle system"],
   readLatency: [...sub("T", "read"), "time", "latency of a read in an idle system"],
   slowPathLatency: [
@@ -73,7 +89,25 @@ export const RESULTS: Symbols = symbolsFrom({
   unbatchedDemand: [...sub("D", "alone"), "time", "time per request at the bottleneck without batching"],
   capacity: FIELD.capacity,
   utilization: ["ρ", "\\rho", "one", "utilization of the bottleneck"],
-  cpuWait: [...sub("W", "cpu"), "time", "M/D/1 wait at the busiest CPU"],
+  cpuBurst: [
+    ...sub("B", "cpu"),
+    "time",
+    "CPU time of a node whose turn it is to relay or coordinate a request",
+  ],
+  linkBurst: [
+    ...sub("B", "link"),
+    "time",
+    "time on the link of a node whose turn it is to relay or coordinate",
+  ],
+  cpuTurnDemand: [...sub("D", "cpu,turns"), "time", "mean CPU time per request of the nodes that take turns"],
+  linkTurnDemand: [...sub("D", "link,turns"), "time", "mean time per request on the links of those nodes"],
+  cpuBurstWait: [...sub("W", "cpu,turns"), "time", "wait at the slowest CPU of the nodes that take turns"],
+  linkBurstWait: [...sub("W", "link,turns"), "time", "wait at the slowest link of the nodes that take turns"],
+  cpuWait: [
+    ...sub("W", "cpu"),
+    "time",
+    "M/D/1 wait at the busiest CPU, plus any wait behind the bursts of other nodes",
+  ],
   sendWait: [...sub("W", "send"), "time", "wait behind the sends of other requests"],
   receiveWait: [...sub("W", "recv"), "time", "wait behind the messages that other requests receive"],
   closeness: [
@@ -82,7 +116,11 @@ export const RESULTS: Symbols = symbolsFrom({
     "one",
     "near 1 if a request's visits to the busiest CPU follow each other closely",
   ],
-  linkWait: [...sub("W", "link"), "time", "M/D/1 wait at the busiest link"],
+  linkWait: [
+    ...sub("W", "link"),
+    "time",
+    "M/D/1 wait at the busiest link, plus any wait behind the bursts of other nodes",
+  ],
   workerWait: [...sub("W", "worker"), "time", "M/D/1 wait at the busiest worker"],
   diskWait: [...sub("W", "disk"), "time", "M/D/1 wait for the busiest disk's bandwidth"],
   syncLoad: ["x", "x", "one", "records that reach the busiest disk during one fsync"],

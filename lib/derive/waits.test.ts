@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../models/queueing/checks.fixture.ts";
 import type { Equations } from "./equations.ts";
+import type { RoleLoad } from "./load.ts";
 import {
   BATCHED,
   clientsAt,
@@ -10,6 +11,7 @@ import {
   load,
   READ,
   RING,
+  role,
   structureFor,
   subjectFor,
   withCpu,
@@ -69,6 +71,18 @@ test("a record waits half an fsync at a busy disk, and less behind a slower queu
   near(waits(1).pacedSyncWait, wait * (1 - 0.3 ** 2));
   near(waits(1, { linkDemand: 4 }).pacedSyncWait, wait * (1 - 0.4 ** 2));
   assert.equal(waits(1, { fsync: 1 }).pacedSyncWait, 0);
+});
+
+test("the bursts of nodes that take turns add to the wait, unless those nodes are the busiest", () => {
+  const relay = { ...role("relay", { cpu: { cpuSend: 2 } }), onDuty: role("", { cpu: { cpuSend: 6 } }).busy };
+  const equationsOf = (roles: RoleLoad[], cores = 1): Equations =>
+    waitEquations(structureFor({ write: kind(load(...roles)) }, subjectFor(withCpu({ cores }))), ALL);
+  const values: Record<string, number> = { ...INPUTS };
+  for (const [name, text] of Object.entries(equationsOf([LEADER, relay])))
+    values[name] = evaluated(text, values);
+  near(values["cpuWait"], 16 + (6 * Math.log(1.6)) / (2 * 0.8));
+  near(values["linkWait"], 0.25);
+  assert.ok(!("cpuBurst" in { ...equationsOf([relay]), ...equationsOf([LEADER, relay], 2) }));
 });
 
 test("unused resources have no wait", () => {

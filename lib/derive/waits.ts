@@ -4,10 +4,11 @@
  * Queueing has no exact formula in general. The wait is a sum of a few terms from queueing theory, whose
  * factors are fitted to simulations. A factor of 1 means that the textbook term is right as it stands.
  */
-import { type Equations, limitsOf, mixed, queueLoad } from "./equations.ts";
+import { demandOf, type Equations, limitsOf, mixed, QUEUES, queueLoad } from "./equations.ts";
 import { call, countText, FormWriter, product, sum } from "./expressions.ts";
 import { SubsetFits } from "./least-squares.ts";
-import type { Structure } from "./structure.ts";
+import type { Load, Resource } from "./load.ts";
+import type { RequestKind, Structure } from "./structure.ts";
 
 /** The mean wait of M/D/1 or, with several cores, Sakasegawa's approximation for M/D/c. */
 export function queueWait(demand: string, cores: number): string {
@@ -30,6 +31,38 @@ function cpuPart(structure: Structure, costs: RegExp): string {
   return call("max", [...new Set(parts)]);
 }
 
+/**
+ * The wait for nodes that take turns at a duty. A request that meets a burst waits for half of it, and for the queue
+ * ahead. It needs several such nodes, and the longest of their waits grows with the logarithm of the busy ones.
+ */
+const dutyWait = (burst: string, demand: string): string =>
+  `${burst} * log(1 + rate * ${burst}) / (2 * (1 - rate * ${demand}))`;
+
+/**
+ * Returns the equations of the bursts at the CPUs or the outgoing links of a role that takes turns. They are empty
+ * unless another role can be busier, because the queue of the busiest role has its own terms.
+ */
+function dutyEquations(structure: Structure, resource: Resource): Equations {
+  const loadOf = queueLoad(structure);
+  const queue = QUEUES[resource];
+  const roles = loadOf(structure.write).roles.flatMap(({ role, onDuty }) =>
+    Object.keys(onDuty?.[resource] ?? {}).length > 0 ? role : [],
+  );
+  const busiest = limitsOf(structure, loadOf).filter((limit) => QUEUES[limit.resource] === queue);
+  if (roles.length === 0 || busiest.every(({ role }) => roles.includes(role))) return {};
+  const onDuty = (kind: RequestKind): Load => {
+    const load = loadOf(kind);
+    return { ...load, roles: load.roles.map((role) => ({ ...role, busy: role.onDuty ?? role.busy })) };
+  };
+  const longest = (of: typeof loadOf): string =>
+    call("max", [...new Set(roles.map((role) => demandOf(structure, of, role, resource).demand))]);
+  return {
+    [`${queue}Burst`]: longest(onDuty),
+    [`${queue}TurnDemand`]: longest(loadOf),
+    [`${queue}BurstWait`]: dutyWait(`${queue}Burst`, `${queue}TurnDemand`),
+  };
+}
+
 /** Returns the equations of the basic waits. */
 export function waitEquations(structure: Structure, exact: Equations): Equations {
   const queues = ["cpu", "link", "worker", "disk"].filter((queue) => `${queue}Demand` in exact);
@@ -45,10 +78,18 @@ export function waitEquations(structure: Structure, exact: Equations): Equations
     ...bursts.filter(([name]) => name === "send").map(([name]) => name),
     ...queues.filter((name) => name === "link"),
   ];
+  const duties = {
+    ...(queues.includes("cpu") && cores === 1 && dutyEquations(structure, "cpu")),
+    ...(queues.includes("link") && dutyEquations(structure, "egress")),
+  };
+  const waitAt = (queue: string): string =>
+    sum([
+      queueWait(`${queue}Demand`, queue === "cpu" ? cores : 1),
+      ...[`${queue}BurstWait`].filter((name) => name in duties),
+    ]);
   return {
-    ...Object.fromEntries(
-      queues.map((queue) => [`${queue}Wait`, queueWait(`${queue}Demand`, queue === "cpu" ? cores : 1)]),
-    ),
+    ...duties,
+    ...Object.fromEntries(queues.map((queue) => [`${queue}Wait`, waitAt(queue)])),
     ...Object.fromEntries(bursts.map(([name, demand]) => [`${name}Demand`, demand])),
     ...Object.fromEntries(
       bursts.map(([name]) => [`${name}Wait`, `rate * ${name}Demand ^ 2 / (2 * (1 - rate * cpuDemand))`]),

@@ -22,6 +22,7 @@ import { definitionOf, modelOf } from "../derive/definition.ts";
 import { type Equations, exactEquations, UNLIMITED_RATE } from "../derive/equations.ts";
 import { valuesAt } from "../derive/evaluation.ts";
 import { allEquations, anywhere, inFlightLimit } from "../derive/fitting.ts";
+import { withOwnFraming } from "../derive/items/framing.ts";
 import type { JobBackend } from "../derive/jobs.ts";
 import { screen } from "../derive/screening.ts";
 import { type Structure, structureOf } from "../derive/structure.ts";
@@ -120,7 +121,7 @@ export function ignoredFeatures(model: AnyModel, system: SystemSpec, workload: W
   const isCausal = "commitPath" in model.inputs;
   return [
     ...unrepresented(model, system, workload).map((name) =>
-      isCausal && ["unequal machines", "framing"].includes(name) ? `${name} in W and the capacity` : name,
+      isCausal && name === "unequal machines" ? `${name} in W and the capacity` : name,
     ),
     ...(varies([cpu.send, cpu.receive, cpu.request, cpu.reply, isCausal ? undefined : cpu.delay])
       ? ["the spread of CPU times"]
@@ -247,7 +248,8 @@ function checkedModel(
     causal ? geographyFormula(subject, causal.graphs, kind, structure.near) : [],
   );
   const rate = "rate" in workload.arrivals ? workload.arrivals.rate : null;
-  const values = valuesAt(structure, causal ? withoutSyncWait(equations) : equations, point, rate ?? 0);
+  const framed = withOwnFraming(system, causal ? withoutSyncWait(equations) : equations);
+  const values = valuesAt(structure, framed, point, rate ?? 0);
   const { capacity, utilization } = values;
   const wait = utilization < 1 ? values["wait"] : Infinity;
   const latency = causal ? causal.prediction.commit.mean + wait : values["commitLatency"];

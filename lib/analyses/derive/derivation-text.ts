@@ -5,7 +5,7 @@ import { STATISTICS } from "../../derive/causal/sampling.ts";
 import type { Formula, LoadFormulas, PathFormula, RoleFormulas } from "../../derive/formulas.ts";
 import { SLOW_PATH_SIZE } from "../../derive/measured-paths.ts";
 import type { Typeset } from "../../derive/notation.ts";
-import { PATH_INPUTS } from "../../derive/symbols.ts";
+import { PACKET_INPUTS, PATH_INPUTS } from "../../derive/symbols.ts";
 import { LATENCY_TOLERANCE } from "../../derive/validation.ts";
 import type { ItemRow } from "../../formula/item-list.ts";
 import type { Derivation, DerivedLatency } from "./derivation.ts";
@@ -180,6 +180,17 @@ function geographyParagraphs(style: Style, result: Derivation): Paragraph[] {
   ];
 }
 
+/** Says what the model adds to the sizes that the formulas show. */
+function packetSentence({ model }: Derivation): string[] {
+  const [data, headers] = ["packetPayload", "packetHeaders"].map((name) => {
+    const input = model.inputs[name];
+    return input && "default" in input ? Number(input.default) : 0;
+  });
+  return headers > 0
+    ? [`On a link, the model and its figures add ${headers} B of headers to each packet of up to ${data} B.`]
+    : [];
+}
+
 const itemParagraph = (style: Style, title: string, rows: readonly ItemRow[]): Paragraph => [
   style.heading(`${title}:`),
   ...rows.map((row) => `${row.label}:  ${style.math(row)}`),
@@ -194,7 +205,7 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
   };
   const hasReads = result.symbols.some(({ name }) => name === "readShare");
   const [wait, ...terms] = latency.wait.map((equation) => style.math(equation));
-  const unprinted = ["unsplitPayload", ...PATH_INPUTS.map(({ input }) => input)];
+  const unprinted = ["unsplitPayload", ...PACKET_INPUTS, ...PATH_INPUTS.map(({ input }) => input)];
   const inputs = result.model
     .symbols()
     .filter(({ role, name }) => role === "input" && !unprinted.includes(name))
@@ -240,6 +251,7 @@ function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
     [`${style.heading("Wait under load, with fitted factors:")} ${wait}`, ...terms],
     [
       `${style.heading("Symbols:")} ${symbols.map((symbol) => `${style.math(symbol)} ${symbol.meaning}`).join("; ")}.`,
+      ...packetSentence(result),
     ],
     ...result.warnings.map(({ message }) => [`${style.heading("Warning:")} ${message}.`]),
   ];

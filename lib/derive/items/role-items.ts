@@ -17,6 +17,7 @@ import type { Shapes } from "../shapes.ts";
 import { type Shape, type Subject, turnsAt } from "../subject.ts";
 import type { CountLaws } from "./count-laws.ts";
 import { sumOfCounts } from "./count-sums.ts";
+import { heaviestDuty, itemsOfDuty } from "./duties.ts";
 import { formOfItems, type Item, itemsOf, scaledItems, secondsOf, type Tally, tallyOf } from "./items.ts";
 import { type Booked, byCodePoint, ON_CPU } from "./ledger.ts";
 import { type Label, type Piece, Splitter, secondsIn } from "./pieces.ts";
@@ -180,6 +181,14 @@ function workAt(traces: Traces, splitter: Splitter, parts: Parts, shape: Shape):
   return { roles: new Map(roles), messages: tallyOf(between, traces.loadVaries, size) };
 }
 
+const busyWith = (subject: Subject, items: readonly Item[]): RoleLoad["busy"] =>
+  byResource((resource) =>
+    formOfItems(
+      subject,
+      items.filter((item) => resourceOf(subject, item) === resource),
+    ),
+  );
+
 export function loadOfRole(
   subject: Subject,
   { role, isUniform, items, gate }: Omit<RoleItems, "isSingle" | "shapes" | "busiest">,
@@ -189,14 +198,24 @@ export function loadOfRole(
   return {
     role,
     isUniform,
-    busy: byResource((resource) =>
-      formOfItems(
-        subject,
-        gated.filter((item) => resourceOf(subject, item) === resource),
-      ),
-    ),
+    busy: busyWith(subject, gated),
     syncs: countFrom(sumOfCounts(syncs), subject.counts),
   };
+}
+
+/** Returns the work of a role's heaviest duty, as the largest of the user's clusters shows it. It must have exact laws. */
+function dutyOf(
+  { listed: own }: Shapes,
+  traces: Traces,
+  laws: CountLaws,
+  { items, gate, shapes, busiest }: RoleItems,
+): Pick<RoleLoad, "onDuty"> {
+  const [largest] = shapes.filter((shape) => own.includes(shape)).sort((a, b) => b.nodes - a.nodes);
+  const duty = largest && heaviestDuty(traces.ofLoad(largest).booked, busiest.get(largest) ?? []);
+  const work = duty ? itemsOfDuty(items, duty) : [];
+  return work.length > 0 && work.every(({ count }) => laws.isExact(count))
+    ? { onDuty: busyWith(traces.screened.subject, scaledItems(work, gate)) }
+    : {};
 }
 
 /** Derives the load of a request that is alone. */
@@ -259,7 +278,7 @@ export async function itemLoad(
     roles,
     load: {
       messages: countFrom(sumOfCounts(messages.map(({ count }) => count)), subject.counts),
-      roles: roles.map((role) => loadOfRole(subject, role)),
+      roles: roles.map((role) => ({ ...loadOfRole(subject, role), ...dutyOf(shapes, traces, laws, role) })),
     },
   };
 }

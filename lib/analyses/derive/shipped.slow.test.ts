@@ -1,0 +1,74 @@
+/** Derives shipped protocols whose formulas need more than one broadcast and one queue. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { exactEquations } from "../../derive/equations.ts";
+import { valuesAt } from "../../derive/evaluation.ts";
+import { anywhere } from "../../derive/fitting.ts";
+import { screen } from "../../derive/screening.ts";
+import { type Structure, structureOf } from "../../derive/structure.ts";
+import { subjectOf } from "../../derive/subject.ts";
+import { idleErrorAt } from "../../derive/validation.ts";
+import { waitEquations } from "../../derive/waits.ts";
+import { near } from "../../models/queueing/checks.fixture.ts";
+import { scenario } from "../../scenario/scenario.ts";
+import { study } from "../../study/study.ts";
+
+function structureOfShipped(name: string): Promise<Structure> {
+  const one = study(scenario(name, { clients: "leader", keys: 1, transport: "ideal" }));
+  const subject = subjectOf(one.systemAt({}), one.workloadAt({}), { seed: 2, pause: async () => {} });
+  return structureOf(screen(subject));
+}
+
+test("ABD's idle latency holds whichever cost limits each of its two rounds", async (t) => {
+  const structure = await structureOfShipped("abd");
+  const { at } = structure.screened.subject;
+  const equations = exactEquations(structure, null);
+  await t.test("the paths give the latency", () => {
+    const changes = [{ cpuSend: 20e-6 }, { cpuSend: 15e-6, bandwidth: 25e-9 }, { cpuReceive: 20e-6 }];
+    for (const nodes of [15, 31])
+      for (const costs of changes) {
+        const point = { ...at, shape: { nodes }, costs: { ...at.costs, ...costs } };
+        const error = Number(idleErrorAt(structure, equations, point));
+        assert.ok(Math.abs(error) < 0.01, `${error} with ${nodes} nodes and ${JSON.stringify(costs)}`);
+      }
+  });
+  await t.test(
+    "a coordinator that is never idle receives the request, every tag, and a majority's replies",
+    () => {
+      const busy = structure.write.paths.filter((form) => form["delay"] === undefined);
+      assert.deepEqual(
+        busy.map((form) => [9, 40].map((nodes) => structure.finder.at(form["cpuReceive"], { nodes }))),
+        [[1 + 8 + 5, 1 + 39 + 21]],
+      );
+    },
+  );
+});
+
+test("PigPaxos waits behind its relays too", async (t) => {
+  const structure = await structureOfShipped("pig-paxos");
+  const { at } = structure.screened.subject;
+  const exact = exactEquations(structure, null);
+  await t.test("a relay's burst is the work for its whole group", () => {
+    const point = { ...at, shape: { nodes: 13, groups: 2 } };
+    const values = valuesAt(structure, { ...exact, ...waitEquations(structure, exact) }, point, 1000);
+    near(values["cpuBurst"], 6 * (at.costs["cpuSend"] + at.costs["cpuReceive"]));
+    near(values["linkBurst"], (5 * (1024 + 64) + 64) * at.costs["bandwidth"]);
+  });
+  await t.test("the wait is not fitted where relays alone make the majority, and the path is shorter", () => {
+    const isShorter = ({ nodes, groups }: Readonly<Record<string, number>>): boolean =>
+      nodes === 5 && groups === 3;
+    assert.ok(structure.sampled.some(isShorter));
+    const probes = anywhere(structure, 1000).probes(exact);
+    assert.ok(!probes.some(([{ shape }]) => isShorter(shape)));
+  });
+});
+
+test("a derivation over TCP counts packet headers, and does not warn about them", async () => {
+  const derived = await study(scenario("primary-backup", { bandwidth: "100 Mbit/s" })).derive({
+    progress: false,
+    workers: 1,
+  });
+  assert.deepEqual(derived.warnings, []);
+  near(Number(derived.at.capacity), 12.5e6 / (2 * 1088 * (1 + 90 / 1448)));
+  assert.match(String(derived), /add 90 B of headers to each packet of up to 1448 B/);
+});
