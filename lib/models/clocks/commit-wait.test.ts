@@ -45,10 +45,19 @@ test("requests and polls of the time server wait behind heartbeats", () => {
 test("requests replace heartbeats", () => {
   near(heartbeatRate(0, 0.05), 20);
   // If half of the intervals have no request, one heartbeat follows a request on average.
-  near(heartbeatRate(10, Math.LN2 / 10), 10);
+  for (const rate of [0.5, 10]) near(heartbeatRate(rate, Math.LN2 / rate), rate);
 });
 
 test("a request that finds the leader idle keeps its whole commit wait", () => {
   // Half of the requests wait 4 ms, which hides their commit wait of 2 ms.
   near(commitWait({ uncertainty: 1e-3, arrivalRate: 125, messageTime: 4e-3 }).commitWait, 1e-3);
+});
+
+test("the wait behind requests is counted once, and a leader that does not wait has no uncertainty", () => {
+  // Four copies of 1 ms take a quarter of the link, so the M/D/1 wait is 2/3 ms.
+  const settings = { headerBytes: 0, heartbeatInterval: 1 };
+  const { logLatency, uncertainty } = inputsAt(62.5, 1000, settings);
+  near(logLatency, 2e-3, 1e-6);
+  near(uncertainty, 1e-3 / 3, 1e-6);
+  assert.equal(inputsAt(62.5, 1000, { ...settings, wait: false }).uncertainty, 0);
 });

@@ -303,3 +303,24 @@ test("pipelines drift apart if a timer runs, a slot is rarely free, and the wait
   assert.equal(driftsApart(100, 1, 25, timer), true);
   assert.equal(driftsApart(1000, 1, 1, gather(1000, 0.99, 1e4)), false);
 });
+
+test("at a moderate rate, a shared pipeline waits as a leader that restarts its timer does", () => {
+  const random = randomStreams(1).stream("arrivals");
+  const arrivalRate = 400;
+  const batchDelay = 0.006;
+  const gap = (): number => -Math.log(1 - random.uniform()) / arrivalRate;
+  const batches = 20_000;
+  let elapsed = 0;
+  for (let i = 0; i < batches; i++) {
+    let timerEnd = gap() + batchDelay;
+    for (let next = timerEnd + gap(); next < 0.01; next = timerEnd + gap()) timerEnd = next + batchDelay;
+    elapsed += Math.max(0.01, timerEnd);
+  }
+  const { batch } = batchedCommitLatency({
+    leader: { links: LAN, arrivalRate },
+    batchMax: 1000,
+    batchDelay,
+    pipeline: 1,
+  });
+  near(batch, (arrivalRate * elapsed) / batches, 0.03);
+});

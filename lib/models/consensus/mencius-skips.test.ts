@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../queueing/checks.fixture.ts";
+import { menciusCommitLatency } from "./mencius-commit-latency.ts";
 import { heldCommands, knownSkips, type Proposals } from "./mencius-skips.ts";
+import { beside, equal } from "./regions.fixture.ts";
 
 const among = (servers: number, rate: number, skipDelay: number): Proposals => ({
   shares: new Array<number>(servers).fill(1 / servers),
@@ -35,4 +37,9 @@ test("without heartbeats, three servers hold a command until one of the other tw
 test("at a low rate, a command is held only until the next heartbeat", () => {
   // Two of three commands are another server's. Half of them lack a skip, for half of an interval.
   near(heldCommands(among(3, 0.01, 0.1)), (0.01 * 0.1 * (2 / 3)) / 4, 0.01);
+});
+
+test("all servers execute a write, and only its proposer executes a read", () => {
+  const given = { oneWay: equal(3, 0.001), clients: beside(0, 1, 2), arrivalRate: 300, cpuExecute: 1e-3 };
+  near(menciusCommitLatency({ ...given, reads: 0.75 }).cpuUtilisation, 0.3 * (0.25 + 0.75 / 3), 1e-9);
 });

@@ -201,6 +201,7 @@ test("clusters of b equal jobs on c servers wait like single jobs on c / b serve
       clusterWaits("mg1", 0.6 * groups, together(4), 1, 4 * groups).others,
       stationWait("md1", 0.6 * groups, 1, 1, 1, groups),
     );
+  near(clusterWaits("mg1", 0.6, together(2), 1, 2).others, stationWait("md1", 0.6, 1, 1, 1, 1));
   const waitOn = (servers: number): number => clusterWaits("mg1", 0.3, together(4), 1, servers).others;
   const waits = [4, 5, 6, 7, 8].map(waitOn);
   assert.deepEqual(
