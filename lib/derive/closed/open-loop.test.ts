@@ -7,7 +7,7 @@ import type { Load } from "../load.ts";
 import { atRate, kind, load, MACHINES, role, structureFor, subjectFor } from "../structures.fixture.ts";
 import { valueAt } from "./algebra.ts";
 import { basisFor, batchingFor, nearValues, singleQueue, situationFor, systemFor } from "./bases.fixture.ts";
-import { batchFormOf, loadedNearby, openLoopOf } from "./open-loop.ts";
+import { batchFormOf, loadedNearby, openLoopOf, simplestFit } from "./open-loop.ts";
 import { nearby } from "./real-probes.ts";
 import { solved } from "./shorten.ts";
 
@@ -68,4 +68,12 @@ test("a fit has 28 probes, or 14 once they have used up their events", async () 
     return probes;
   };
   assert.deepEqual([await probesWith(0), await probesWith(3e5), await probesWith(6e6)], [28, 20, 14]);
+});
+
+test("a batch that only just keeps up is chosen only if no other size leaves the system stable", () => {
+  const measured = [0.8, 0.99];
+  const full = [0.8, 1];
+  assert.equal(simplestFit([full, [0.5, 0.9], [0.88, 0.9], [0.87, 0.95]], measured), 2);
+  assert.equal(simplestFit([[0.5, 1], full], measured), 1);
+  assert.equal(simplestFit([[Number.NaN], [Number.NaN]], [0.5]), 0);
 });

@@ -81,16 +81,30 @@ export async function batchFormOf(basis: Basis): Promise<BatchForm | undefined> 
     if (found) probes.push([near.inputs, found]);
     await subject.pause();
   }
-  const errors = forms.map((form) =>
-    Math.max(
-      0,
-      ...probes.map(([inputs, found]) =>
-        Math.abs(solved(withBatches(basis, form), inputs)["utilization"] / found - 1),
-      ),
-    ),
+  const utilizations = forms.map((form) =>
+    probes.map(([inputs]) => solved(withBatches(basis, form), inputs)["utilization"]),
+  );
+  const measured = probes.map(([, found]) => found);
+  return forms[simplestFit(utilizations, measured)];
+}
+
+/**
+ * Returns the index of the first candidate that is about as close to the measured utilizations as any. A batch that
+ * is just large enough to keep up gives exactly 100%, and so no latency. Such a candidate is a last resort.
+ */
+export function simplestFit(candidates: readonly (readonly number[])[], measured: readonly number[]): number {
+  const isStable = (values: readonly number[]): boolean => values.every((value) => value < 1 - 1e-9);
+  const anyStable = candidates.some(isStable);
+  const errors = candidates.map((values) =>
+    anyStable && !isStable(values)
+      ? Number.NaN
+      : Math.max(0, ...values.map((value, i) => Math.abs(value / measured[i] - 1))),
   );
   const least = Math.min(...errors.filter(Number.isFinite));
-  return forms[errors.findIndex((error) => error <= Math.max(CLOSE_LOAD, 1.2 * least))] ?? forms[0];
+  return Math.max(
+    0,
+    errors.findIndex((error) => error <= Math.max(CLOSE_LOAD, 1.2 * least)),
+  );
 }
 
 /** Returns the values of the equations that determine how long to probe a situation. */
