@@ -9,6 +9,8 @@ import { type Symbols, settingSymbol, sub } from "../formula/field-symbols.ts";
 import { defineModel } from "../formula/model.ts";
 import type { AnyModel, NumberInput, Quantity } from "../formula/model-types.ts";
 import { unrepresented } from "../protocols/declarations.ts";
+import { namesIn } from "./closed/algebra.ts";
+import { termOf } from "./closed/read-term.ts";
 import { BANDWIDTHS, FIXED_DELAY } from "./costs.ts";
 import { ZERO } from "./counts.ts";
 import {
@@ -145,6 +147,15 @@ function likePayloads({ screened: { subject }, finder, write }: Structure): Cond
   return [{ requires: `payload ${sign} unsplitPayload`, assumes }];
 }
 
+/** Returns the condition under which requests take the derived paths, if the model has its inputs. */
+function likeSettings({ range }: Structure, needed: ReadonlySet<string>): Condition[] {
+  if (!range || ![...namesIn(termOf(range.term.text))].every((name) => needed.has(name))) return [];
+  const requires = `${range.term.text} >= ${range.least}`;
+  return [
+    { requires, assumes: `${requires}. Otherwise, requests may take a shorter path, so derive again.` },
+  ];
+}
+
 function ignoredBy(structure: Structure): Feature[] {
   const { system, workload } = structure.screened.subject;
   const used = unrepresented({ id: "derive", ignores: KEPT_FROM_SYSTEM }, system, workload);
@@ -170,7 +181,8 @@ export function definitionOf(structure: Structure, counted: Equations, evidence:
   const followsLinks = PATH_INPUTS.some(({ input }) => needed.has(input));
   const payloads = needed.has("payload") && !followsLinks ? likePayloads(structure) : [];
   if (payloads.length > 0) needed.add("unsplitPayload");
-  const conditions = [...(staysUnbatched(structure) ? [UNBATCHED] : []), ...payloads];
+  const ranges = followsLinks ? [] : likeSettings(structure, needed);
+  const conditions = [...(staysUnbatched(structure) ? [UNBATCHED] : []), ...payloads, ...ranges];
   const quantities = (names: readonly string[]): Record<string, Quantity> =>
     Object.fromEntries(
       names.map((name) => [

@@ -127,6 +127,21 @@ function targetAt(traces: Traces, given: Point, weight: number): Target {
   return { point, small, latency: meanOf(traces.latencies(small), traces.varies), weight };
 }
 
+/** Whether requests take a shorter way than these paths at a point. Null if the protocol rejects it, or a count is unknown. */
+export function takesShortcut(
+  { screened: { subject }, finder, traces }: Shapes,
+  forms: readonly Form[],
+  point: Point,
+): boolean | null {
+  const ratio = ifAllowed(() => {
+    const { small, latency } = targetAt(traces, point, 1);
+    return (
+      Math.max(...forms.map((form) => formAt(subject, finder, form, small))) / (latency.value + latency.error)
+    );
+  });
+  return ratio !== null && Number.isFinite(ratio) ? ratio > 1 + OTHER_PATH : null;
+}
+
 /** Lists costs at which the path that is critical at a target is likely to be critical for every shape. */
 function regimesFor(traces: Traces, { point, small }: Target): Point[] {
   const { subject } = traces.screened;

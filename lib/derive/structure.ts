@@ -8,11 +8,12 @@ import { type Count, countFrom } from "./counts.ts";
 import { countText } from "./expressions.ts";
 import type { Form } from "./forms.ts";
 import { fromItems } from "./items/batch-items.ts";
-import { CountLaws } from "./items/count-laws.ts";
+import { CountLaws, type Threshold } from "./items/count-laws.ts";
 import { type EntryLoad, entryLoad } from "./items/entry-load.ts";
 import type { ItemPath } from "./items/path-items.ts";
 import { itemLoad, Parts, type RoleItems, resourceOf } from "./items/role-items.ts";
 import { saturatedLoad } from "./items/saturated-load.ts";
+import { settingRange } from "./items/setting-range.ts";
 import { Traces } from "./items/traces.ts";
 import { batches, byResource, type Load, type RoleNodes } from "./load.ts";
 import { slowPath, timedClientPath } from "./measured-paths.ts";
@@ -55,6 +56,8 @@ export interface Structure extends TimedShapes {
   readonly slow: Form | null;
   /** The probed shapes that the forms do not describe, because they lack a step or a role. */
   readonly others?: readonly Shape[];
+  /** The condition on the nodes and the settings under which the paths hold, if some values give a shorter path. */
+  readonly range?: Threshold | null;
   /** Lists the nodes of each role of the load. Absent if the protocol works in timed rounds. */
   readonly parts?: RoleNodes;
 }
@@ -200,13 +203,15 @@ export async function structureOf(given: Screened, sweep?: Sweep): Promise<Struc
   if (read === null && usesReads && servesReads(given)) return timedStructure(given, sweep);
   const hasRivals = !sweep || workloadAt(subject, subject.at).clients.length > 1;
   const ofReads = usesReads ? (read?.others ?? []) : [];
+  const others = [...write.others, ...ofReads, ...lackingShapes(shapes, write.kind.items as KindItems)];
   return {
     ...shapes,
+    range: sweep || others.length === 0 ? null : await settingRange(shapes, write.kind.paths),
     parts: deriving.parts.nodesAt,
     write: write.kind,
     read: read?.kind ?? null,
     slow: hasRivals && subject.workload.semantics === undefined ? await slowPath(shapes) : null,
-    others: [...write.others, ...ofReads, ...lackingShapes(shapes, write.kind.items as KindItems)],
+    others,
   };
 }
 

@@ -15,7 +15,7 @@ export interface Found {
   readonly equalGroups?: Division | undefined;
 }
 
-/** A term that is at least `least` exactly at the shapes that have a role or a step. */
+/** A term that is below `least` at the shapes that lack a role or a step. */
 export interface Threshold {
   readonly term: LawTerm;
   readonly least: number;

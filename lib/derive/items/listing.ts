@@ -266,14 +266,14 @@ const rangeOf = (shapes: readonly Shape[], name: string, less = 0): string =>
   );
 
 /** States when the list holds, and where traces confirmed it. */
-function notesOf({ screened, write }: Structure, print: Printer, masters: number): string[] {
+function notesOf({ screened, write, range }: Structure, print: Printer, masters: number): string[] {
   const { paths, roles } = write.items as KindItems;
   const { variables, counts, protocol } = screened.subject;
   const shapes = paths[0]?.shapes ?? roles[0].shapes;
   const kinds = [...new Set(paths[0]?.classes.flatMap((one) => one.kinds))].filter(
     (kind) => ![REQUEST, REPLY].includes(kind),
   );
-  const { term, least } = paths[0]?.condition ?? {};
+  const { term, least } = range ?? paths[0]?.condition ?? {};
   const isGated = paths[0]?.classes.some(({ steps }) =>
     steps.some(({ items }) => items.some(({ count }) => /\bg_/i.test(textOf(count)))),
   );
@@ -281,7 +281,7 @@ function notesOf({ screened, write }: Structure, print: Printer, masters: number
     term?.text === "nodes"
       ? `${Number(least) - masters} or more nodes`
       : term && `${print(term.text)?.text} ≥ ${least}`;
-  const condition = bound && !isGated ? `, as they do with ${bound}` : "";
+  const condition = bound && (range || !isGated) ? `, as they do with ${bound}` : "";
   const ranges = [
     `${rangeOf(shapes, "nodes", masters)} nodes`,
     ...Object.keys(shapes[0])
