@@ -9,6 +9,7 @@ import { valuesAt } from "../../derive/evaluation.ts";
 import { call, countText, FormWriter } from "../../derive/expressions.ts";
 import { isExact } from "../../derive/forms.ts";
 import { type Formula, FormulaWriter } from "../../derive/formulas.ts";
+import { withOwnFraming } from "../../derive/items/framing.ts";
 import { definitionText } from "../../derive/items/named-counts.ts";
 import { rolesAt } from "../../derive/items/roles.ts";
 import type { RoleLoad } from "../../derive/load.ts";
@@ -64,7 +65,12 @@ function rowOf(
 ): PerRequestRow {
   if (structure === null || expression === null)
     return { ...row, formula: null, predicted: null, error: null };
-  const { predicted } = valuesAt(structure, { predicted: expression[0] }, structure.screened.subject.at, 0);
+  const { system, at } = structure.screened.subject;
+  const isCapacity = row.quantity === "capacity";
+  const equations = isCapacity
+    ? withOwnFraming(system, { capacity: expression[0] })
+    : { count: expression[0] };
+  const predicted = valuesAt(structure, equations, at, 0)[isCapacity ? "capacity" : "count"];
   const error = predicted > 0 ? row.simulated.mean / predicted - 1 : null;
   return { ...row, formula: new FormulaWriter(structure).formula(...expression), predicted, error };
 }
@@ -145,7 +151,7 @@ function tableOf(
     cells,
     rows,
     [
-      "± 95% confidence intervals, at the busiest node of each role. Messages include those of clients. Bytes omit packet headers, and those besides the payload are in units of h.",
+      "± 95% confidence intervals, at the busiest node of each role. Messages include those of clients. Bytes and formulas omit packet headers, but the predicted capacity counts them. Bytes besides the payload are in units of h.",
       ...(rows.some(({ formula }) => formula?.exact === false)
         ? ["Formulas with ≈ have a count without a law."]
         : []),

@@ -72,3 +72,20 @@ test("a derivation over TCP counts packet headers, and does not warn about them"
   near(Number(derived.at.capacity), 12.5e6 / (2 * 1088 * (1 + 90 / 1448)));
   assert.match(String(derived), /add 90 B of headers to each packet of up to 1448 B/);
 });
+
+test("PigPaxos's model rejects so many groups that relays alone can make the majority", async () => {
+  const derived = await study(scenario("pig-paxos")).derive({ seed: 1, progress: false, workers: 1 });
+  const verdicts = async (nodes: number, groups: number): Promise<string> => {
+    const one = study(scenario("pig-paxos", { nodes, groups })).compareWith(derived.model);
+    const result = await one.run({ seed: 1, progress: false, workers: 1, warn() {} });
+    return String(result.table());
+  };
+  assert.match(await verdicts(9, 4), /agrees/);
+  await assert.rejects(verdicts(5, 3), /floor\(nodes \/ 2\) - groups .* must be >= 0/);
+});
+
+test("the predicted capacity of a full link counts packet headers", async () => {
+  const { rows } = await study(scenario("raft", { bandwidth: "100 Mbit/s" })).perRequest({ progress: false });
+  const capacity = rows.find(({ quantity }) => quantity === "capacity");
+  near(Number(capacity?.predicted), 12.5e6 / (2 * 1088 * (1 + 90 / 1448)));
+});
