@@ -46,7 +46,7 @@ slow("a stated rate below the capacity has a latency, although the first runs lo
   const described = study(scenario("pbft", { testbed: "lan", nodes: 7, rate: 115_700 }));
   const [row] = (await described.run({ seed: 1, workers: 1, progress: false })).rows;
   assert.equal(row.state, "steady");
-  // Three runs of 400,000 requests each give 34.2 ms after their first twentieth.
-  assert.ok(Math.abs(Number(row.measures["clientLatency"]?.mean) / 0.0342 - 1) < 0.03);
+  // Five runs of 400,000 requests each give 31.2 ± 0.3 ms after their first twentieth.
+  assert.ok(Math.abs(Number(row.measures["clientLatency"]?.mean) / 0.0312 - 1) < 0.03);
   assert.deepEqual([row.workload.load, row.warnings], [undefined, []]);
 });
