@@ -12,6 +12,7 @@ import { type SimulateOptions, simulateRun } from "../../../simulation/timed/run
 import { slow } from "../../../slow.fixture.ts";
 import { pbft as build } from "../../builders.ts";
 import { pbft } from "./pbft.ts";
+import type { Ctx } from "./state.ts";
 
 const run = (system: ReturnType<typeof build>, rate: number, options: SimulateOptions) =>
   simulateRun(erased(pbft), system, workload.poisson(rate, { clients: ["node 0"], timeout: 60 }), options);
@@ -54,6 +55,34 @@ test("a lagging backup does not fall further behind while the CPUs are full", ()
   const late = longestAfter(1.5);
   // One more signature per batch would add about 100 ms of backlog per second.
   assert.ok(late < early + ms(10), `${early} s, then ${late} s`);
+});
+
+test("a replica claims a batch only once its own vote is durable", () => {
+  const claimedAt = new Map<number, number>();
+  const watched = (context: Ctx): Ctx =>
+    new Proxy(context, {
+      get(_, name: keyof Ctx) {
+        if (name === "claim" && !claimedAt.has(context.self))
+          claimedAt.set(context.self, context.localTime());
+        const member = context[name];
+        return typeof member === "function" ? member.bind(context) : member;
+      },
+    });
+  const { commit, saved } = pbft.messages;
+  const messages: typeof pbft.messages = {
+    ...pbft.messages,
+    commit: (node, message, from, context) => commit(node, message, from, watched(context)),
+    saved: (node, message, from, context) => saved(node, message, from, watched(context)),
+  };
+  const system = build({
+    network: networks.lan({ nodes: 4, rtt: ms(1) }),
+    machines: { "node 3": { disk: disk.fsync(ms(50)) } },
+  });
+  const load = workload.poisson(1, { clients: ["node 0"], timeout: 60 });
+  simulateRun(erased({ ...pbft, messages }), system, load, { seed: 1, warmUp: 0, operations: 3 });
+  const later = Number(claimedAt.get(3)) - Number(claimedAt.get(0));
+  // The slow disk writes the pre-prepare, and then the prepared certificate.
+  assert.ok(later > ms(95) && later < ms(100), `${later} s`);
 });
 
 test("a crashed primary causes one outage of three timeouts", () => {
