@@ -3,7 +3,8 @@ import { test } from "node:test";
 import { readSystem } from "../../scenario/systems.ts";
 import { slow } from "../../slow.fixture.ts";
 import { saturationOf } from "../execution/capacities.ts";
-import { boundsOf, isStillBatching, type Saturation } from "./saturation-search.ts";
+import type { SaturatedRun } from "./saturated-run.ts";
+import { boundsOf, isStillBatching, previewOf, type Saturation } from "./saturation-search.ts";
 
 test("the bounds of a capacity combine the resolution of the search with the noise", () => {
   const errorOf = (utilization: number, more: Partial<Saturation> = {}): number => {
@@ -29,6 +30,18 @@ test("a flat throughput may rise again if requests became a tenth cheaper, and n
       isStillBatching(now, before),
     ),
     [true, false, false, true, false],
+  );
+});
+
+test("a run of 100,000 requests is first tried at an eighth of its length, unless it must cover a cycle", () => {
+  const run = { operations: 100_000, warmUp: 40_000, maxSeconds: 9 } as SaturatedRun;
+  assert.deepEqual(previewOf(run), { operations: 12_500, warmUp: 5000, maxSeconds: 9 });
+  assert.deepEqual(
+    [
+      { ...run, operations: 99_999 },
+      { ...run, duration: 5 },
+    ].map(previewOf),
+    [null, null],
   );
 });
 

@@ -323,17 +323,35 @@ function keepsUp({ load }: RunResult, closed: RunResult): boolean {
   return growth < (0.01 * (load.to - load.from)) / 2 && mean([...lost]) < failed / (ok + failed) + 0.01;
 }
 
+/** Number of operations from which a run is first tried at a fraction of its length. */
+const LONG_RUN = 100_000;
+const PREVIEW = 1 / 8;
+
+/**
+ * Returns a shorter run to try first, or null if the run is short or must cover a cycle. If the shorter run keeps up,
+ * the search goes on. If not, its batches may still be growing, so only the whole run can reject the rate.
+ */
+export const previewOf = (run: SaturatedRun): SaturatedRun | null =>
+  run.operations < LONG_RUN || run.duration !== undefined
+    ? null
+    : { ...run, operations: Math.ceil(PREVIEW * run.operations), warmUp: Math.ceil(PREVIEW * run.warmUp) };
+
 /**
  * Bisects the rate of an open loop, if the closed loop saturated nothing. Users that travel in one batch leave the
  * stages of a pipeline idle, and so understate the capacity.
  */
 function withoutLockstep(subject: Subject, closed: Trial): Saturation {
   const { throughput } = closed.result;
+  const keptUp = (run: SaturatedRun): SaturatedResult | null => {
+    const result = attempt(subject, run, closed.result);
+    return result && busiestIn(result) < 0.999 && keepsUp(result, closed.result) ? result : null;
+  };
   const sustained = (factor: number): Trial | null => {
     const wanted = Math.max(MIN_OPERATIONS, Math.ceil(3 * factor * closed.run.operations));
     const run = openLoop(subject, factor * throughput, Math.min(MAX_OPERATIONS, wanted), closed.run);
-    const result = attempt(subject, run, closed.result);
-    return result && busiestIn(result) < 0.999 && keepsUp(result, closed.result) ? { run, result } : null;
+    const first = previewOf(run);
+    const result = (first && keptUp(first)) ?? keptUp(run);
+    return result && { run, result };
   };
   let low = 1.04;
   let high = Number.POSITIVE_INFINITY;
