@@ -37,7 +37,7 @@ export interface MeasuredResource {
   readonly isOverloaded: boolean;
   /** Present if most runs found many resources of this kind. */
   readonly pool?: Pool;
-  /** Whether the busiest of a pool differs between runs, and so may be full only through sampling noise. */
+  /** Whether the busiest of a pool may differ between runs, and so be full only through sampling noise. */
   readonly busiestVaries?: boolean;
 }
 
@@ -100,6 +100,7 @@ export function measuredResources(
       const jobs = uses.map((use) => use.backlog.map((waiting) => unit * waiting));
       const backlog = trendOf(jobs, level);
       const isFull = utilization.mean >= FULL;
+      const isSoftware = !MACHINE_RESOURCES.includes(name);
       const isGrowing = grows(backlog, least * backlog.first);
       const pools = uses.flatMap(({ pool }) => pool ?? []);
       const mean = (of: keyof Pool): number => Moments.of(pools.map((pool) => pool[of])).mean;
@@ -113,13 +114,15 @@ export function measuredResources(
         isBounded,
         backlog,
         isFull,
-        isSoftware: !MACHINE_RESOURCES.includes(name),
+        isSoftware,
         arrived: average(uses.map(({ arrived = Infinity }) => arrived)),
         spread: Moments.of(jobs.flat()).standardDeviation,
         isOverloaded: isFull && isGrowing && (users === Infinity || backlog.second > users),
         ...(pools.length > uses.length / 2 && {
           pool: { size: mean("size"), utilization: mean("utilization") },
-          busiestVaries: uses.some((use) => use.node !== uses[0].node || use.label !== uses[0].label),
+          // A node may have many queues of its protocol, which its number does not tell apart.
+          busiestVaries:
+            isSoftware || uses.some(({ node, label }) => node !== uses[0].node || label !== uses[0].label),
         }),
       };
     })
