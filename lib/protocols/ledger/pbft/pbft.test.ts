@@ -35,7 +35,7 @@ test("signing time adds to the commit latency", () => {
   assert.ok(Math.abs(own["batchTime"] / ms(31.5) - 1) < 1e-6, `${own["batchTime"]} s`);
 });
 
-test("a lagging backup does not fall further behind while the CPUs are full", () => {
+slow("a lagging backup does not fall further behind while the CPUs are full", () => {
   const system = build({
     network: networks.lan({ nodes: 4, rtt: ms(0.2) }),
     cpu: cpu({ receive: us(5), send: us(5) }),
