@@ -5,7 +5,7 @@
  * See Mao, Junqueira, and Marzullo, "Mencius: Building Efficient Replicated State Machines for WANs", OSDI
  * 2008, §4. A server proposes a request in its own next slot. A majority chooses it, but it can execute only
  * after all earlier slots. The server must therefore learn which slots every other server skipped, which
- * takes the longest round trip unless it knows of them already (`mencius-skips.ts`).
+ * takes the longest round trip unless it knows of them already (`wan/mencius-skips.ts`).
  */
 
 import { distributionFrom } from "../../core/distributions.ts";
@@ -38,7 +38,7 @@ import { firstNodes } from "../readers/traffic.ts";
 import { READS } from "../replication/register-inputs.ts";
 import { solvedOnce } from "../solved-once.ts";
 import { checkLinkBudget } from "../solver-budget.ts";
-import { heldCommands, knownSkips, type Proposals } from "./mencius-skips.ts";
+import { heldCommands, knownSkips, type Proposals } from "./wan/mencius-skips.ts";
 import { menciusWanCommit } from "./wan/mencius-wan-commit.ts";
 import { sharesOf } from "./wan/wan-regions.ts";
 

@@ -4,8 +4,8 @@
  * A server skips its slots when it sees a later proposal. It tells another server only in its own proposals, in its votes
  * for that server's proposals, and in heartbeats (Mao, Junqueira, and Marzullo, OSDI 2008, §4.4).
  */
-import { sum } from "../../core/math/sum.ts";
-import { allBut } from "../flow/message-flow.ts";
+import { sum } from "../../../core/math/sum.ts";
+import { allBut } from "../../flow/message-flow.ts";
 
 /** The proposals of a cluster. */
 export interface Proposals {

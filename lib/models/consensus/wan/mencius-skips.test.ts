@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { near } from "../queueing/checks.fixture.ts";
-import { menciusCommitLatency } from "./mencius-commit-latency.ts";
+import { near } from "../../queueing/checks.fixture.ts";
+import { menciusCommitLatency } from "../mencius-commit-latency.ts";
+import { beside, equal } from "../regions.fixture.ts";
 import { heldCommands, knownSkips, type Proposals } from "./mencius-skips.ts";
-import { beside, equal } from "./regions.fixture.ts";
 
 const among = (servers: number, rate: number, skipDelay: number): Proposals => ({
   shares: new Array<number>(servers).fill(1 / servers),
