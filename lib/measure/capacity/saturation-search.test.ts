@@ -51,3 +51,12 @@ slow("the capacity of a system that rejects requests has the noise of the runs t
   assert.equal(run.workload.arrivals.process, "poisson");
   assert.ok(Math.abs(capacity / 1000 - 1) < 0.05 && margin > 0 && margin < 0.1, `${capacity}, ${margin}`);
 });
+
+slow("an open loop fills a link that users in one batch leave idle during each round trip", () => {
+  const { system, workload } = readSystem("x", "raft", ["batchMax=1000", "batchDelay=1ms", "pipeline=1"]);
+  const { capacity, run } = saturationOf(system, workload);
+  // The leader sends two copies of 1 KiB, in packets with 90 B of headers. The search resolves 2.5%.
+  const full = 125e6 / (2 * 1024 * (1 + 90 / 1448));
+  assert.equal(run.workload.arrivals.process, "deterministic");
+  assert.ok(Math.abs(capacity / full - 1) < 0.025, `${capacity}/s of ${full}/s`);
+});
