@@ -1,6 +1,7 @@
 /** Collects the exact parts of a derivation: the idle latency and the load of each kind of request. */
 
 import { mapValues } from "../core/collections/records.ts";
+import { replyQuorumOf } from "../simulation/protocol.ts";
 import { product } from "./closed/algebra.ts";
 import { termOf } from "./closed/read-term.ts";
 import { FIXED_DELAY } from "./costs.ts";
@@ -114,6 +115,12 @@ async function loadsOf(deriving: Deriving, traces: Traces, mayBatch: boolean) {
   return { alone, saturated: full ? inBatches(deriving, alone, roles, full) : alone, roles };
 }
 
+/** Returns the time outside the commit. It is measured if clients wait for several replies, since a trace follows only one. */
+async function clientPathOf(shapes: Shapes, reads: number, traced: Form): Promise<Form> {
+  const { protocol, system } = shapes.screened.subject;
+  return replyQuorumOf(protocol, system) > 1 ? timedClientPath(shapes, reads) : traced;
+}
+
 /** Returns one kind of request, and the shapes that it does not describe. It is null if replies wait for rounds. */
 async function kindOf(
   deriving: Deriving,
@@ -125,8 +132,8 @@ async function kindOf(
   if (found === null) return null;
   const { paths, others } = found;
   const { roles, ...loads } = await loadsOf(deriving, traces, isUsed);
-  const toClient = isUsed ? paths[0].toClient : null;
   const { shapes, laws, parts } = deriving;
+  const toClient = isUsed ? await clientPathOf(shapes, traces.reads, paths[0].toClient) : null;
   const hasUsers = isUsed && shapes.screened.subject.workload.arrivals.process === "closed";
   const byEntry = (hasUsers && entryLoad(shapes, traces, laws, parts)) || undefined;
   return {

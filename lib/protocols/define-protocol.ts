@@ -186,7 +186,7 @@ const OPTIONAL_FUNCTIONS = [
     "describe",
   ] as const),
   ...(["counts", "countOn", "outcome", "revision", "driftBound", "isolation", "brings"] as const),
-  ...(["leastUtilisation", "maxByzantine", "nagle", "isBilled", "traits"] as const),
+  ...(["leastUtilisation", "maxByzantine", "replyQuorum", "nagle", "isBilled", "traits"] as const),
   ...([
     "demands",
     "callsPerRequest",

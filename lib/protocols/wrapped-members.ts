@@ -54,6 +54,7 @@ const MEMBERS = {
   calls: { parts: "forwarded", variant: "forwarded" },
   scans: { parts: "forwarded", variant: "forwarded" },
   repliesWithRange: { parts: "forwarded", variant: "forwarded" },
+  replyQuorum: { parts: "forwarded", variant: "forwarded" },
   noWriteRetry: { parts: "combined", variant: "forwarded" },
   refuses: { parts: "forwarded", variant: "forwarded" },
   readsPayload: { parts: "combined", variant: "forwarded" },

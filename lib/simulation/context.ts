@@ -142,6 +142,11 @@ export interface Context<Settings, Message extends MessageShape, Rules = unknown
    *   the result and replies for you.
    */
   reply(operation: Operation, value: number, seen?: number, answer?: Plain): void;
+  /**
+   * The number of different nodes whose replies a client waits for (see `Protocol.replyQuorum`). If it is present, every
+   * node that executes a request must reply. Absent if the first reply ends a request, as in untimed drivers and parts.
+   */
+  readonly replyQuorum?: number;
   /** Rejects the operation. The client retries at `leader` or, if that is null, gets a definite failure. */
   refuse(operation: Operation, leader: NodeId | null): void;
   /**

@@ -80,6 +80,8 @@ export interface ClientContract<Settings> {
   readonly scans?: boolean;
   /** Whether the reply to a scan is as large as all values in its range. By default, it counts as one value. */
   readonly repliesWithRange?: boolean;
+  /** Returns the number of different nodes whose replies a client waits for, such as f + 1. Defaults to 1. */
+  readonly replyQuorum?: (nodes: number, settings: Settings) => number;
   /** Whether retrying a write is unsafe, especially at another node, because it could be applied twice. */
   readonly noWriteRetry?: boolean | ((settings: Settings) => boolean);
   /**

@@ -10,7 +10,7 @@
 import { UsageError } from "../core/errors.ts";
 import type { IsolationLevel } from "../core/history-types.ts";
 import type { ParameterTable, ValuesOf } from "../core/settings/parameters.ts";
-import type { NodeId } from "../core/spec/system.ts";
+import type { NodeId, SystemSpec } from "../core/spec/system.ts";
 import type { Capacity } from "./capacity.ts";
 import type { Conditional } from "./conditions.ts";
 import type { Context, MessageShape, Operation } from "./context.ts";
@@ -148,6 +148,10 @@ export const forbidsWriteRetry = (
   { noWriteRetry }: AnyProtocol,
   settings: ValuesOf<ParameterTable>,
 ): boolean => (typeof noWriteRetry === "function" ? noWriteRetry(settings) : noWriteRetry === true);
+
+/** Resolves `Protocol.replyQuorum` for a system. */
+export const replyQuorumOf = ({ replyQuorum }: AnyProtocol, { network, settings }: SystemSpec): number =>
+  replyQuorum?.(network.placement.length, settings) ?? 1;
 
 /** Resolves `Protocol.isolation` for the given settings. */
 export const isolationOf = ({ isolation }: AnyProtocol, settings: ValuesOf<ParameterTable>): IsolationLevel =>

@@ -64,7 +64,10 @@ function decidingPath(paths: readonly string[][], needed: number): string[] | un
 }
 
 /** Returns the latency at the client, and then the quorums Q1, Q2, and so on. */
-function linesOf({ steps, actions, reply, nearest }: Graph, isRanked: boolean): Line[] {
+function linesOf(
+  { steps, actions, reply, replies, needed: awaited, nearest }: Graph,
+  isRanked: boolean,
+): Line[] {
   const nodes = nearest.length;
   const name = (node: number): string =>
     node === nearest[0] ? "<L>" : isRanked ? `<N${nearest.indexOf(node)}>` : `<${node}>`;
@@ -73,14 +76,12 @@ function linesOf({ steps, actions, reply, nearest }: Graph, isRanked: boolean): 
   const named = (markup: string, needed: number, size: number): string =>
     `Q${lines.findIndex((line) => line.markup === markup && line.needed === needed) + 1 || lines.push({ markup, needed, size })}`;
   const known: string[][] = [[]];
-  const quorum = (step: number): string[] => {
-    const { needed, after } = steps[step];
-    const lists = after.map(termsOf);
+  /** @param lists the terms of each step in `after` */
+  const quorum = (needed: number, after: readonly number[], lists: string[][], here: string): string[] => {
     const deciding = isRanked ? decidingPath(lists, needed) : undefined;
     if (deciding !== undefined) return deciding;
     let shared = 0;
     while (lists.every((list) => shared < list.length && list[shared] === lists[0][shared])) shared++;
-    const here = name(nodeOf(step));
     const own = (text: string): string => (here === "<L>" ? text : text.replaceAll(here, "<i>"));
     const members = after.map(
       (member, i) =>
@@ -104,13 +105,19 @@ function linesOf({ steps, actions, reply, nearest }: Graph, isRanked: boolean): 
           ? ["t_work"]
           : [];
   const termsOf = (step: number): string[] => {
-    const { action, after } = steps[step];
-    known[step] ??= action < 0 ? quorum(step) : [...termsOf(after[0]), ...ownTerms(actions[action])];
+    const { action, needed, after } = steps[step];
+    known[step] ??=
+      action < 0
+        ? quorum(needed, after, after.map(termsOf), name(nodeOf(step)))
+        : [...termsOf(after[0]), ...ownTerms(actions[action])];
     return known[step];
   };
-  const path = termsOf(reply);
-  const exit = name(nodeOf(reply));
-  const markup = sum(exit === "<L>" ? ["R(c, L)", ...path] : ["d(c, L)", ...path, `d(${exit}, c)`]);
+  const toClient = (step: number): string[] => [...termsOf(step), `d(${name(nodeOf(step))}, c)`];
+  const wholePath = (): string[] => {
+    if (awaited > 1) return ["d(c, L)", ...quorum(awaited, replies, replies.map(toClient), "<L>")];
+    return nodeOf(reply) === nearest[0] ? ["R(c, L)", ...termsOf(reply)] : ["d(c, L)", ...toClient(reply)];
+  };
+  const markup = sum(wholePath());
   const main = markup.replace(RANKED_TRIP, (_, rank) =>
     named("#[R(<L>, <j>) for j ≠ <L>]", Number(rank), nodes - 1),
   );

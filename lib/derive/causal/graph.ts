@@ -3,6 +3,7 @@ import { meanOf } from "../../core/distributions.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { nearestNodes } from "../../simulation/nearest-nodes.ts";
+import { replyQuorumOf } from "../../simulation/protocol.ts";
 import { type Action, NoStructure, type Recorded, Replay, type Trial } from "./replay.ts";
 import { learnTrigger, type Trigger } from "./triggers.ts";
 
@@ -17,7 +18,11 @@ export interface Step {
 interface Wiring {
   /** The steps in causal order, starting with the request. The reply depends on none of the steps after it. */
   readonly steps: readonly Step[];
+  /** The reply that ends the commit latency. */
   readonly reply: number;
+  /** The replies of which the client waits for `needed`. */
+  readonly replies: readonly number[];
+  readonly needed: number;
 }
 
 export interface Graph extends Wiring {
@@ -101,7 +106,10 @@ function essentialNodes(trial: Trial): string {
   const named = byName(actions);
   const blocks = (node: number): boolean => {
     const withheld = new Set(actions.filter(({ at }) => at === node));
-    return ![...new Replay(trial, { named, withheld }).actions].some(({ kind }) => kind === "reply");
+    const replies = [...new Replay(trial, { named, withheld }).actions].filter(
+      ({ kind }) => kind === "reply",
+    );
+    return replies.length < replyQuorumOf(trial.protocol, trial.system);
   };
   return [...trial.delays.keys()].filter(blocks).join();
 }
@@ -140,7 +148,9 @@ const MAX_VISITS = 20;
 
 /** @param pastOnly whether to ignore arrivals that follow an action in the recording, such as later rounds */
 function wire(trial: Trial, actions: readonly Recorded[], pastOnly = false): Wiring {
-  const last = actions.find(({ kind }) => kind === "reply");
+  const needed = replyQuorumOf(trial.protocol, trial.system);
+  const all = actions.filter(({ kind }) => kind === "reply");
+  const last = all.find(({ at }) => needed === 1 || at === trial.entry);
   if (last === undefined) throw new NoStructure("requests wait for a timer");
   const learn = triggersOf(trial, actions, pastOnly);
   const steps = new Steps();
@@ -169,12 +179,14 @@ function wire(trial: Trial, actions: readonly Recorded[], pastOnly = false): Wir
   try {
     const reply = resolve(last.id);
     if (reply === null) throw new NoStructure("the steps of a request wait for each other");
+    const replies = needed === 1 ? [reply] : all.flatMap(({ id }) => resolve(id) ?? []);
+    if (replies.length < needed) throw new NoStructure("requests wait for a timer");
     // The other actions only occupy links and disks, so the trigger of their handler is accurate enough.
     for (const { id, cause } of actions) {
       const sibling = stepOf[actions.findIndex((one) => one.cause === cause && stepOf[one.id])];
       stepOf[id] ??= steps.add(id, 1, sibling ? steps.list[sibling].after : [stepOf[cause?.id ?? 0] ?? 0]);
     }
-    return { steps: steps.list, reply };
+    return { steps: steps.list, reply, replies, needed };
   } catch (error) {
     if (pastOnly) throw error;
     return wire(trial, actions, true);

@@ -11,6 +11,7 @@ import {
   type Context,
   type MessageShape,
   type Operation,
+  replyQuorumOf,
   timersOf,
 } from "../../simulation/protocol.ts";
 import type { SystemFacts } from "../../simulation/system-facts.ts";
@@ -90,6 +91,7 @@ export class Replay implements Context<Settings, MessageShape> {
   readonly nodes: number;
   readonly settings: Settings;
   readonly rules: unknown;
+  readonly replyQuorum?: number;
   readonly random: RandomStream;
   readonly oracle = createOracle({
     time: () => this.now,
@@ -124,6 +126,8 @@ export class Replay implements Context<Settings, MessageShape> {
     this.nodes = delays.length;
     this.settings = system.settings;
     this.rules = protocol.rules;
+    const replies = replyQuorumOf(protocol, system);
+    if (replies > 1) this.replyQuorum = replies;
     this.random = quickStream(variant);
     this.handlers = timersOf(protocol, system.settings);
     this.timers = delays.map(() => new Map());

@@ -48,6 +48,8 @@ interface Request {
   /** The times until which this request occupies each node's CPU and NIC. */
   readonly cpu: number[];
   readonly nic: number[];
+  /** The latencies of the replies so far, in ascending order. */
+  readonly replies: number[];
   commit: number;
   client: number;
 }
@@ -123,7 +125,18 @@ class Sampler {
       const missing = route.graph.steps.map(({ needed }) => needed);
       const cpu = machines.map(() => sent);
       const nic = machines.map(() => sent);
-      this.requests.push({ id, route, sent, reached, missing, cpu, nic, commit: Infinity, client: Infinity });
+      this.requests.push({
+        id,
+        route,
+        sent,
+        reached,
+        missing,
+        cpu,
+        nic,
+        replies: [],
+        commit: Infinity,
+        client: Infinity,
+      });
       this.queue.push(reached, id * MAX_STEPS);
     }
     this.advance(Infinity);
@@ -189,11 +202,13 @@ class Sampler {
           this.travel(route, from, at, nic[from] + (this.softwareDelay?.sample(this.random) ?? 0)),
           event,
         );
-      } else if (request.commit === Infinity) {
+      } else if (route.graph.replies.includes(step)) {
         const left = Math.max(nic[from], time) + transfer;
         const seen = route.colocated === at ? time : this.travel(route, at, cpu.length + route.group, left);
-        request.commit = time - request.reached;
-        request.client = seen - request.sent;
+        if (step === route.graph.reply) request.commit = time - request.reached;
+        request.replies.push(seen - request.sent);
+        request.replies.sort((a, b) => a - b);
+        request.client = request.replies[route.graph.needed - 1] ?? Infinity;
       }
     }
   }

@@ -24,14 +24,21 @@ interface Term {
 
 interface Path {
   readonly terms: readonly Term[];
-  readonly exit: number;
+  /** The steps that reply, of which the client waits for `needed`. */
+  readonly replies: readonly number[];
+  readonly needed: number;
   readonly share: number;
-  latency: number;
+  /** When each step ends in the latest layout. */
+  readonly times: Float64Array;
 }
 
-function termsOf({ steps, actions, reply }: Graph, costs: readonly ActionCost[], system: SystemSpec): Term[] {
+function termsOf(
+  { steps, actions, replies }: Graph,
+  costs: readonly ActionCost[],
+  system: SystemSpec,
+): Term[] {
   const machines = machinesOf(system);
-  return steps.slice(0, reply + 1).map(({ action, needed, after: earlier }) => {
+  return steps.slice(0, Math.max(...replies) + 1).map(({ action, needed, after: earlier }) => {
     const after = Int32Array.from(earlier);
     if (action < 0) return { after, needed, from: -1, at: -1, fixed: 0 };
     const { kind, from, at } = actions[action];
@@ -47,6 +54,13 @@ function termsOf({ steps, actions, reply }: Graph, costs: readonly ActionCost[],
   });
 }
 
+/** Adds a time to the first `count` entries of an ascending list. */
+function insert(sorted: Float64Array, count: number, time: number): void {
+  let i = count;
+  for (; i > 0 && sorted[i - 1] > time; i--) sorted[i] = sorted[i - 1];
+  sorted[i] = time;
+}
+
 export class Scorer {
   /** Mean one-way delays between sites. */
   delays: readonly Float64Array[];
@@ -60,7 +74,6 @@ export class Scorer {
   private readonly paths: Path[][];
   private readonly evaluatedAt: Int32Array;
   private calls = 0;
-  private readonly times: Float64Array;
   private readonly sorted: Float64Array;
   private readonly values: Float64Array;
   private readonly weights: Float64Array;
@@ -77,7 +90,14 @@ export class Scorer {
       (this.usesNearest || node === this.leader ? kindsOf(workload) : []).flatMap(([kind, share]) =>
         graphs(node, kind).map((graph) => {
           const terms = termsOf(graph, graph.actions.map(costsOf(system, workload, kind, true)), system);
-          return { terms, exit: terms[graph.reply].at, share: share * graph.share, latency: Number.NaN };
+          const { replies, needed } = graph;
+          return {
+            terms,
+            replies,
+            needed,
+            share: share * graph.share,
+            times: new Float64Array(terms.length),
+          };
         }),
       ),
     );
@@ -86,13 +106,11 @@ export class Scorer {
       .flatMap(({ terms }) => terms)
       .reduce((sum, { after }) => sum + after.length, all.length * (1 + this.clients.length));
     this.evaluatedAt = new Int32Array(placement.length);
-    [this.times, this.sorted, this.values, this.weights] = [0, 1, 2, 3].map(
-      () => new Float64Array(this.work),
-    );
+    [this.sorted, this.values, this.weights] = [0, 1, 2].map(() => new Float64Array(this.work));
   }
 
-  private evaluate(terms: readonly Term[], sites: readonly number[], failed: number): number {
-    const { times, sorted, delays } = this;
+  private evaluate({ terms, times }: Path, sites: readonly number[], failed: number): void {
+    const { sorted, delays } = this;
     for (let step = 0; step < terms.length; step++) {
       const { after, needed, from, at, fixed } = terms[step];
       if (at >= 0) {
@@ -100,15 +118,18 @@ export class Scorer {
         times[step] = (step === 0 ? 0 : times[after[0]]) + fixed + delay;
         continue;
       }
-      for (let count = 0; count < after.length; count++) {
-        const time = times[after[count]];
-        let i = count;
-        for (; i > 0 && sorted[i - 1] > time; i--) sorted[i] = sorted[i - 1];
-        sorted[i] = time;
-      }
+      for (let count = 0; count < after.length; count++) insert(sorted, count, times[after[count]]);
       times[step] = sorted[needed - 1];
     }
-    return times[terms.length - 1];
+  }
+
+  /** Returns when a client at a site has enough replies on a path that has been evaluated. */
+  private repliedAt({ terms, times, replies, needed }: Path, sites: readonly number[], site: number): number {
+    for (let count = 0; count < replies.length; count++) {
+      const step = replies[count];
+      insert(this.sorted, count, times[step] + this.delays[sites[terms[step].at]][site]);
+    }
+    return this.sorted[needed - 1];
   }
 
   /** Returns a statistic of the latency over all clients. It is infinite if any of them needs a timeout. */
@@ -127,8 +148,8 @@ export class Scorer {
       const paths = this.paths[entry];
       for (let i = 0; i < paths.length; i++, count++) {
         const path = paths[i];
-        if (this.evaluatedAt[entry] !== call) path.latency = this.evaluate(path.terms, sites, failed);
-        values[count] = row[sites[entry]] + path.latency + delays[sites[path.exit]][site];
+        if (this.evaluatedAt[entry] !== call) this.evaluate(path, sites, failed);
+        values[count] = row[sites[entry]] + this.repliedAt(path, sites, site);
         weights[count] = share * path.share;
         mean += values[count] * weights[count];
       }

@@ -1,6 +1,6 @@
 /** A top layer of the timed engine, which books each use of a CPU, a link, or a disk with its cause. */
 import type { TimerKind } from "../../simulation/context.ts";
-import type { MessageShape, NodeId, Operation } from "../../simulation/protocol.ts";
+import { type MessageShape, type NodeId, type Operation, replyQuorumOf } from "../../simulation/protocol.ts";
 import type { Clients } from "../../simulation/timed/clients/clients.ts";
 import type { Disk, Held } from "../../simulation/timed/disk.ts";
 import type { TimedEngine } from "../../simulation/timed/engine.ts";
@@ -108,6 +108,7 @@ const withFlights = (Base: Books) =>
     /** The requests and the replies. */
     readonly trips = new Map<object, Flight>();
     next: Flight | null = null;
+    readonly awaitsSeveral = replyQuorumOf(this.protocol, this.system) > 1;
 
     leaving(to: number, bytes: number): Flight {
       const { self: from, sending: kind, clock: offered, current: cause } = this;
@@ -153,7 +154,9 @@ const withFlights = (Base: Books) =>
     protected override toClient(...given: Reply): void {
       const [, place, , operation, bytes] = given;
       this.next = this.leaving(this.nodes + place, bytes);
-      this.trips.set(operation, this.next);
+      // Of several replies, a request's path follows the one that ends its commit latency.
+      const isContact = (this.clients as Clients).places[place].target === this.self;
+      if (isContact || !this.awaitsSeveral) this.trips.set(operation, this.next);
       super.toClient(...given);
     }
 
@@ -183,8 +186,21 @@ const withFlights = (Base: Books) =>
 
     protected override handleClientEvent(slot: number): void {
       const trip = this.trips.get(this.slots.body[slot] as object);
-      if (trip !== undefined && trip.from < this.nodes) this.current = this.land(trip, this.now, this.now);
+      if (this.awaitsSeveral && this.slots.type(slot) === slots.ANSWER) this.landOneOfSeveral(slot, trip);
+      else if (trip !== undefined && trip.from < this.nodes)
+        this.current = this.land(trip, this.now, this.now);
       super.handleClientEvent(slot);
+    }
+
+    /** Books a reply, and ends the request's path if it is the contacted node's. */
+    landOneOfSeveral(slot: number, trip: Flight | undefined): void {
+      const from = this.slots.ints[slot * slots.INTS + slots.FROM];
+      const request = this.booked.at(-1);
+      if (request !== undefined && trip?.from === from) request.reply = this.land(trip, this.now, this.now);
+      const other = this.flights.get(slot);
+      if (other?.kind === REPLY) this.land(other, this.now, this.now);
+      // The next event in this slot may be a reply that took no flight.
+      this.flights.delete(slot);
     }
 
     protected override endOperation(
@@ -194,7 +210,7 @@ const withFlights = (Base: Books) =>
       ...rest: Ended
     ): void {
       const request = this.booked.at(-1);
-      if (request !== undefined && outcome === OK) request.reply = this.current;
+      if (request !== undefined && outcome === OK && !this.awaitsSeveral) request.reply = this.current;
       super.endOperation(operation, time, outcome, ...rest);
     }
   };

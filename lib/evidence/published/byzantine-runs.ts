@@ -1,6 +1,6 @@
 /**
  * The setup shared by published BFT benchmarks: AWS machines in several regions, each with a colocated
- * client.
+ * client. These benchmarks time a transaction at one validator, so their systems set `replies: "contact"`.
  *
  * One operation represents a burst of transactions. Links have an assumed jitter of 5%, without which the
  * nodes would run in lockstep.

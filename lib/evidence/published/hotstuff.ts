@@ -48,6 +48,7 @@ function latencies(
 ): Promise<Interval[]> {
   const regions = inRegions(FIVE_REGIONS, nodes);
   const settings = {
+    replies: "contact" as const,
     viewTimeout: 5,
     disk: GP2,
     chain: kind === "timed batches" ? 2 : 3,

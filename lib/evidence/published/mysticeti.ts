@@ -60,6 +60,7 @@ export const bftWanMysticeti: Reproduction = {
       const offered = Number(row.offered_tx_s);
       const system = systemBuilder(mysticeti)({
         network: inRegions(REGIONS[row.regions], nodes),
+        replies: "contact",
         roundDelay: 0,
         leaderTimeout: 1,
         faults: Array.from({ length: dead }, (_, node) => fault.crash({ node, at: 0, killed: true })),

@@ -42,6 +42,7 @@ function latencies({ nodes, offered, workers }: Setup, context: ReproduceContext
       transport: "tcp",
       tcpWindow: WINDOW * workers,
     },
+    replies: "contact",
     rule: "tusk",
     batchSize: 500e3 * workers,
     proposesAgain: false,

@@ -35,6 +35,8 @@ const SUSTAINED = 400;
 function simulate(delay: number, checkTime: number, offered: number, seed: number): number[] {
   const system = systemBuilder(tendermint)({
     network: networks.lan({ nodes: 10, rtt: 2 * delay }),
+    // The load tool timed each transaction at one node.
+    replies: "contact",
     checkTime: BUNDLE * checkTime,
     blockLimit: MEMPOOL / BUNDLE,
   });

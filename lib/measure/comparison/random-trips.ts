@@ -11,6 +11,7 @@ import { type Distribution, distributionFrom } from "../../core/distributions.ts
 import { sum } from "../../core/math/sum.ts";
 import { clientGroupAt, leaderOf } from "../../models/flow/flow-inputs.ts";
 import { protocolNamed } from "../../protocols/index.ts";
+import { entryOf } from "../../simulation/timed/clients/places.ts";
 import { quantileOfLabel } from "../metrics/metrics.ts";
 import type { Case } from "./bound-inputs.ts";
 import type { CompareSpec } from "./comparison.ts";
@@ -20,9 +21,7 @@ import type { Metrics } from "./operational-laws.ts";
 function randomDelays({ system, workload }: Case): Distribution[] {
   const { sites, placement, oneWay } = system.network;
   const { requestDelay, readDelay = requestDelay } = system.cpu;
-  const { forwarding, batchAt } = system.settings;
-  const isAtLeader =
-    protocolNamed(system.protocol).entry === "leader" && forwarding !== true && batchAt !== "contact";
+  const isAtLeader = entryOf(system, protocolNamed(system.protocol).entry) === "leader";
   const trips = workload.clients.flatMap(({ at }) => {
     const { replica, roundTrip } = clientGroupAt(
       "study",

@@ -36,6 +36,8 @@ interface CycleDefinition<Own extends Inputs, Term extends string>
   readonly terms: Readonly<Record<Term, Quantity>>;
   /** The commit latency, as an expression in the terms and inputs. */
   readonly latency: string;
+  /** The term that clients wait in addition, after their node's reply has arrived. */
+  readonly afterReply?: NoInfer<Term>;
   /** Returns the utilization of the bottleneck if all batches were full. */
   saturation(cluster: Cluster, own: ValuesOf<Own>): number;
   /** Solves a stable system. */
@@ -59,6 +61,7 @@ export function defineCycleModel<const Own extends Inputs, Term extends string>(
   own,
   terms,
   latency,
+  afterReply,
   saturation,
   solve,
   ignores = [],
@@ -119,7 +122,7 @@ export function defineCycleModel<const Own extends Inputs, Term extends string>(
       `cycle = cycleOf(${given})`,
       ...Object.keys(terms).map((name) => `${name} = ${name}Of(cycle)`),
       `commitLatency = ${latency}`,
-      "clientLatency = commitLatency + clientTrip(clients) + valueTime(clients, costs) + requestDelay",
+      `clientLatency = commitLatency${afterReply ? ` + ${afterReply}` : ""} + clientTrip(clients) + valueTime(clients, costs) + requestDelay`,
     ],
     requires: [...about.requires, "lastContact(clients) < size(oneWay)"],
     stable: ["saturation < 1"],

@@ -30,6 +30,8 @@ export interface ClientPlace {
   readonly replica: number;
   readonly share: number;
   readonly roundTrip: number | null;
+  /** The mean delay from each node to these clients, in seconds. It matters only if they wait for several replies. */
+  readonly replyDelays?: readonly number[];
 }
 
 const delaysAmong = (fewest: 1 | 2): StructuredInput<Delays, readonly (readonly Delay[])[]> => ({
@@ -69,7 +71,7 @@ const clients: StructuredInput<readonly ClientPlace[], readonly ClientPlace[]> =
       throw new DomainError(`${where} must be a non-empty list of client groups, got ${show(given)}`);
     const places = given.map((place: ClientPlace, i): ClientPlace => {
       const at = `${where}[${i}]`;
-      checkNames(at, "field", Object.keys(place), ["replica", "share", "roundTrip"]);
+      checkNames(at, "field", Object.keys(place), ["replica", "share", "roundTrip", "replyDelays"]);
       const count = { dimension: "one", integer: true, min: 0, meaning: "replica" } as const;
       const share = { dimension: "one", min: 0, max: 1, meaning: "share" } as const;
       const time = { dimension: "time", min: 0, meaning: "round trip" } as const;
@@ -77,6 +79,9 @@ const clients: StructuredInput<readonly ClientPlace[], readonly ClientPlace[]> =
         replica: checkNumber(at, "replica", place.replica, count),
         share: checkNumber(at, "share", place.share, share),
         roundTrip: place.roundTrip === null ? null : checkNumber(at, "roundTrip", place.roundTrip, time),
+        ...(place.replyDelays && {
+          replyDelays: place.replyDelays.map((delay) => checkNumber(at, "replyDelays", delay, time)),
+        }),
       };
     });
     const sum = places.reduce((all, { share }) => all + share, 0);

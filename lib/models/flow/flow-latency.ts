@@ -5,13 +5,16 @@
 
 import { DomainError } from "../../core/errors.ts";
 import type { ClientGroup } from "../consensus/client-quantile.ts";
+import { decidingVote } from "../consensus/decision.ts";
 import type { ModelDisk } from "../consensus/group-commit.ts";
-import { type Atoms, condense, mixDelays } from "../consensus/quorums/atoms.ts";
+import { type Atoms, condense, cutDelay, mixDelays } from "../consensus/quorums/atoms.ts";
 import type { ClientPlace, Delays } from "./flow-inputs.ts";
 import { costsOfFlow, type FlowClass, type FlowCosts, linkShare } from "./flow-load.ts";
+import type { Answer } from "./flow-path.ts";
 import { FlowWaits } from "./flow-waits.ts";
 import type { Flow } from "./message-flow.ts";
-import { meanPart } from "./random-time.ts";
+import { afterWork, decidedAt, joinOf, meanPart, type RandomTime, sent } from "./random-time.ts";
+import { meanReplyDelays, replyLinks } from "./reply-delays.ts";
 
 /**
  * Mean latency components, in seconds. The commit latency is `propagation + disk + diskWait + waiting +
@@ -47,6 +50,23 @@ export function classesOf(
     const remote = here.reduce((sum, place) => sum + (place.roundTrip === null ? 0 : place.share), 0);
     return { flow, rate: rate * share * (flow.share ?? 1), remoteShare: share > 0 ? remote / share : 0 };
   });
+}
+
+/** Returns when the clients at one place have `needed` of the replies. */
+function enoughReplies(
+  delays: Delays,
+  answers: readonly Answer[],
+  needed: number,
+  place: ClientPlace,
+): RandomTime {
+  const links = replyLinks(delays, place);
+  const arrivals = answers.map(({ node, moment, egress }) => {
+    const left = afterWork(moment, 0, links[node].mean > 0 ? egress : 0);
+    return { moment: sent(left, cutDelay(links[node], "propagation"), 1, 1), weight: 1 };
+  });
+  const join = joinOf(arrivals);
+  const last = decidingVote(join.voters, needed);
+  return decidedAt(join, last, last);
 }
 
 /**
@@ -99,12 +119,25 @@ export function flowLatency(
     const waiting = moment.mean - moment.service - propagation - onDisk - diskWait;
     total.waiting += share * waiting;
     total.service += share * moment.service;
+    const here = places.filter(({ replica }) => replica === flow.at);
+    if (path.answers.length > 0) {
+      for (const place of here) {
+        const done = enoughReplies(delays, path.answers, flow.replies ?? 1, place);
+        const back = meanReplyDelays(delays, place)[flow.at];
+        const delay = (place.roundTrip ?? 0) - back;
+        const ofPlace = place.share * (flow.share ?? 1);
+        total.clientPropagation += ofPlace * (done.mean - moment.mean - back);
+        clients.push({ share: ofPlace, commit: waits.lawOf(done), delay });
+        if (place === places[0]) total.firstClients += (flow.share ?? 1) * (done.mean + delay);
+      }
+      continue;
+    }
     const onLink = (remote: number): number =>
       node === flow.at ? linkShare(costsOfFlow(costs, flow), remote) : 1;
     total.replyEgress += share * onLink(remoteShare) * egress;
     // The reply may come from a node other than the one that received the request, such as the tail of a
     // chain. The reply then needs extra time to reach the client.
-    for (const place of places.filter(({ replica }) => replica === flow.at)) {
+    for (const place of here) {
       const detour = delays[node][flow.at].mean - (place.roundTrip ?? 0) / 2;
       total.clientPropagation += place.share * (flow.share ?? 1) * Math.max(0, detour);
       const delay =

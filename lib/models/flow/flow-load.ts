@@ -110,9 +110,18 @@ export const requestBytes = (costs: FlowCosts, flow?: Flow): number =>
 export const linkShare = ({ valuesOnLink, replyPayload }: FlowCosts, remoteShare: number): number =>
   valuesOnLink && replyPayload > 0 ? 1 : remoteShare;
 
+/** Returns the fraction of a node's replies that use its link. Of several replies, only that of node `flow.at` can be local. */
+export const replyLinkShare = (costs: FlowCosts, flow: Flow, node: number, remoteShare: number): number =>
+  (flow.replies ?? 1) > 1 && node !== flow.at ? 1 : linkShare(costs, remoteShare);
+
 /** Returns the costs with the size of one flow's reply. */
-export const costsOfFlow = (costs: FlowCosts, { replyFactor = 1 }: Flow): FlowCosts =>
-  replyFactor === 1 ? costs : { ...costs, replyPayload: replyFactor * costs.replyPayload };
+export function costsOfFlow(costs: FlowCosts, { replyFactor = 1, replySaves = 0 }: Flow): FlowCosts {
+  if (replyFactor === 1 && replySaves === 0) return costs;
+  return {
+    ...costs,
+    replyPayload: replyFactor * costs.replyPayload - Math.min(replySaves, costs.headerBytes),
+  };
+}
 
 class LoadWalk {
   readonly nodes: NodeLoad[];
@@ -120,6 +129,7 @@ class LoadWalk {
   private readonly meanCosts: FlowCosts;
   /** The costs of the flow that is being added. */
   private costs: FlowCosts;
+  private flow!: Flow;
 
   constructor(nodes: number, costs: FlowCosts) {
     this.meanCosts = this.costs = costs;
@@ -139,6 +149,7 @@ class LoadWalk {
   }
 
   add({ flow, rate, remoteShare }: FlowClass): void {
+    this.flow = flow;
     this.costs = costsOfFlow(this.meanCosts, flow);
     const { costs } = this;
     const load = this.nodes[flow.at];
@@ -203,7 +214,8 @@ class LoadWalk {
         afterWrite = true;
       } else if ("answer" in action) {
         spend(replyTime(costs));
-        load.egress += rate * linkShare(costs, remoteShare) * replyBytes(costs) * costs.egressPerByte;
+        const onLink = replyLinkShare(costs, this.flow, node, remoteShare);
+        load.egress += rate * onLink * replyBytes(costs) * costs.egressPerByte;
       } else if ("compute" in action) {
         spend(action.compute);
       } else if ("execute" in action) {

@@ -14,10 +14,10 @@ import {
   bytesOf,
   costsOfFlow,
   type FlowCosts,
-  linkShare,
   onWire,
   receiveTime,
   replyBytes,
+  replyLinkShare,
   replyTime,
   requestBytes,
   sendTime,
@@ -236,7 +236,11 @@ const partOf = (turn: Turn, branch: Branch | null): number =>
 /** Traces one operation through a message flow, using the current estimates of the delay at each resource. */
 export class FlowPath {
   readonly turns: Turn[] = [];
+  /** The reply that ends the commit latency. */
   answer: Answer | null = null;
+  /** All replies, if the client waits for several. */
+  readonly answers: Answer[] = [];
+  private readonly flow: Flow;
   private readonly votes = new Map<string, Vote[]>();
   private readonly costs: FlowCosts;
   private readonly stations: Stations;
@@ -245,6 +249,7 @@ export class FlowPath {
 
   constructor(nodes: number, flow: Flow, remoteShare: number, costs: FlowCosts, stations: Stations) {
     this.costs = costsOfFlow(costs, flow);
+    this.flow = flow;
     this.stations = stations;
     this.remoteShare = remoteShare;
     const meanRequestBytes = remoteShare * requestBytes(costs, flow);
@@ -378,9 +383,9 @@ export class FlowPath {
         [cpu, port, held, early] = [0, stations.egressBurst(node), true, false];
       } else if ("answer" in action) {
         spend(replyTime(costs), 0);
-        transmit(replyBytes(costs), 0, linkShare(costs, this.remoteShare));
+        transmit(replyBytes(costs), 0, replyLinkShare(costs, this.flow, node, this.remoteShare));
         const queue = stations.egress(node, this.turns[turn].trigger.sender);
-        this.answer = { node, moment: afterWork(at, cpu, 0), egress: port - cpu + queue };
+        this.addAnswer({ node, moment: afterWork(at, cpu, 0), egress: port - cpu + queue });
       } else if ("compute" in action) spend(action.compute, 0, 0);
       else if ("execute" in action) {
         at = this.afterCommands(at, turn, action.execute, held);
@@ -399,6 +404,12 @@ export class FlowPath {
       } else this.addVote(action, { moment: afterWork(at, cpu, 0), turn, visits, early });
     }
     return { cpu, port };
+  }
+
+  private addAnswer(answer: Answer): void {
+    const { at, replies = 1 } = this.flow;
+    if (replies > 1) this.answers.push(answer);
+    if (replies === 1 || answer.node === at) this.answer = answer;
   }
 
   /** Records the commands of the job with index `turn`, and returns when they start. */

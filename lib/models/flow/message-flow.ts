@@ -81,6 +81,13 @@ export interface Flow {
   readonly request?: Carried;
   /** The payload of the reply, as a multiple of the mean `replyPayload`. Defaults to 1. */
   readonly replyFactor?: number;
+  /** The bytes of `headerBytes` that a reply lacks, such as a signature. Defaults to 0. */
+  readonly replySaves?: number;
+  /**
+   * The number of replies that the client waits for. Defaults to 1. With more, the commit latency ends at the reply of
+   * node `at`.
+   */
+  readonly replies?: number;
   readonly does: readonly Action[];
   /**
    * The flow's quorums, in dependency order. If the actions of quorum A lead to a vote in quorum B, then A
@@ -131,7 +138,7 @@ export const allBut = (self: number, nodes: number): number[] =>
 
 /**
  * Validates a flow: every node must exist, every quorum must be able to collect enough votes, and the client
- * must get exactly one reply.
+ * must get exactly one reply, or enough if it waits for several.
  *
  * @param where prefix for error messages, usually the name of the model
  * @returns `flow`, unchanged
@@ -151,7 +158,10 @@ export function checkFlow(where: string, nodes: number, flow: Flow): Flow {
       );
     replies += check.actions(does);
   }
-  if (replies !== 1)
+  const { replies: awaited = 1 } = flow;
+  if (awaited > 1 && replies < awaited)
+    throw new DomainError(`${where}: flow must reply to the client ${awaited} times, got ${replies} replies`);
+  if (awaited === 1 && replies !== 1)
     throw new DomainError(`${where}: flow must reply to the client exactly once, got ${replies} replies`);
   return flow;
 }

@@ -19,6 +19,15 @@ import { requireModeledOptions } from "../flow/log-options.ts";
 import { isSplit } from "../flow/tcp-delays.ts";
 import { checkLinkBudget } from "../solver-budget.ts";
 import { quorumOf } from "./byzantine-costs.ts";
+import {
+  REPLIES,
+  REPLY_WAIT,
+  type ReplyingCluster,
+  repliedAt,
+  repliesTime,
+  replying,
+  replyWait,
+} from "./client-replies.ts";
 import { readSignedInputs, SIGNATURES, SIGNED_BYTES } from "./signed-messages.ts";
 
 /** Returns when a broadcast has been received by node `to`, if no other messages are queued. */
@@ -49,16 +58,19 @@ export function quorumTime(arrivals: readonly number[], node: number, verifyTime
 }
 
 /** Returns the utilizations that requests cause at a node, and the mean wait behind their broadcasts. */
-function loadAt(cluster: Cluster, node: number): Record<"cpu" | "gossip" | "link" | "wait", number> {
+function loadAt(cluster: ReplyingCluster, node: number): Record<"cpu" | "gossip" | "link" | "wait", number> {
   const { costs, delays, rate } = cluster;
   const peers = delays.length - 1;
   const bytes = requestBytes(costs);
   const own = rate * shareAt(cluster, node);
   const sends = peers * sendTime(bytes, costs);
   const transmits = peers * bytes * costs.egressPerByte;
-  const cpu = rate * receiveTime(bytes, costs) + own * (sends + replyTime(costs));
+  const cpu =
+    rate * receiveTime(bytes, costs) + own * sends + rate * repliedAt(cluster, node) * replyTime(costs);
   const gossip = own * transmits;
-  const link = gossip + (rate * peers * costs.payload * costs.egressPerByte) / delays.length;
+  const toOthers = rate * repliedAt(cluster, node) - own;
+  const replies = toOthers * Math.max(0, costs.headerBytes - SIGNED_BYTES) * costs.egressPerByte;
+  const link = gossip + replies + (rate * peers * costs.payload * costs.egressPerByte) / delays.length;
   return {
     cpu,
     gossip,
@@ -68,7 +80,7 @@ function loadAt(cluster: Cluster, node: number): Record<"cpu" | "gossip" | "link
 }
 
 /** Returns the highest utilization of a CPU or link, or of the block limit if a full block takes `interval`. */
-function saturationAt(cluster: Cluster, blockLimit: number, interval: () => number): number {
+function saturationAt(cluster: ReplyingCluster, blockLimit: number, interval: () => number): number {
   const busiest = Math.max(
     ...cluster.delays.map((_, node) => loadAt(cluster, node)).flatMap(({ cpu, link }) => [cpu, link]),
   );
@@ -80,7 +92,7 @@ const overPairs = ({ clients, delays }: Cluster, of: (leader: number, contact: n
   overClients(clients, ({ replica }) => mean(delays.map((_, leader) => of(leader, replica))));
 
 /** Returns the mean time until a request reaches the leader. Its broadcast may wait behind its node's own block. */
-function gossipTime(cluster: Cluster, interval: number, blockBytes: number): number {
+function gossipTime(cluster: ReplyingCluster, interval: number, blockBytes: number): number {
   const { costs, delays } = cluster;
   const block = (delays.length - 1) * blockBytes * costs.egressPerByte;
   return (
@@ -95,18 +107,15 @@ function gossipTime(cluster: Cluster, interval: number, blockBytes: number): num
   );
 }
 
-/** Returns the mean time to send the replies of a block of `size` requests, up to a given request's own. */
-export const repliesTime = (cluster: Cluster, size: number): number =>
-  overClients(cluster.clients, ({ replica }) => 1 + (size * shareAt(cluster, replica)) / 2) *
-  replyTime(cluster.costs);
-
 export const BLOCKS = {
   ...SIGNATURES,
+  ...REPLIES,
   blockLimit: countInput("B", 10_000, "maximum number of requests in a block"),
 } as const;
 const TERMS = {
   gossip: span("T_g", "mean time until a request reaches the leader"),
   blockWait: span("W_b", "mean wait for the next proposal"),
+  ...REPLY_WAIT,
 } as const;
 const COMMON = {
   covers: ["unequal links"],
@@ -115,6 +124,7 @@ const COMMON = {
     "every link and disk has its mean delay, every block has the mean size, and leaders rotate in node order",
   ],
   requires: [],
+  afterReply: "replyWait",
 } as const;
 
 const HOTSTUFF = {
@@ -123,12 +133,15 @@ const HOTSTUFF = {
   blockInterval: timeInput("T_0", "time that a leader waits before it proposes"),
 } as const;
 
-/** Returns the mean duration of a view with `size` requests, and the time until a client's node has its proposal. */
+/**
+ * Returns the mean duration of a view with `size` requests, the time until a client's node has its proposal, and the
+ * further wait for other nodes' replies.
+ */
 function viewOf(
-  cluster: Cluster,
+  cluster: ReplyingCluster,
   { signTime, verifyTime, blockInterval }: ValuesOf<typeof HOTSTUFF>,
   size: number,
-): Record<"duration" | "received" | "bytes", number> {
+): Record<"duration" | "received" | "bytes", number> & { replyWait(): number } {
   const { costs, delays } = cluster;
   const signatures = 1 + quorumOf(delays.length);
   const bytes = costs.headerBytes + signatures * SIGNED_BYTES + size * costs.payload;
@@ -143,7 +156,7 @@ function viewOf(
     const votes = delays.map((row, voter) => {
       const signed =
         verified(leader, voter) +
-        size * shareAt(cluster, voter) * replyTime(costs) +
+        size * repliedAt(cluster, voter) * replyTime(costs) +
         writeTime(cluster, bytes) +
         signTime;
       if (voter === next) return signed;
@@ -157,10 +170,23 @@ function viewOf(
         row[next].mean
       );
     });
-    const replies = size * shareAt(cluster, next) * replyTime(costs);
+    const replies = size * repliedAt(cluster, next) * replyTime(costs);
     return Math.max(verified(leader, next), quorumTime(votes, next, costs.cpuReceive + verifyTime)) + replies;
   });
-  return { duration: blockInterval + mean(durations), received: overPairs(cluster, verified), bytes };
+  return {
+    duration: blockInterval + mean(durations),
+    received: overPairs(cluster, verified),
+    bytes,
+    replyWait: () =>
+      mean(
+        delays.map((_, leader) =>
+          replyWait(
+            cluster,
+            delays.map((_, node) => verified(leader, node)),
+          ),
+        ),
+      ),
+  };
 }
 
 /**
@@ -183,15 +209,18 @@ export const hotstuffLatency = defineCycleModel({
     delivery: span("T_d", "mean time from the last certificate until the client's node replies"),
   },
   latency: "gossip + blockWait + chain * viewTime + delivery",
-  saturation: (cluster, own) =>
-    saturationAt(cluster, own.blockLimit, () => viewOf(cluster, own, own.blockLimit).duration),
-  solve(cluster, own) {
+  saturation(given, own) {
+    const cluster = replying(given, own);
+    return saturationAt(cluster, own.blockLimit, () => viewOf(cluster, own, own.blockLimit).duration);
+  },
+  solve(given, own) {
+    const cluster = replying(given, own);
     const { rate } = cluster;
     const interval = fixedPoint(
       (time) => viewOf(cluster, own, Math.min(own.blockLimit, rate * time)).duration,
     );
     const size = rate * interval;
-    const { received, bytes } = viewOf(cluster, own, size);
+    const view = viewOf(cluster, own, size);
     // The chain pauses after chain + 1 views without a request, so a busy period is a wait for such a run.
     const views = Math.expm1((own.chain + 1) * size) / -Math.expm1(-size);
     const busy = 1 - 1 / (1 + size * views);
@@ -206,10 +235,11 @@ export const hotstuffLatency = defineCycleModel({
     const perView = (1 + quorum) * own.verifyTime + 2 * repliesTime(cluster, size);
     const verifying = perView ** 2 / (2 * interval) + (quorum - 1) * own.verifyTime;
     return {
-      gossip: gossipTime(cluster, interval, bytes) + busy * verifying,
+      gossip: gossipTime(cluster, interval, view.bytes) + busy * verifying,
       blockWait: (busy * (interval + bias)) / 2,
       viewTime: interval + excess / own.chain,
-      delivery: received + repliesTime(cluster, size),
+      delivery: view.received + repliesTime(cluster, size),
+      replyWait: view.replyWait(),
     };
   },
   reads: ["hotstuff"],
@@ -232,12 +262,15 @@ const TENDERMINT = {
   checkTime: timeInput("t_c", "CPU time to check one request of a proposed block"),
 } as const;
 
-/** Returns the mean block interval with `size` requests, and the time from a proposal until a client's node decides. */
+/**
+ * Returns the mean block interval with `size` requests, the time from a proposal until a client's node decides, and the
+ * further wait for other nodes' replies.
+ */
 function heightOf(
-  cluster: Cluster,
+  cluster: ReplyingCluster,
   { signTime, verifyTime, checkTime, commitWait }: ValuesOf<typeof TENDERMINT>,
   size: number,
-): Record<"duration" | "decided" | "bytes", number> {
+): Record<"duration" | "decided" | "bytes", number> & { replyWait(): number } {
   const { costs, delays } = cluster;
   const bytes = costs.headerBytes + size * costs.payload;
   const sign = signTime + writeTime(cluster, costs.headerBytes);
@@ -262,6 +295,7 @@ function heightOf(
   return {
     duration: commitWait + mean(untilNext),
     decided: overPairs(cluster, (leader, node) => decisions[leader][node]),
+    replyWait: () => mean(decisions.map((times) => replyWait(cluster, times))),
     bytes,
   };
 }
@@ -280,21 +314,25 @@ export const tendermintLatency = defineCycleModel({
   own: TENDERMINT,
   terms: { ...TERMS, decision: span("T_d", "mean time from the proposal until the client's node replies") },
   latency: "gossip + blockWait + decision",
-  saturation: (cluster, own) =>
-    saturationAt(cluster, own.blockLimit, () => heightOf(cluster, own, own.blockLimit).duration),
-  solve(cluster, own) {
+  saturation(given, own) {
+    const cluster = replying(given, own);
+    return saturationAt(cluster, own.blockLimit, () => heightOf(cluster, own, own.blockLimit).duration);
+  },
+  solve(given, own) {
+    const cluster = replying(given, own);
     checkLinkBudget("tendermintLatency", cluster.delays.length);
     const { rate } = cluster;
     const interval = fixedPoint(
       (time) => heightOf(cluster, own, Math.min(own.blockLimit, rate * time)).duration,
     );
     const size = rate * interval;
-    const { decided, bytes } = heightOf(cluster, own, size + 1);
+    const height = heightOf(cluster, own, size + 1);
     return {
-      gossip: gossipTime(cluster, interval, bytes),
+      gossip: gossipTime(cluster, interval, height.bytes),
       // Without requests, no height starts.
       blockWait: ((size / (size + Math.exp(-size))) * interval) / 2,
-      decision: decided + repliesTime(cluster, size),
+      decision: height.decided + repliesTime(cluster, size),
+      replyWait: height.replyWait(),
     };
   },
   reads: ["tendermint"],

@@ -135,7 +135,7 @@ test("the ordering latency of Tusk and Bullshark matches simulation", () => {
     }
 });
 
-test("PBFT's commit latency matches simulation at low and high load", () => {
+test("PBFT's client latency matches simulation at low and high load", () => {
   const rtt = [
     [0.001, 0.02],
     [0.02, 0.002],
@@ -146,7 +146,7 @@ test("PBFT's commit latency matches simulation at low and high load", () => {
     const served = runOf(system, rate, 4000).history.filter(({ outcome }) => outcome === "ok");
     const mean = served.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0) / served.length;
     const given = pbftCommitLatency.fromSystem?.(system, load(rate)) as never;
-    near(pbftCommitLatency(given).commitLatency, mean, 0.05);
+    near(pbftCommitLatency(given).clientLatency, mean, 0.05);
   }
 });
 

@@ -4,20 +4,30 @@ import { DomainError } from "../../core/errors.ts";
 import { gather } from "../../core/math/gathering.ts";
 import { longestRtt } from "../../core/spec/longest-rtt.ts";
 import { ETHERNET } from "../../core/spec/tcp.ts";
-import { type Cluster, defineCycleModel, shareAt } from "../flow/cycle-model.ts";
+import { defineCycleModel, shareAt } from "../flow/cycle-model.ts";
 import { countInput, overClients, timeInput } from "../flow/flow-inputs.ts";
 import { replyTime } from "../flow/flow-load.ts";
 import { span } from "../flow/flow-model.ts";
 import { requireThat } from "../readers/settings.ts";
 import { checkLinkBudget } from "../solver-budget.ts";
-import { BLOCKS, broadcastTime, quorumTime, repliesTime, writeTime } from "./block-latency.ts";
+import { BLOCKS, broadcastTime, quorumTime, writeTime } from "./block-latency.ts";
 import { orderTime, type Rule, roundTime } from "./certificate-graph.ts";
 import { certifiedRounds } from "./certified-rounds.ts";
+import {
+  REPLIES,
+  REPLY_WAIT,
+  type ReplyingCluster,
+  repliedAt,
+  repliesTime,
+  replying,
+  replyWait,
+} from "./client-replies.ts";
 import { DIGEST_BYTES, readSignedInputs } from "./signed-messages.ts";
 
 /** The models charge the costs of a message in an idle system. They lack the queues that lengthen the rounds. */
 const COMMON = {
   requires: [],
+  afterReply: "replyWait",
   ignores: ["headers", "egress bandwidth", "framing", "cpu", "disk bandwidth"],
 } as const;
 /** Round trips of a header, a vote, and a certificate, if Nagle's algorithm holds each back for one round trip. */
@@ -27,14 +37,15 @@ const MAX_SIGNING = 0.25;
 const MEAN_DELAYS = "every link and disk has its mean delay";
 
 /** Returns the highest utilization of any node's CPU, link, or disk, or of a limit that takes `perRequest` seconds. */
-function busiestNode(cluster: Cluster, perRequest = 0): number {
+function busiestNode(cluster: ReplyingCluster, perRequest = 0): number {
   const { costs, delays, rate } = cluster;
   const sent = (delays.length - 1) * costs.payload;
-  const cpu = costs.cpuReceive + replyTime(costs) + sent * costs.cpuPerByte;
   const share = Math.max(...delays.map((_, node) => shareAt(cluster, node)));
+  const replied = Math.max(...delays.map((_, node) => repliedAt(cluster, node)));
+  const cpu = share * (costs.cpuReceive + sent * costs.cpuPerByte) + replied * replyTime(costs);
   // Every node stores every request.
   const stored = costs.payload * costs.diskPerByte;
-  return rate * Math.max(stored, share * Math.max(cpu, sent * costs.egressPerByte, perRequest));
+  return rate * Math.max(stored, cpu, share * Math.max(sent * costs.egressPerByte, perRequest));
 }
 
 const MYSTICETI = {
@@ -60,11 +71,14 @@ export const mysticetiLatency = defineCycleModel({
   own: MYSTICETI,
   terms: {
     delivery: span("T_d", "mean time from the start of the deciding round until the client's node replies"),
+    ...REPLY_WAIT,
   },
   latency: "(3.5 - leaders / size(oneWay)) * roundDelay + delivery",
   requires: ["leaders <= size(oneWay)"],
-  saturation: (cluster, own) => busiestNode(cluster, own.roundDelay / own.blockLimit),
-  solve(cluster, { signTime, verifyTime, roundDelay }) {
+  saturation: (cluster, own) => busiestNode(replying(cluster, own), own.roundDelay / own.blockLimit),
+  solve(given, own) {
+    const { signTime, verifyTime, roundDelay } = own;
+    const cluster = replying(given, own);
     const { costs, delays, rate, clients } = cluster;
     const arrivals = delays.map((_, node) =>
       delays.map((_, author) => {
@@ -76,8 +90,12 @@ export const mysticetiLatency = defineCycleModel({
       throw new DomainError(
         "mysticetiLatency: some blocks take longer than roundDelay to arrive, which the model does not cover",
       );
-    const quorum = overClients(clients, ({ replica }) => quorumTime(arrivals[replica], replica, verifyTime));
-    return { delivery: quorum + repliesTime(cluster, rate * roundDelay) };
+    const commits = arrivals.map((blocks, node) => quorumTime(blocks, node, verifyTime));
+    return {
+      delivery:
+        overClients(clients, ({ replica }) => commits[replica]) + repliesTime(cluster, rate * roundDelay),
+      replyWait: replyWait(cluster, commits),
+    };
   },
   reads: ["mysticeti"],
   fromSystem: (system, workload) => ({
@@ -117,11 +135,13 @@ export const narwhalLatency = defineCycleModel({
   assumes: [
     MEAN_DELAYS,
     "batches and headers are independent in time, and ordering takes only propagation delays",
+    "all nodes order a header at the same time",
     "headers, votes, and certificates never wait behind batches, which have their own connections",
     "no certificate arrives too late for the next round, as those of a distant node can",
     "no node fills its header before the others propose theirs, which costs its requests up to a round",
   ],
   own: {
+    ...REPLIES,
     rule: certifiedRounds.inputs.rule,
     batchSize: size("S_b", 500_000, "size at which a batch is sent"),
     batchDelay: timeInput("T_b", "time after which a batch is sent even if it is not full", 0.2),
@@ -140,10 +160,13 @@ export const narwhalLatency = defineCycleModel({
     dissemination: span("T_q", "mean time until a quorum has acknowledged the batch"),
     headerWait: span("W_h", "mean wait for the next header"),
     ordering: span("T_o", "mean time from proposing the header until the reply"),
+    ...REPLY_WAIT,
   },
   latency: "batchWait + dissemination + headerWait + ordering",
-  saturation: (cluster) => busiestNode(cluster),
-  solve(cluster, { rule, batchSize, batchDelay, headerSize, headerDelay, nagle }) {
+  saturation: (cluster, own) => busiestNode(replying(cluster, own)),
+  solve(given, own) {
+    const { rule, batchSize, batchDelay, headerSize, headerDelay, nagle } = own;
+    const cluster = replying(given, own);
     const { costs, delays, rate, clients } = cluster;
     checkLinkBudget("narwhalLatency", delays.length);
     const most = batchSize > costs.payload ? Math.ceil(batchSize / costs.payload) : 1;
@@ -171,6 +194,10 @@ export const narwhalLatency = defineCycleModel({
       headerWait: round / 2,
       // Every second round has a leader, whose commit releases the replies.
       ordering: orderTime(rule, delays, pace) + repliesTime(cluster, 2 * rate * round),
+      replyWait: replyWait(
+        cluster,
+        delays.map(() => 0),
+      ),
     };
   },
   reads: ["narwhal"],

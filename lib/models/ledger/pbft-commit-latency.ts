@@ -2,9 +2,9 @@
  * Commit latency of PBFT under open-loop load.
  *
  * The primary sends a pre-prepare, followed by all-to-all prepare and commit phases. Each phase needs a
- * quorum of 2f + 1 out of 3f + 1 nodes.
+ * quorum of 2f + 1 out of 3f + 1 nodes. Every node replies, and the client waits for f + 1 replies.
  *
- * Source: Castro and Liskov, "Practical Byzantine Fault Tolerance", OSDI 1999, §4.2.
+ * Source: Castro and Liskov, "Practical Byzantine Fault Tolerance", OSDI 1999, §4.1 and §4.2.
  */
 
 import { DomainError } from "../../core/errors.ts";
@@ -14,10 +14,13 @@ import { defineFlowModel } from "../flow/flow-model.ts";
 import { type Action, allBut, type Flow, HEADER, OPERATION, sendAll } from "../flow/message-flow.ts";
 import { evaluatedOnce } from "../solved-once.ts";
 import { quorumOf } from "./byzantine-costs.ts";
-import { readSignedInputs, SIGNATURES, type Signatures } from "./signed-messages.ts";
+import { REPLIES, type Replies, repliesNeeded } from "./client-replies.ts";
+import { readSignedInputs, SIGNATURES, SIGNED_BYTES, type Signatures } from "./signed-messages.ts";
 
 /** Builds the message flow for a request that arrives at node `entry`. Node 0 is the primary. */
-function flowFrom(entry: number, nodes: number, { signTime, verifyTime }: Signatures): Flow {
+function flowFrom(entry: number, nodes: number, own: Signatures & Replies): Flow {
+  const { signTime, verifyTime } = own;
+  const replies = repliesNeeded(nodes, own);
   const needed = quorumOf(nodes);
   const all = Array.from({ length: nodes }, (_, node) => node);
   const votes = (phase: string, from: number): Action[] =>
@@ -37,6 +40,8 @@ function flowFrom(entry: number, nodes: number, { signTime, verifyTime }: Signat
   ];
   return {
     at: entry,
+    replies,
+    replySaves: SIGNED_BYTES,
     does: entry === 0 ? order : [{ send: OPERATION, to: 0, does: order }],
     quorums: [
       ...all.map((node) => ({
@@ -57,7 +62,7 @@ function flowFrom(entry: number, nodes: number, { signTime, verifyTime }: Signat
         needed,
         verifies: { votes: needed - 1, each: verifyTime },
         inOrder: true,
-        does: node === entry ? ([{ answer: true }] as const) : [],
+        does: replies > 1 || node === entry ? ([{ answer: true }] as const) : [],
       })),
     ],
   };
@@ -74,9 +79,9 @@ export const pbftCommitLatency = defineFlowModel({
   title: "Commit latency of PBFT",
   cites: ["Castro, Liskov 1999, §4.2"],
   assumes: ["node 0 is the primary, there are no view changes, and requests are not batched"],
-  covers: ["uneven keys"],
+  covers: ["uneven keys", "forwarding"],
   ignores: ["cores", "disk bandwidth", "headers"],
-  own: SIGNATURES,
+  own: { ...SIGNATURES, ...REPLIES },
   flows: (nodes, own) => Array.from({ length: nodes }, (_, entry) => flowFrom(entry, nodes, own)),
   requires: ["size(oneWay) >= 4"],
   view: "0",

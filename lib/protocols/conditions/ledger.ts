@@ -1,7 +1,9 @@
 /** Conditions under which the settings of the BFT protocols and the blockchains take effect. */
 
+import type { Requirement } from "../../simulation/conditions.ts";
 import { factsOf } from "../../simulation/timed/layout-facts.ts";
 import type { hotstuff } from "../ledger/hotstuff/hotstuff.ts";
+import { maxFaulty } from "../ledger/ledger.ts";
 import type { narwhal } from "../ledger/narwhal/narwhal.ts";
 import type { proofOfStake } from "../ledger/proof-of-stake/proof-of-stake.ts";
 import type { proofOfWork } from "../ledger/proof-of-work/proof-of-work.ts";
@@ -15,22 +17,30 @@ const COMPUTING = { cores: [] };
  * count because even a single node verifies its own messages again after a restart.
  */
 const others = anyOf(peers, faults);
-const SIGNING = { ...COMPUTING, verifyTime: [others] };
+const toleratesFault: Requirement<unknown> = {
+  unless: "there are at least 4 nodes",
+  holds: ({ nodes }) => maxFaulty(nodes) > 0,
+};
+const clientsElsewhere: Requirement<unknown> = {
+  unless: "some clients are not at the primary",
+  holds: ({ workload }) => workload.clients.some(({ at }) => at !== "leader" && at !== "node 0"),
+};
+const BFT = { ...COMPUTING, verifyTime: [others], replies: [rejecting(toleratesFault)] };
 
 const hotstuffConditions: ConditionsOf<typeof hotstuff> = {
-  ...SIGNING,
+  ...BFT,
   batchDelay: [others],
   noDelay: [others],
 };
 
 const narwhalConditions: ConditionsOf<typeof narwhal> = {
-  ...SIGNING,
+  ...BFT,
   noDelay: [others],
   certificateTime: [others],
 };
 
 const tendermintConditions: ConditionsOf<typeof tendermint> = {
-  ...SIGNING,
+  ...BFT,
   resendDelay: [
     rejecting({
       unless: "it or its default is longer than gossipInterval",
@@ -56,10 +66,10 @@ const proofOfStakeConditions: ConditionsOf<typeof proofOfStake> = {
 
 export const LEDGER: Readonly<Record<string, object>> = {
   hotstuff: hotstuffConditions,
-  pbft: SIGNING,
+  pbft: { ...BFT, forwarding: [rejecting(clientsElsewhere)] },
   tendermint: tendermintConditions,
   narwhal: narwhalConditions,
-  mysticeti: SIGNING,
+  mysticeti: BFT,
   "proof-of-work": proofOfWorkConditions,
   "proof-of-stake": proofOfStakeConditions,
 };

@@ -95,7 +95,8 @@ slow("nodes that time out during a partition send digests, and recover all reque
     }),
   ];
   const load = workload.deterministic(0.25, { payload: "1 MB", clients: ["node 2"], timeout: 60 });
-  for (const build of [hotstuff, pbft, tendermint, narwhal, mysticeti]) {
+  const forwardingPbft: typeof pbft = (given) => pbft({ ...given, forwarding: true });
+  for (const build of [hotstuff, forwardingPbft, tendermint, narwhal, mysticeti]) {
     const system = build({ ...machines(4, 1e9), faults });
     const { utilisation, seconds } = serveAll(system, load, 5);
     // A payload goes to three nodes at most three times: into the partition, when it is fetched, and in a block.

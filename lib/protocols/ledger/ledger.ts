@@ -1,12 +1,12 @@
 /**
  * Code shared by the BFT protocols: quorum sizes, signature costs, the mempool, and the state machine.
  *
- * A replica replies to its own clients once it has executed their requests. Real clients wait for f + 1
- * matching replies. Here, even Byzantine replicas reply only after executing, so the first reply is correct.
+ * Every replica replies once it has executed a request, and the client waits for f + 1 replies. Even Byzantine
+ * replicas reply only after executing, so clients count the replies without comparing them.
  */
 
 import { IdMap } from "../../core/collections/id-map.ts";
-import type { NumberParameter } from "../../core/settings/parameters.ts";
+import type { ParameterTable } from "../../core/settings/parameters.ts";
 import { StateMachine } from "../../semantics/state-machine.ts";
 import type { Context, MessageShape, Operation } from "../../simulation/protocol.ts";
 import { LEADERLESS } from "../usual-load.ts";
@@ -29,8 +29,15 @@ export const sizeOf = (operations: readonly Operation[]): number =>
 const DALEK =
   "ed25519-dalek 0.7, README: 15.6 us to sign and 46.0 us to verify on an Intel i9-7900X at 3.3 GHz";
 
-/** Settings for the CPU cost of signatures. */
-export const signatureSettings = {
+/** The settings of all BFT protocols: the replies, and the CPU cost of signatures. */
+export const bftSettings = {
+  replies: {
+    kind: "choice",
+    choices: ["quorum", "contact"],
+    default: "quorum",
+    meaning:
+      "the replies that a client waits for: f + 1 from any replicas, which all reply (quorum), or only that of the replica that received its request, which it trusts (contact)",
+  },
   signTime: {
     dimension: "time",
     min: 0,
@@ -45,7 +52,7 @@ export const signatureSettings = {
     meaning: "CPU time to verify one signature; a certificate has one signature per voter",
     source: DALEK,
   },
-} as const satisfies Readonly<Record<string, NumberParameter>>;
+} as const satisfies ParameterTable;
 
 /** Protocol fields shared by all BFT protocols. */
 export const bftDefaults = {
@@ -53,6 +60,8 @@ export const bftDefaults = {
   entry: "any",
   traits: (_: unknown, nodes: number) => ({ copies: nodes }),
   maxByzantine: maxFaulty,
+  replyQuorum: (nodes: number, { replies }: { readonly replies: string }) =>
+    replies === "quorum" ? maxFaulty(nodes) + 1 : 1,
   walkLength: 500,
   readsPayload: true,
   calls: true,
@@ -70,7 +79,7 @@ type Signing = Context<{ readonly signTime: number; readonly verifyTime: number 
 export const chargeSignatures = (context: Signing, made: number, checked = 0): void =>
   context.compute(made * context.settings.signTime + checked * context.settings.verifyTime);
 
-type Replies = Pick<Context<never, MessageShape>, "reply" | "execute">;
+type Replies = Pick<Context<never, MessageShape>, "reply" | "replyQuorum" | "execute">;
 
 /** A replica's mempool and state machine. */
 export class Ledger {
@@ -129,13 +138,14 @@ export class Ledger {
     return this.waiting.oldest(limit, excluded);
   }
 
-  /** Executes a block's transactions and replies to local clients. */
+  /** Executes a block's transactions and replies to their clients. */
   execute(operations: readonly Operation[], context: Replies): void {
     for (const operation of operations) {
-      if (operation.kind === "write" || this.clientRequests.has(operation.id)) context.execute(1);
+      const isOwed = this.takeOwedReply(operation.id, context);
+      if (operation.kind === "write" || isOwed) context.execute(1);
       execute(this.machine, operation);
       this.waiting.take(operation.id);
-      this.replyToClient(operation.id, context);
+      if (isOwed) this.machine.answer(operation, context);
     }
   }
 
@@ -147,17 +157,17 @@ export class Ledger {
 
   /** Installs a snapshot from a node that is ahead, and replies to the requests that it covers. */
   adopt(machine: StateMachine, context: Replies): void {
+    const covered = this.waiting.oldest().filter(({ id }) => machine.applied.mayHave(id));
+    const owed = covered.filter(({ id }) => this.takeOwedReply(id, context));
     this.machine = machine.copy();
-    for (const { id } of this.waiting.oldest())
-      if (machine.applied.mayHave(id)) {
-        this.waiting.take(id);
-        this.replyToClient(id, context);
-      }
+    for (const { id } of covered) this.waiting.take(id);
+    for (const operation of owed) this.machine.answer(operation, context);
   }
 
-  private replyToClient(id: number, context: Replies): void {
-    const request = this.clientRequests.take(id);
-    if (request !== undefined) this.machine.answer(request, context);
+  /** Returns whether this replica must reply to a request that it is about to execute, and forgets a local one. */
+  private takeOwedReply(id: number, { replyQuorum }: Replies): boolean {
+    const isLocal = this.clientRequests.take(id) !== undefined;
+    return isLocal || (replyQuorum !== undefined && !this.machine.applied.mayHave(id));
   }
 }
 

@@ -323,8 +323,14 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
       this.hold("reply", -1, value, operation);
       return;
     }
+    this.sendReply(operation, value);
+  }
+
+  /** Sends a reply that no longer waits for the disk or a command. */
+  protected sendReply(operation: Operation, value: number): void {
+    const clients = this.clients as Clients;
     if (!clients.isOpen(operation)) return;
-    const bytes = this.sized === true ? this.headerBytes + this.valuesRead(operation) * operation.bytes : 0;
+    const bytes = this.replyBytes(operation);
     this.chargeReply(bytes);
     const commit = this.clock - clients.reachedBy(operation, this.clock);
     const place = clients.placeOf(operation);
@@ -339,8 +345,12 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
     this.toClient(ANSWER, place, -1, operation, bytes, value, commit);
   }
 
+  protected replyBytes(operation: Operation): number {
+    return this.sized === true ? this.headerBytes + this.valuesRead(operation) * operation.bytes : 0;
+  }
+
   /** Whether the reply to an operation uses the node's link even if the client is at that node. */
-  private isValueOnLink(operation: Operation): boolean {
+  protected isValueOnLink(operation: Operation): boolean {
     return (
       (this.clients as Clients).readsCrossLink === true &&
       this.valuesRead(operation) > 0 &&
@@ -386,7 +396,11 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
       ? this.clock
       : this.network.send(this.self, this.nodes + place, bytes, this.clock, this.replyDelay(), 0, isNear);
     const slot = this.slots.take(type, place, from, operation, commit, value);
-    if (this.tracer !== null) this.setTrace(slot, isColocated ? this.tracer.current : this.traceSend(true));
+    if (this.tracer !== null)
+      this.setTrace(
+        slot,
+        isColocated ? this.tracer.message(this.clock, 0, 0, 0, true) : this.traceSend(true),
+      );
     const { connections } = this.network;
     const latest = type === ANSWER && !isColocated ? (connections?.latest ?? null) : null;
     const departure = connections?.isTcp === true || latest?.transmission.listeners ? latest : null;

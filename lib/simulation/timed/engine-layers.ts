@@ -1,6 +1,7 @@
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { withProcesses } from "../processes/engine.ts";
-import type { AnyProtocol } from "../protocol.ts";
+import { type AnyProtocol, replyQuorumOf } from "../protocol.ts";
+import { withReplyQuorum } from "./clients/reply-quorum.ts";
 import { withSerialUse } from "./clients/serial-engine.ts";
 import { queuesCommands } from "./command-queue.ts";
 import { TimedEngine } from "./engine.ts";
@@ -19,6 +20,7 @@ export function engineFor(
   if (protocol.processes !== undefined) return withProcesses(Plain as typeof TimedEngine);
   const Base = protocol.isSerial ? withSerialUse(Plain) : Plain;
   const WithClients = protocol.clientMessages ? withRemoteClients(Base) : Base;
-  const Queueing = queuesCommands(system) ? withCommandQueues(WithClients) : WithClients;
+  const Collecting = replyQuorumOf(protocol, system) > 1 ? withReplyQuorum(WithClients) : WithClients;
+  const Queueing = queuesCommands(system) ? withCommandQueues(Collecting) : Collecting;
   return protocol.isUserDefined ? withLongTimers(Queueing) : Queueing;
 }

@@ -8,8 +8,7 @@
  * Promises    With at most f Byzantine nodes out of 3f + 1, no two correct nodes commit different blocks at
  *             the same height. Operations are linearizable.
  * Assumes     Signatures cannot be forged. Messages may be lost, duplicated, or reordered.
- * Leaves out  Threshold signatures, membership changes, clients that compare f + 1 replies, and the size of
- *             state snapshots.
+ * Leaves out  Threshold signatures, membership changes, and the size of state snapshots.
  *
  * View changes follow DiemBFT. A node that times out broadcasts a timeout message, and a quorum of them forms
  * a timeout certificate (TC) that starts the next view. Leaders stop proposing once all transactions are
@@ -356,7 +355,7 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
     "with at most f Byzantine nodes out of 3f + 1, correct nodes commit the same blocks; operations are linearizable",
   assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
   leavesOut:
-    "threshold signatures; membership changes; clients that compare replies; the size of state snapshots; a random leader order (leaders rotate by node number, so results with crashed nodes depend on which ones crash; try several sets, because the 3-chain rule needs enough consecutive live leaders to commit at all); the costs of a deployed chain (the defaults describe a LAN)",
+    "threshold signatures; membership changes; the size of state snapshots; a random leader order (leaders rotate by node number, so results with crashed nodes depend on which ones crash; try several sets, because the 3-chain rule needs enough consecutive live leaders to commit at all); the costs of a deployed chain (the defaults describe a LAN)",
   parameters,
   nodeLimit: "fleetNodes",
   ...bftDefaults,

@@ -5,14 +5,7 @@ import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";
 import { flagged } from "../../setting-shapes.ts";
-import {
-  byzantineQuorum,
-  DIGEST_BYTES,
-  type Ledger,
-  SIGNED_BYTES,
-  signatureSettings,
-  sizeOf,
-} from "../ledger.ts";
+import { bftSettings, byzantineQuorum, DIGEST_BYTES, type Ledger, SIGNED_BYTES, sizeOf } from "../ledger.ts";
 
 const YIN = "Yin et al., HotStuff, PODC 2019";
 
@@ -66,7 +59,7 @@ export const parameters = {
       "whether transactions are sent with TCP_NODELAY; if not, Nagle's algorithm holds the tail of a batch until the previous batch to that node is acknowledged",
     source: "asonnino/hotstuff, network/src/reliable_sender.rs, does not set it",
   },
-  ...signatureSettings,
+  ...bftSettings,
 } as const satisfies ParameterTable;
 
 export type Settings = ValuesOf<typeof parameters>;

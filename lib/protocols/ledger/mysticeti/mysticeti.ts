@@ -8,8 +8,8 @@
  * Promises    With at most f Byzantine nodes out of 3f + 1, all correct nodes decide each slot the same way.
  *             Operations are linearizable.
  * Assumes     Signatures cannot be forged. Messages may be lost, duplicated, or reordered.
- * Leaves out  The fast path for owned objects, leader reputation, membership changes, clients that compare f
- *             + 1 replies, and the size and verification of state snapshots.
+ * Leaves out  The fast path for owned objects, leader reputation, membership changes, and the size and
+ *             verification of state snapshots.
  *
  * Rounds advance even without transactions. An unresponsive leader delays each of its rounds by
  * `leaderTimeout`. A killed leader causes no delay, because its connections close.
@@ -277,8 +277,7 @@ export const mysticeti: Protocol<typeof parameters, Replica, Message, Disk, Myst
   promises:
     "with at most f Byzantine nodes out of 3f + 1, correct nodes decide each slot the same way; operations are linearizable",
   assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
-  leavesOut:
-    "the fast path; leader reputation; membership changes; clients that compare replies; the size of state snapshots",
+  leavesOut: "the fast path; leader reputation; membership changes; the size of state snapshots",
   parameters,
   nodeLimit: "groupNodes",
   ...bftDefaults,

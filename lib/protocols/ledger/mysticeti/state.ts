@@ -4,7 +4,7 @@ import type { ParameterTable, ValuesOf } from "../../../core/settings/parameters
 import { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import { flagged } from "../../setting-shapes.ts";
-import { DIGEST_BYTES, execute, type Ledger, SIGNED_BYTES, signatureSettings } from "../ledger.ts";
+import { bftSettings, DIGEST_BYTES, execute, type Ledger, SIGNED_BYTES } from "../ledger.ts";
 import { type Block, Graph, type MysticetiRules, type Ref } from "./graph.ts";
 
 const SUI = "MystenLabs/sui@006d704, consensus/config/src/parameters.rs";
@@ -57,7 +57,7 @@ export const parameters = {
       "time without a new round after which a node announces its latest block again; 0 selects a default based on the longest round-trip time and the roundDelay setting",
     source: "chosen for Protolab: 10 round trips, at least 2 × roundDelay and 100 ms",
   }),
-  ...signatureSettings,
+  ...bftSettings,
 } as const satisfies ParameterTable;
 
 export type Settings = ValuesOf<typeof parameters>;

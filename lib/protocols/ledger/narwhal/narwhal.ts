@@ -8,8 +8,8 @@
  * Promises    With at most f Byzantine nodes out of 3f + 1, no two correct nodes order different headers at
  *             the same position. Operations are linearizable.
  * Assumes     Signatures cannot be forged. Messages may be lost, duplicated, or reordered.
- * Leaves out  Tusk's common coin (leaders rotate, as in the original code), membership changes, clients that
- *             compare f + 1 replies, and the size and verification of state snapshots.
+ * Leaves out  Tusk's common coin (leaders rotate, as in the original code), membership changes, and the
+ *             size and verification of state snapshots.
  *
  * As in the original, headers have no weak links to older rounds. A node whose certificates always arrive
  * late is therefore never ordered, unless Bullshark's `headerDelay` is long enough to wait for it as leader.
@@ -91,7 +91,7 @@ export const narwhal: Protocol<typeof parameters, Replica, Message, Disk, Narwha
     "with at most f Byzantine nodes out of 3f + 1, correct nodes order the same headers; operations are linearizable",
   assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
   leavesOut:
-    "HotStuff as the consensus protocol on top of Narwhal; several workers per validator; Tusk's common coin for choosing leaders; membership changes; clients that compare replies from several nodes; the size of state snapshots",
+    "HotStuff as the consensus protocol on top of Narwhal; several workers per validator; Tusk's common coin for choosing leaders; membership changes; the size of state snapshots",
   parameters,
   nodeLimit: "groupNodes",
   ...bftDefaults,

@@ -6,7 +6,7 @@ import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts
 import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";
 import { flagged } from "../../setting-shapes.ts";
 import { type Bits, countBits } from "../bits.ts";
-import { DIGEST_BYTES, type Ledger, maxFaulty, SIGNED_BYTES, signatureSettings } from "../ledger.ts";
+import { bftSettings, DIGEST_BYTES, type Ledger, maxFaulty, SIGNED_BYTES } from "../ledger.ts";
 import type { Batch, Dag, Header } from "./dag.ts";
 
 const MEASURED = "facebookresearch/narwhal@727530c, benchmark/data/paper-data, the runs of Tusk";
@@ -81,7 +81,7 @@ export const parameters = {
       "whether messages are sent with TCP_NODELAY; if not, Nagle's algorithm holds back a header, vote, certificate, or the tail of a batch until the previous one on its connection is acknowledged",
     source: "facebookresearch/narwhal, network/src/reliable_sender.rs, sets no option",
   },
-  ...signatureSettings,
+  ...bftSettings,
   certificateTime: {
     dimension: "time",
     min: 0,

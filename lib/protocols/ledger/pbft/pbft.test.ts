@@ -40,6 +40,9 @@ slow("a lagging backup does not fall further behind while the CPUs are full", ()
     network: networks.lan({ nodes: 4, rtt: ms(0.2) }),
     cpu: cpu({ receive: us(5), send: us(5) }),
     disk: disk.fsync(ms(0.5)),
+    // Only clients that rely on the backup's own reply see its lag.
+    forwarding: true,
+    replies: "contact",
     faults: [fault.pause({ node: 3, at: 0.1, lasts: ms(50) })],
   });
   const load = workload.poisson(5000, { clients: ["node 0", "node 1", "node 2", "node 3"], timeout: 60 });
@@ -88,7 +91,7 @@ test("a replica claims a batch only once its own vote is durable", () => {
 test("a crashed primary causes one outage of three timeouts", () => {
   const network = networks.lan({ nodes: 4, rtt: ms(1) });
   const faults = [fault.crash({ node: "leader", at: 1 })];
-  const system = build({ network, viewTimeout: 0.2, faults });
+  const system = build({ network, forwarding: true, viewTimeout: 0.2, faults });
   const load = workload.poisson(100, { clients: ["node 1"], timeout: 60 });
   const { operations, history } = simulateRun(erased(pbft), system, load, {
     seed: 1,

@@ -6,8 +6,10 @@
  * Promises    With at most f Byzantine nodes out of 3f + 1, no two correct nodes execute different batches at
  *             the same sequence number. Operations are linearizable.
  * Assumes     Signatures cannot be forged. Messages may be lost, duplicated, or reordered.
- * Leaves out  The read-only optimization, tentative execution, clients that compare f + 1 replies, and the
+ * Leaves out  The read-only optimization, tentative execution, digests in place of replies, and the
  *             size and verification of state snapshots.
+ *
+ * A client sends its request to the primary, which it learns from the replies. It retries at a backup, which forwards it.
  *
  * A node that makes no progress first tries to catch up from its peers. If that fails, it starts a view
  * change.
@@ -109,7 +111,7 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
     "with at most f Byzantine nodes out of 3f + 1, correct nodes execute the same batches; operations are linearizable",
   assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
   leavesOut:
-    "the read-only optimization; tentative execution; clients that compare replies from several nodes; the size of state snapshots",
+    "the read-only optimization; tentative execution; digests in place of replies; the size of state snapshots",
   parameters,
   nodeLimit: "groupNodes",
   ...bftDefaults,

@@ -6,7 +6,7 @@ import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";
 import { flagged } from "../../setting-shapes.ts";
-import { DIGEST_BYTES, type Ledger, SIGNED_BYTES, signatureSettings, sizeOf } from "../ledger.ts";
+import { bftSettings, DIGEST_BYTES, type Ledger, SIGNED_BYTES, sizeOf } from "../ledger.ts";
 
 export const parameters = {
   viewTimeout: flagged(["zeroIsAutomatic", "isTimeout"], {
@@ -39,7 +39,13 @@ export const parameters = {
     meaning: "checkpoint interval, in batches",
     source: "Castro and Liskov, OSDI 1999, §7.1",
   },
-  ...signatureSettings,
+  forwarding: {
+    kind: "boolean",
+    default: false,
+    meaning:
+      "clients use their nearest replica, which forwards requests to the primary; otherwise, clients send to the primary",
+  },
+  ...bftSettings,
 } as const satisfies ParameterTable;
 
 export type Settings = ValuesOf<typeof parameters>;

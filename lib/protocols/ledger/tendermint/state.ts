@@ -5,7 +5,7 @@ import type { StateMachine } from "../../../semantics/state-machine.ts";
 import type { Context, NodeId, Operation } from "../../../simulation/protocol.ts";
 import type { Certificate, Certificates, Vote } from "../../parts/certificates.ts";
 import { flagged } from "../../setting-shapes.ts";
-import { DIGEST_BYTES, type Ledger, SIGNED_BYTES, signatureSettings, sizeOf } from "../ledger.ts";
+import { bftSettings, DIGEST_BYTES, type Ledger, SIGNED_BYTES, sizeOf } from "../ledger.ts";
 
 const CONFIG = "CometBFT 0.38, config/config.go, DefaultConsensusConfig";
 
@@ -66,7 +66,7 @@ export const parameters = {
     default: 0,
     meaning: "CPU time to validate each transaction of a proposed block before voting",
   },
-  ...signatureSettings,
+  ...bftSettings,
 } as const satisfies ParameterTable;
 
 export type Settings = ValuesOf<typeof parameters>;

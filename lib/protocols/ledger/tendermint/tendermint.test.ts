@@ -25,8 +25,9 @@ slow("a block takes three message delays, and a transaction waits for the next b
   });
   assert.ok(Math.abs(run.own["blockTime"] / ms(1.5) - 1) < 1e-6, `${run.own["blockTime"]} s`);
   // The next block starts after 0.5 s on average.
+  const measured = run.history.filter((row) => row.measured);
   const mean =
-    run.history.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0) / run.history.length;
+    measured.reduce((sum, { invoked, completed }) => sum + completed - invoked, 0) / measured.length;
   assert.ok(Math.abs(mean / 0.502 - 1) < 0.04, `${mean} s`);
 });
 
@@ -48,7 +49,8 @@ test("a crashed validator costs one timeout whenever it is the proposer", () => 
   });
   // At one height in four, nodes wait 3 s for a proposal and then vote nil.
   assert.ok(Math.abs(run.own["lostRoundShare"] - 1 / 5) < 0.02, `${run.own["lostRoundShare"]}`);
-  const longest = Math.max(...run.history.map(({ invoked, completed }) => completed - invoked));
+  const measured = run.history.filter((row) => row.measured);
+  const longest = Math.max(...measured.map(({ invoked, completed }) => completed - invoked));
   assert.ok(longest > 3.9 && longest < 5.1, `${longest} s`);
 });
 

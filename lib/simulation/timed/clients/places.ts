@@ -17,12 +17,17 @@ export interface Place {
   readonly runsHandlers?: true;
 }
 
+/** Returns where a system's clients send requests. If followers forward requests to the leader, they can use any node. */
+export function entryOf({ settings }: SystemSpec, usual: "leader" | "any"): "leader" | "any" {
+  if (settings.forwarding === true || settings.batchAt === "contact") return "any";
+  return settings.forwarding === false ? "leader" : usual;
+}
+
 /**
  * Resolves a client location, such as "leader", "node 2", or a site name, and picks its initial target node.
  */
 export function placeOf(system: SystemSpec, at: string, usual: "leader" | "any"): Place {
-  // If followers forward requests to the leader, clients can use any node.
-  const entry = system.settings.forwarding === true || system.settings.batchAt === "contact" ? "any" : usual;
+  const entry = entryOf(system, usual);
   const { sites, placement } = system.network;
   // Without an initial leader, clients start at node 0 and get redirected.
   const leader = Math.max(0, Number(system.settings.initialLeader ?? 0));

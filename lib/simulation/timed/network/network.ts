@@ -207,6 +207,11 @@ export class Network {
     return this.secondsPerByte(node) + (this.perNode?.ingress[node] ?? this.ingressPerByte) > 0;
   }
 
+  /** Moves a client location to the site of a node. */
+  moveTo(endpoint: number, node: number): void {
+    for (const table of [this.siteOf, this.regionOf, this.rowOf]) table[endpoint] = table[node];
+  }
+
   /** Sets the function that schedules the changes of rates on fair links. */
   setAlarm(alarm: Alarm): void {
     const { joint } = this.paths;
