@@ -178,7 +178,7 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
 
   /**
    * Adds measurements of a real system to the study's results, like `StudyResult.withMeasurements`. The file
-   * is read and checked before the first run.
+   * is read and checked before the first run, and its percentiles are simulated too.
    */
   withMeasurements(source: MeasurementSource, options: MeasurementOptions = {}): Study<P> {
     return this.with({ measured: [...(this.parts.measured ?? []), [source, options]] });

@@ -12,6 +12,7 @@ import { requirePointsToFit } from "../analyses/sweep/fitted-constants.ts";
 import { finishComparison } from "../analyses/sweep/model-notes.ts";
 import { type Planned, planSweep } from "../analyses/sweep/plan-sweep.ts";
 import { type EarlierRuns, runPlans } from "../analyses/sweep/schedule.ts";
+import { DataError, DomainError, orElse } from "../core/errors.ts";
 import { fittedNotes } from "../core/spec/calibration.ts";
 import type { Warning } from "../core/warning.ts";
 import { refuseInapplicable } from "../measure/comparison/comparison.ts";
@@ -26,6 +27,7 @@ import {
   type MeasureReference,
   momentsAmong,
   protocolsOf,
+  readMetric,
   refuseForeign,
 } from "../measure/metrics/metrics.ts";
 import { withGroupings } from "../measure/planning/groupings.ts";
@@ -125,8 +127,12 @@ export class SweepRun<P extends PointShape> {
     ];
     const stated = this.parts.compared.flatMap(statedLoads).map(({ reference }) => reference);
     const quantiles = quantilesWith(settings, [...references, ...stated]);
-    const known = { settings: { ...settings, quantiles }, started };
     const moments = momentsAmong(references);
+    const usual = { ...settings, quantiles };
+    const known = {
+      settings: await this.withMeasuredQuantiles(usual, baseMetrics, moments, options),
+      started,
+    };
     const planned = await this.plan(known.settings, moments, options);
     if (planned === null) {
       const points = gridSize(this.parts.factors);
@@ -224,6 +230,28 @@ export class SweepRun<P extends PointShape> {
       },
       measurements,
     );
+  }
+
+  /** Adds the percentiles that the measurements have, except those for which runs of a stated length are too short. */
+  private async withMeasuredQuantiles(
+    settings: RunSettings,
+    base: readonly MeasureReference[],
+    moments: readonly string[],
+    options: RunOptions,
+  ): Promise<RunSettings> {
+    if (!this.parts.measured?.length || this.parts.skipsSimulation) return settings;
+    // The meaning of a column depends on the points, whose run lengths then depend on its percentile.
+    const planned = await this.plan(settings, moments, { ...options, progress: false });
+    if (planned === null) return settings;
+    const facts = { settings, ...this.factsAt(planned.plans, settings, base) };
+    // A part may run on a machine that lacks the files.
+    const tolerated = options.part === undefined ? [] : [DataError];
+    const measurements = orElse(tolerated, [], () => this.measurementsAt(planned.plans, facts));
+    const metrics = new Set(measurements.map(({ metric }) => metric));
+    const added = [...metrics].flatMap((metric) =>
+      orElse([DomainError], [], () => quantilesWith(settings, [readMetric("study", metric)])),
+    );
+    return { ...settings, quantiles: [...new Set([...settings.quantiles, ...added])].sort((a, b) => a - b) };
   }
 
   /** Reads the measurements for the planned points. */
