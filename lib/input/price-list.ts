@@ -3,9 +3,8 @@ import { DataError, show } from "../core/errors.ts";
 import { HOURS_A_MONTH } from "../core/spec/prices.ts";
 import { cellsText, wordsOf } from "./tables/column-names.ts";
 import { sheetIn } from "./tables/json-sheet.ts";
-import { namedTable, nameKey, openTable } from "./tables/named-table.ts";
-import { Numerals } from "./tables/numerals.ts";
-import type { SheetRow } from "./tables/sheet.ts";
+import { columnNumerals, namedTable, nameKey, openTable } from "./tables/named-table.ts";
+import type { Sheet, SheetRow } from "./tables/sheet.ts";
 
 /** A row of a price list. */
 export interface PriceRow extends SheetRow {
@@ -38,6 +37,7 @@ const MACHINE_NAMES = [
   "name",
   "type",
   "size",
+  "key",
 ];
 
 const PERIODS: readonly (readonly [words: RegExp, hours: number])[] = [
@@ -67,6 +67,22 @@ const isPriceName = (name: string): boolean =>
 const PRICE =
   /^(?:US ?\$|\$|USD)? ?([\d.,][\d.,' ]*?(?:e-?\d+)?) ?(?:\$|USD)? ?((?:\/|per |hourly|monthly).*)?$/i;
 
+/** Returns the number of a cell such as `16 GiB`. */
+const leadingNumber = (text: string): string => /^[\d.,]*\d/.exec(text)?.[0] ?? "";
+
+/** Throws a `DataError` if JSON has further prices or a currency beside its list. A price cannot carry a note on them. */
+function rejectUnread({ path, unread = [] }: Sheet): void {
+  const holdsPrices = (value: unknown): boolean =>
+    typeof value === "object" &&
+    value !== null &&
+    Object.entries(value).some(([key, item]) => isPriceName(key) || holdsPrices(item));
+  const part = unread.find(({ value }) => holdsPrices(value) || OTHER_CURRENCY.test(JSON.stringify(value)));
+  if (part !== undefined)
+    throw new DataError(
+      `${path}: JSON must have one list of prices in US dollars, got also ${show(part.name)}: ${show(part.value)}`,
+    );
+}
+
 /**
  * Reads a price list. Prices are converted to US dollars per hour.
  *
@@ -75,29 +91,42 @@ const PRICE =
  */
 export function priceList(path: string, selectors: readonly string[] = []): PriceRow[] {
   const sheet = sheetIn(openTable(path));
+  rejectUnread(sheet);
   const isSelected = (name: string): boolean => selectors.some((one) => nameKey(one) === nameKey(name));
-  const { header, rows } = namedTable(sheet, {
+  const table = namedTable(sheet, {
     "of names, such as machine": (name) => MACHINE_NAMES.includes(nameKey(name)),
     "of prices, such as usd_h": (name) => isPriceName(name) || isSelected(name),
   });
+  const { header, rows } = table;
   const keys = header.cells.map(nameKey);
-  const cell = ({ cells }: SheetRow, ...names: readonly string[]): string =>
-    cells[keys.indexOf(names.find((name) => keys.includes(name)) ?? "?")] ?? "";
+  const indexOf = (names: readonly string[]): number =>
+    keys.indexOf(names.find((name) => keys.includes(name)) ?? "?");
+  const cell = ({ cells }: SheetRow, ...names: readonly string[]): string => cells[indexOf(names)] ?? "";
+  const amounts = (...names: readonly string[]): ((row: SheetRow) => number) => {
+    const numerals = columnNumerals(table, indexOf(names), leadingNumber);
+    return (row) => numerals.read(leadingNumber(cell(row, ...names))) ?? Number.NaN;
+  };
+  const vcpuOf = amounts("vcpu", "vcpus");
+  const memoryOf = amounts("memorygib", "memory");
   const column = priceColumn(path, header, isSelected);
   const title = header.cells[column];
-  const numerals = new Numerals(sheet);
-  for (const { cells, line } of rows) numerals.see(PRICE.exec(cells[column] ?? "")?.[1] ?? "", line, title);
+  const numerals = columnNumerals(table, column, (text) => PRICE.exec(text)?.[1] ?? "");
   const filters = selectors.map(nameKey).filter((key) => key !== keys[column]);
+  // The comments of JSON are its fields named `unit`.
+  const units = sheet.separator === "json" ? sheet.comments.join(" ") : "";
   const perHour = (row: SheetRow): number => {
     const text = row.cells[column] ?? "";
     const where = `${path}:${row.line}: column ${show(title)}`;
-    const currency = OTHER_CURRENCY.exec(`${title} ${text} ${cell(row, "currency", "currencycode")}`);
+    const currency = OTHER_CURRENCY.exec(
+      `${title} ${text} ${units} ${cell(row, "currency", "currencycode")}`,
+    );
     if (currency !== null)
       throw new DataError(`${where} must be in US dollars, got ${currency[0]}; convert the prices`);
     const [, number = "", after] = PRICE.exec(text) ?? [];
     const value = numerals.read(number);
     const period = after ?? cell(row, "unit", "unitofmeasure", "period", "per");
-    const hours = hoursIn(period) ?? (after === undefined ? (hoursIn(title) ?? 1) : undefined);
+    const hours =
+      hoursIn(period) ?? (after === undefined ? (hoursIn(title) ?? hoursIn(units) ?? 1) : undefined);
     if (value === undefined || hours === undefined)
       throw new DataError(`${where} must be a price >= 0, such as 0.20, got ${show(text)}`);
     return value / hours;
@@ -108,11 +137,10 @@ export function priceList(path: string, selectors: readonly string[] = []): Pric
       const cloud = cell(row, "cloud");
       const region = cell(row, "region");
       const name = `${cloud && `${cloud}/`}${cell(row, ...MACHINE_NAMES)}${region && `@${region}`}`;
-      const amount = (...names: string[]): number => Number.parseFloat(cell(row, ...names).replace(",", "."));
       const machine: PriceRow["machine"] = () => ({
         name,
-        vcpu: amount("vcpu", "vcpus"),
-        memoryGiB: amount("memorygib", "memory"),
+        vcpu: vcpuOf(row),
+        memoryGiB: memoryOf(row),
         perHour: perHour(row),
         date: cell(row, "date"),
       });

@@ -10,8 +10,8 @@ import { arrivalsByRow, type ParsedTimes } from "./load/arrival-file.ts";
 import { cellsText } from "./tables/column-names.ts";
 import { parseJson } from "./tables/json-records.ts";
 import { sheetIn } from "./tables/json-sheet.ts";
-import { type NamedTable, namedTable, nameKey, openTable } from "./tables/named-table.ts";
-import { isGap, Numerals } from "./tables/numerals.ts";
+import { columnNumerals, type NamedTable, namedTable, nameKey, openTable } from "./tables/named-table.ts";
+import { isGap, type Numerals } from "./tables/numerals.ts";
 import type { Sheet } from "./tables/sheet.ts";
 
 /** The records of a file as a JSON list, and notes on how they were read. */
@@ -31,22 +31,43 @@ export interface FileRecords {
 export function recordsIn(path: string, setting: TableParameter, replay?: string): FileRecords {
   const source = openTable(path);
   // A JSON list of settings may have nested values, which a table cannot hold.
-  if ((setting.columns === undefined ? /^\s*\[/ : /^\s*\[\s*\]/).test(source.start))
+  if ((setting.columns === undefined ? /^\s*\[\s*[{\]]/ : /^\s*\[\s*\]/).test(source.start))
     return { json: readFileText(path), notes: [] };
   const sheet = sheetIn(source);
   return setting.columns === undefined ? plainRecords(sheet, setting) : traceRecords(sheet, setting, replay);
 }
+
+/** The kinds of fields whose cells are names, even if they look like numbers. */
+const TEXT_KINDS: readonly (string | undefined)[] = ["text", "choice"];
+
+/** Splits a cell such as `1,5 MB/s` after its digits. The first part is empty for any other text. */
+function quantityParts(text: string): readonly [numeral: string, unit: string] {
+  const [, numeral = "", unit = ""] = /^([\d.,'’ ]*\d)( ?[\p{L}%/]*)$/u.exec(text) ?? [];
+  return [numeral, unit];
+}
+
+/** Rewrites a cell such as `1,5 ms` as a setting is written. Returns any other text as it is. */
+function withDecimalPoint(text: string, numerals: Numerals): string {
+  const [numeral, unit] = quantityParts(text);
+  const value = numerals.read(numeral);
+  return value === undefined ? text : `${value}${unit}`;
+}
+
+const assumptionsOf = (columns: readonly Numerals[]): string[] =>
+  columns.flatMap(({ assumption }) => assumption ?? []);
 
 /** Reads a table whose columns are named like the fields. Empty cells take the field's default. */
 function plainRecords(sheet: Sheet, { fields }: TableParameter): FileRecords {
   const { path } = sheet;
   const fieldOf = (name: string): string =>
     Object.keys(fields).find((field) => nameKey(field) === nameKey(name)) ?? name;
-  const { header, rows } = namedTable(sheet, {
+  const table = namedTable(sheet, {
     [`named ${Object.keys(fields).join(" or ")}`]: (name) => Object.hasOwn(fields, fieldOf(name)),
   });
+  const { header, rows } = table;
   const names = header.cells.map(fieldOf);
   checkNames(`${path}:${header.line}`, "column", names, Object.keys(fields));
+  const numerals = names.map((_, i) => columnNumerals(table, i, (text) => quantityParts(text)[0]));
   const empty = new Map<string, number>();
   const records = rows.map(({ cells, line }) => {
     const entries = names.flatMap((name, i) => {
@@ -56,14 +77,18 @@ function plainRecords(sheet: Sheet, { fields }: TableParameter): FileRecords {
       const given = /^[[{]/.test(text) ? parseJson(path, text, line) : text;
       const isList = fields[name].kind === "list" && !Array.isArray(given);
       const value = isList ? parseJson(path, `[${text}]`, line) : given;
-      return [[name, readParameter(`${path}:${line}`, name, value, fields[name], true)]];
+      const plain =
+        value === text && !TEXT_KINDS.includes(fields[name].kind)
+          ? withDecimalPoint(text, numerals[i])
+          : value;
+      return [[name, readParameter(`${path}:${line}`, name, plain, fields[name], true)]];
     });
     return Object.fromEntries(entries);
   });
   const notes = [...empty].map(
     ([name, line]) => `empty cells in column ${show(name)}, first on line ${line}, take the default`,
   );
-  return { json: JSON.stringify(records), notes: [...sheet.notes, ...notes] };
+  return { json: JSON.stringify(records), notes: [...sheet.notes, ...assumptionsOf(numerals), ...notes] };
 }
 
 /** Reads the numeric columns of a trace. Leaves out requests with a failed status or a length of 0. */
@@ -78,18 +103,16 @@ function traceRecords(sheet: Sheet, { fields, columns = {} }: TableParameter, re
   );
   const { header, rows } = table;
   const used = names.map((field) => columnFor(path, table, field, matches(field)));
-  const numerals = new Numerals(sheet);
-  for (const { cells, line } of rows)
-    for (const i of used) numerals.see(cells[i] ?? "", line, header.cells[i]);
+  const numerals = used.map((i) => columnNumerals(table, i));
   const hasFailed = failedRowTest({ names: header.cells }) ?? (() => false);
   const failed = rows.filter(({ cells }) => hasFailed(cells)).length;
   if (failed > 0 && failed === rows.length)
     throw new DataError(`${path}: table must have a request without a failed status, got none`);
   const records = rows.flatMap(({ cells, line }, row) => {
     if (hasFailed(cells)) return [];
-    const values = used.map((i) => {
+    const values = used.map((i, field) => {
       const text = cells[i] ?? "";
-      const value = numerals.read(text);
+      const value = numerals[field].read(text);
       if (value !== undefined) return value;
       const got = isGap(text)
         ? `${text === "" ? "none" : show(text)}; fill it in or remove the row`
@@ -129,6 +152,8 @@ function traceRecords(sheet: Sheet, { fields, columns = {} }: TableParameter, re
       ...names.flatMap((field, i) =>
         header.cells[used[i]] === field ? [] : [`${field} from column ${show(header.cells[used[i]])}`],
       ),
+      ...sheet.omissions,
+      ...assumptionsOf(numerals),
       ...leftOut(failed, rows.length, "their status is a failure"),
       ...leftOut(left, rows.length, "they have a length of 0"),
       ...(ignored.length === 0

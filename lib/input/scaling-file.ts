@@ -41,6 +41,8 @@ export interface ScalingOptions {
 /**
  * Reads a table of throughput against the number of nodes, clients, or threads, for `fitUsl` and `fitAmdahl`.
  *
+ * Like `readRows`, it prints a line to standard error about anything that it leaves out or assumes.
+ *
  * @param path file to look up in the working directory and then in the project. `FILE#NAME` selects the rows
  *   of one system or dataset, and `FILE#NODES#THROUGHPUT` selects the two columns.
  * @throws DataError if the two columns cannot be identified or a cell is not a valid number
@@ -49,19 +51,24 @@ export interface ScalingOptions {
  */
 export function scalingPoints(path: string, options: ScalingOptions = {}): UslPoint[] {
   const { table, columns } = scalingTable(path, options);
-  return pointsIn(table, columns);
+  const { points, notes } = pointsIn(table, columns);
+  for (const note of notes) console.error(`${table.sheet.path}: ${note}`);
+  return points;
 }
 
 /**
- * Like `scalingPoints`, but also says which part of the file it chose.
+ * Like `scalingPoints`, but returns its notes.
  *
  * @throws DataError if the table mixes several systems and none is selected
  */
-export function scalingOfOne(path: string): { readonly points: UslPoint[]; readonly notes: string[] } {
+export function scalingOfOne(path: string): Scaling {
   const { table, columns, isChosen } = scalingTable(path, {});
-  const { choice } = table.sheet;
-  const points = pointsIn(isChosen ? table : singleSeries(table).table, columns);
-  return { points, notes: choice === undefined ? [] : [choice] };
+  return pointsIn(isChosen ? table : singleSeries(table).table, columns);
+}
+
+interface Scaling {
+  readonly points: UslPoint[];
+  readonly notes: string[];
 }
 
 interface ChosenTable {
@@ -99,13 +106,13 @@ const named = (table: NumberTable, wanted: string | undefined, words: RegExp): n
     ? [columnNamed(table, wanted)]
     : table.names.flatMap((name, i) => (wordsOf(name).some((word) => words.test(word)) ? [i] : []));
 
-/** Rewrites cells such as `12k` and `1.2M ops/s` as 12e3 and 1.2e6. */
+/** Rewrites cells such as `12k` and `1.2M ops/s` as numbers with a factor and no unit. */
 function expandSuffixes(table: NumberTable): NumberTable {
   const power = (cell: string): string => {
     const [, number, prefix, what = ""] =
-      /^([\d.,'’ ]*\d)\s*([kMG]?)((?:\s?\p{L}[\p{L}/ ]*)?)$/u.exec(cell) ?? [];
+      /^([\d.,'’ ]*\d)\s*([kKMG]?)((?:\s?\p{L}[\p{L}/ ]*)?)$/u.exec(cell) ?? [];
     if (number === undefined || (prefix === "" && what === "")) return cell;
-    return `${number}${{ k: "e3", M: "e6", G: "e9" }[prefix] ?? ""}`;
+    return `${number}${prefix === "G" ? "e9" : prefix}`;
   };
   const body = table.body.map(({ line, cells }) => ({ line, cells: cells.map(power) }));
   return { ...table, body, every: () => body };
@@ -127,7 +134,7 @@ function factorOf({ sheet, line }: NumberTable, name: string, cell: string): num
   );
 }
 
-function pointsIn(given: NumberTable, options: ScalingOptions): UslPoint[] {
+function pointsIn(given: NumberTable, options: ScalingOptions): Scaling {
   const table = expandSuffixes(given);
   const [size, rate] = scalingColumns(table, options);
   const nodes = numbersIn(table, size);
@@ -147,10 +154,11 @@ function pointsIn(given: NumberTable, options: ScalingOptions): UslPoint[] {
       throughput.values[i] * factorOf(table, name, written.get(row) ?? ""),
     ]),
   );
-  return nodes.values.flatMap((value, i) => {
+  const points = nodes.values.flatMap((value, i) => {
     const measured = byRow.get(nodes.rows[i]);
     return measured === undefined ? [] : [{ nodes: value, throughput: measured }];
   });
+  return { points, notes: [...table.sheet.omissions, ...nodes.doubts, ...throughput.doubts] };
 }
 
 /** Rejects out-of-range values here, where the error can include a line number. */

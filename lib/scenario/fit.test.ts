@@ -43,5 +43,5 @@ test("a fit says which list of a JSON file it read", () => {
   const path = join(folder, "two.json");
   writeFileSync(path, JSON.stringify({ ours: { raft: points }, theirs: { paxos: points } }));
   const [, lines] = fitFiles("usl", [path]);
-  assert.match(lines[1], /read the list "ours.raft", and left out .*theirs.paxos/);
+  assert.match(lines[1], /read the list "ours.raft", and left out "theirs"/);
 });

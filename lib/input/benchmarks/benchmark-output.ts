@@ -3,11 +3,13 @@
 import { DataError } from "../../core/errors.ts";
 import { choicesIn, readFileText, withChoice } from "../file-text.ts";
 import { measuredLatency } from "../latency/file.ts";
-import { toolOutput } from "../latency/formats.ts";
+import { runNotes, toolOutput } from "../latency/formats.ts";
 import { measurementNamed } from "../latency/output.ts";
 import { type Failures, failureNotes, failuresInJson, failuresInText } from "./failed-requests.ts";
+import { goYcsbOperations, goYcsbTotal } from "./go-ycsb.ts";
 import { runsOf } from "./runs.ts";
 import { jsonIn } from "./tool-json.ts";
+import { wrkRunOf } from "./wrk-run.ts";
 
 const NUMBER = String.raw`(\d[\d.]*(?:e[+-]?\d+)?)`;
 
@@ -29,20 +31,25 @@ const THROUGHPUT_PATTERNS: readonly RegExp[] = [
   new RegExp(`records sent, ${NUMBER} records/sec.* 50th`, "g"), // kafka-producer-perf-test
 ];
 
-export const throughputsIn = (text: string): number[] =>
-  THROUGHPUT_PATTERNS.flatMap((pattern) => [...text.matchAll(pattern)].map(([, value]) => Number(value)));
+/** Returns the throughputs that a text states. */
+export function throughputsIn(text: string): number[] {
+  if (goYcsbOperations(text).size > 0) return [goYcsbTotal(text, "OPS", "successful")];
+  return THROUGHPUT_PATTERNS.flatMap((pattern) =>
+    [...text.matchAll(pattern)].map(([, value]) => Number(value)),
+  );
+}
 
 /** Patterns that capture the number of clients. */
 const CLIENT_PATTERNS: readonly RegExp[] = [
   /(\d+) parallel clients/, // redis-benchmark
   /^number of clients: (\d+)/m, // pgbench
-  /\d+ threads and (\d+) connections/, // wrk, wrk2
   /^Concurrency Level:\s*(\d+)/m, // ab
   /using (\d+) connection\(s\)/, // bombardier
 ];
 
 /** Returns the number of clients that a run states. */
 export const clientsIn = (text: string): number | undefined =>
+  wrkRunOf(text)?.connections ??
   CLIENT_PATTERNS.flatMap((pattern) => pattern.exec(text)?.[1] ?? []).map(Number)[0];
 
 /** Counts the failures of one run, in text or in JSON. */
@@ -106,15 +113,16 @@ export function benchmarkSetup(path: string): BenchmarkSetup {
 const MAX_FAILED_FRACTION = 0.01;
 
 /**
- * Returns a note about the failed requests of a benchmark, if there are any.
+ * Returns notes about the failed requests of a benchmark, and about numbers that are not read as printed.
  *
  * @throws DataError if so many failed that its throughput and latency are misleading
  */
 export function benchmarkFailures(path: string): string[] {
   const [file] = choicesIn(path);
-  return chosenRuns(path).flatMap((text) =>
-    failureNotes(path, failuresOfRun(file, text), MAX_FAILED_FRACTION),
-  );
+  return chosenRuns(path).flatMap((text) => [
+    ...failureNotes(path, failuresOfRun(file, text), MAX_FAILED_FRACTION),
+    ...runNotes(text),
+  ]);
 }
 
 /**
@@ -127,7 +135,7 @@ export function benchmarkFailures(path: string): string[] {
  */
 export function measuredThroughput(path: string): number {
   benchmarkFailures(path);
-  const found = throughputsIn(chosenText(path));
+  const found = chosenRuns(path).flatMap(throughputsIn);
   if (found.length === 1 && found[0] > 0) return found[0];
   throw new DataError(
     found.length === 1
@@ -139,12 +147,15 @@ export function measuredThroughput(path: string): number {
 /**
  * Reads the median latency, in seconds, from any file that `measuredLatency` accepts. For pgbench, which
  * prints no percentiles, returns the mean without the time that requests waited in a rate-limited client.
+ * It also returns the mean for a run of wrk whose percentiles are inflated.
  *
  * @throws DataError if the file has no latencies, or too many requests failed
  */
 export function typicalLatency(path: string): number {
   benchmarkFailures(path);
   const text = chosenText(path);
+  const wrk = chosenRuns(path).length === 1 ? wrkRunOf(text) : undefined;
+  if (wrk?.flaw !== undefined && wrk.mean !== undefined) return wrk.mean;
   const mean = /^latency average = ([\d.]+) ms/m.exec(text)?.[1];
   if (mean === undefined) return measuredLatency(path).distribution.quantile(0.5);
   const lag = /^rate limit schedule lag: avg ([\d.]+)/m.exec(text)?.[1] ?? 0;

@@ -6,6 +6,7 @@ import { DataError } from "../../core/errors.ts";
 import { choicesIn, WITH_ERRORS } from "../file-text.ts";
 import { nameKey } from "../tables/named-table.ts";
 import type { NumberTable } from "../tables/number-columns.ts";
+import { goYcsbTotal } from "./go-ycsb.ts";
 
 /** The failures in a benchmark's output. */
 export interface Failures {
@@ -33,23 +34,42 @@ const fromRatio = (fraction: number, total: number): Failures => ({
   total,
 });
 
+const otherLengths = (text: string): number => sumOf(text, /, Length: (\d+)/g);
+
+/** Whether ApacheBench's replies of another length had no body at all, as when the server closes the connection. */
+function areEmpty(text: string): boolean {
+  const length = sumOf(text, /Document Length:\s+(\d+)/g);
+  const usual = sumOf(text, /Complete requests:\s+(\d+)/g) - otherLengths(text);
+  return length > 0 && sumOf(text, /HTML transferred:\s+(\d+)/g) === usual * length;
+}
+
+/** Returns a note if ApacheBench lists replies that may be failures or just pages of another size. */
+export const lengthNotes = (text: string): string[] =>
+  otherLengths(text) === 0 || areEmpty(text)
+    ? []
+    : [
+        `${otherLengths(text)} replies differ in length from the first, and count as successes; if the page has a fixed size, they failed`,
+      ];
+
 /** For each tool, a marker of its output and a function that counts its failures. */
 const TOOLS: readonly (readonly [marker: RegExp, count: (text: string) => Failures])[] = [
   [
-    /\d requests in /, // wrk and wrk2, whose timeouts are also counted as requests once they complete
+    /\d requests in /, // wrk and wrk2, whose timeouts are only slow replies
     (text) => {
       const lost = sumOf(text, /Socket errors: connect (\d+), read (\d+), write (\d+)/g);
-      const failed = sumOf(text, /Non-2xx or 3xx responses: (\d+)|Socket errors:.*timeout (\d+)/g);
+      const failed = sumOf(text, /Non-2xx or 3xx responses: (\d+)/g);
       return { failed: failed + lost, total: sumOf(text, /\b(\d+) requests in /g) + lost };
     },
   ],
   [
     /Complete requests:/, // ab, which counts a reply of another length as failed
-    (text) => ({
-      failed:
-        sumOf(text, /(?:Failed requests|Non-2xx responses):\s+(\d+)/g) - sumOf(text, /, Length: (\d+)/g),
-      total: sumOf(text, /Complete requests:\s+(\d+)/g),
-    }),
+    (text) => {
+      const lost = sumOf(text, /Failed requests:\s+(\d+)/g) - otherLengths(text);
+      const errors = sumOf(text, /Non-2xx responses:\s+(\d+)/g);
+      const empty = areEmpty(text) ? otherLengths(text) : 0;
+      // An error may itself have no body.
+      return { failed: lost + Math.max(errors, empty), total: sumOf(text, /Complete requests:\s+(\d+)/g) };
+    },
   ],
   [
     /(?:Status code|Error) distribution:/, // hey, oha, ghz, and etcd's benchmark
@@ -101,6 +121,13 @@ const TOOLS: readonly (readonly [marker: RegExp, count: (text: string) => Failur
       failed: sumOf(text, /\], Return=(?!OK|BATCHED_OK)\w+, (\d+)/g),
       total: sumOf(text, /\], Return=\w+, (\d+)/g),
     }),
+  ],
+  [
+    /- Takes\(s\): /, // go-ycsb
+    (text) => {
+      const failed = goYcsbTotal(text, "Count", "failed");
+      return { failed, total: failed + goYcsbTotal(text, "Count", "successful") };
+    },
   ],
 ];
 

@@ -69,7 +69,7 @@ export function rangeSheet({ path, start }: TextSource): Sheet | undefined {
   });
   const rows = [["series", "time", "value"], ...samples].map((cells, line) => ({ line, cells }));
   const notes = ["Prometheus response, with samples counted as lines"];
-  return { path, rows, every: () => rows, separator: "json", notes, comments: [], totals: [] };
+  return { path, rows, every: () => rows, separator: "json", notes, omissions: [], comments: [], totals: [] };
 }
 
 /** Parses the JSON response to an instant query. */

@@ -2,22 +2,24 @@
 import { DataError, orElse } from "../../core/errors.ts";
 import { sum } from "../../core/math/sum.ts";
 import { readFileText } from "../file-text.ts";
-import { loadGenerator, runOutput, targetOf } from "../latency/formats.ts";
+import { loadGenerator, runNotes, runOutput, targetOf } from "../latency/formats.ts";
 import type { ToolOutput } from "../latency/output.ts";
 import type { LatencySummary } from "../latency/summary.ts";
 import type { HeadedTable } from "../tables/headed-table.ts";
 import type { TextSource } from "../text-source.ts";
 import { clientsIn, failuresOfRun, throughputsIn } from "./benchmark-output.ts";
 import type { Failures } from "./failed-requests.ts";
+import { goYcsbOperations } from "./go-ycsb.ts";
+import { offeredRate } from "./offered-rate.ts";
 import { type RunText, runsOf } from "./runs.ts";
+import { redisCommand } from "./tool-texts.ts";
+import { type WrkRun, wrkRunOf } from "./wrk-run.ts";
 
 type Cells = Readonly<Record<string, number | string | undefined>>;
 
 /** The percentiles that get a column if the report states them. */
 const PERCENTILES = [50, 75, 90, 95, 99, 99.9, 99.99];
 
-/** Matches the offered rate in vegeta's text and JSON. */
-const OFFERED_RATE = /\[total, rate.*?\]\s+\d+, ([\d.]+)|"rate":\s*([\d.]+),\s*"throughput"/;
 /** Matches the mean latency of ApacheBench and pgbench, whose percentiles come without it. */
 const MEAN_IN_MS = /^Time per request:\s+([\d.]+) \[ms\] \(mean\)|^latency average = ([\d.]+) ms/m;
 /** Matches k6's virtual users, if their number did not change. */
@@ -38,12 +40,19 @@ function latencyCells({ mean, quantiles }: LatencySummary, operation = ""): Cell
   return { [`${name} (ms)`]: mean && 1000 * mean, ...Object.fromEntries(stated) };
 }
 
+/** Keeps the statistics of wrk that describe the real requests. */
+function supported(summary: LatencySummary, wrk: WrkRun | undefined): LatencySummary {
+  if (wrk === undefined) return summary;
+  const quantiles = summary.quantiles.filter(([p]) => wrk.supports(p));
+  return { ...summary, mean: wrk.mean ?? Number.NaN, quantiles };
+}
+
 /** Returns the latencies of all requests, or else those of each operation with their common mean. */
-function latenciesOf({ kind, measurements, usual }: ToolOutput): Cells {
+function latenciesOf({ kind, measurements, usual }: ToolOutput, wrk: WrkRun | undefined): Cells {
   const chosen = measurements.filter(({ name }) => usual === undefined || name === usual);
   const parts = chosen.flatMap(({ name, read }) => {
     const { summary } = read();
-    return summary === undefined ? [] : [{ name, summary }];
+    return summary === undefined ? [] : [{ name, summary: supported(summary, wrk) }];
   });
   const isOperation = usual === undefined && ["operation", "command"].includes(kind);
   const requests = sum(parts.map(({ summary }) => summary.count ?? Number.NaN));
@@ -53,8 +62,8 @@ function latenciesOf({ kind, measurements, usual }: ToolOutput): Cells {
       ...latencyCells(parts[0].summary),
       requests,
     };
-  // YCSB also lists the read and the update within each READ-MODIFY-WRITE.
-  const isPartition = isOperation && !parts.some(({ name }) => name.includes("MODIFY"));
+  // YCSB lists some requests twice: within a READ-MODIFY-WRITE, and from their intended start.
+  const isPartition = isOperation && !parts.some(({ name }) => /MODIFY|^Intended-/.test(name));
   const total = sum(parts.map(({ summary: { count = 0, mean = Number.NaN } }) => count * mean));
   return Object.assign(
     isPartition ? { ...latencyCells({ mean: total / requests, quantiles: [] }), requests } : {},
@@ -62,21 +71,29 @@ function latenciesOf({ kind, measurements, usual }: ToolOutput): Cells {
   );
 }
 
-function cellsOf(path: string, { tool, text }: RunText, { failed, total }: Failures): Cells {
+/** Whether a run's printed throughput already leaves out its failures. */
+function countsOnlySuccesses({ tool, text }: RunText): boolean {
+  // etcd's benchmark prints the summary of hey, but has no status codes.
+  if (tool === "hey") return !text.includes("Status code distribution:");
+  return tool === "vegeta" || tool === "pgbench" || goYcsbOperations(text).size > 0;
+}
+
+function cellsOf(path: string, run: RunText, { failed, total }: Failures): Cells {
+  const { tool, text } = run;
   // wrk2's short list has the usual percentiles, which its detailed table lacks.
   const output = orElse([DataError], undefined, () => loadGenerator(path, text) ?? runOutput(path, text));
-  const { requests, operation, ...latencies } = output === undefined ? {} : latenciesOf(output);
+  const { requests, operation, ...latencies } =
+    output === undefined ? {} : latenciesOf(output, wrkRunOf(text));
   const [printed] = throughputsIn(text);
-  // The throughputs of vegeta and pgbench count only successes, and wrk's counts only the requests that got a reply.
-  const counted =
-    tool === "vegeta" || tool === "pgbench" ? total - failed : tool === "wrk" ? Number(requests) : total;
+  // wrk's throughput counts only the requests that got a reply.
+  const counted = countsOnlySuccesses(run) ? total - failed : tool === "wrk" ? Number(requests) : total;
   const successes = failed > 0 && counted > 0 ? Math.max(0, total - failed) / counted : 1;
   const mean = numberIn(text, MEAN_IN_MS);
   return {
     target: targetOf(text),
-    operation,
+    operation: operation ?? redisCommand(text),
     clients: clientsIn(text) ?? numberIn(text, STEADY_USERS),
-    "rate (req/s)": numberIn(text, OFFERED_RATE),
+    "rate (req/s)": offeredRate(text),
     "throughput (req/s)": printed * successes,
     // A run in which nothing completed prints latencies of 0.
     ...(printed !== 0 && { ...latencies, ...(mean !== undefined && { "client latency (ms)": mean }) }),
@@ -87,6 +104,16 @@ function cellsOf(path: string, { tool, text }: RunText, { failed, total }: Failu
 
 const textOf = (cell: Cells[string] = ""): string =>
   typeof cell === "string" ? cell : Number.isFinite(cell) ? String(Number(cell.toPrecision(12))) : "";
+
+/** Returns the notes of all runs. A note names its runs, unless it is true of all. */
+function notesOf(runs: readonly RunText[]): string[] {
+  const notes = runs.flatMap(({ text }, i) => runNotes(text).map((note) => ({ note, run: i + 1 })));
+  return Array.from(
+    Map.groupBy(notes, ({ note }) => note),
+    ([note, same]) =>
+      same.length === runs.length ? note : `run ${same.map(({ run }) => run).join(", ")}: ${note}`,
+  );
+}
 
 /**
  * Reads a load tester's report. Returns undefined for any other file.
@@ -116,9 +143,8 @@ export function reportTable({ path, start, isWhole }: TextSource): HeadedTable |
     header: { line, cells: names },
     rows: () => rows,
     failures: new Map(rows.map((row, i) => [row, failures[i]])),
-    choice: `read as a report of ${tool}, with one row per run`,
+    notes: [`read as a report of ${tool}, with one row per run`, ...notesOf(runs)],
     isNumbered: false,
-    totals: [],
     preamble: [],
     isQuoted: () => false,
   };

@@ -1,7 +1,9 @@
 /** Recognizes a load tester's report, and splits it into its runs. People append the steps of a load ramp to one file. */
 import { DataError } from "../../core/errors.ts";
 import type { TextSource } from "../text-source.ts";
+import { withoutParts } from "./run-parts.ts";
 import { loadTesterOfJson } from "./tool-json.ts";
+import { REDIS_QUIET } from "./tool-texts.ts";
 
 /** The part of a file that one run printed. */
 export interface RunText {
@@ -35,9 +37,9 @@ const LANDMARKS: Readonly<Record<string, readonly RegExp[]>> = {
     /Percentage of the requests served within/,
   ].map(line),
   pgbench: [/^(transaction type:|number of clients:|latency average =) /gm],
-  "redis-benchmark": [/^[^\w#\r\n]{0,40}?====== .* ======/gm],
+  "redis-benchmark": [/^[^\w#\r\n]{0,40}?====== .* ======/gm, new RegExp(REDIS_QUIET, "gm")],
   memtier: [/Type +Ops\/sec +Hits/].map(line),
-  "kafka-producer-perf-test": [/\d+ records sent, .* 50th/].map(line),
+  "kafka-producer-perf-test": [/\d+ (?:steady state )?records sent, .* 50th/].map(line),
   "cockroach workload": [/^_elapsed_+errors_+ops\(total\)\S*_([a-z]+)\r?\n[\d\s.]+s[\d .]+(\w*)/gm],
 };
 
@@ -72,7 +74,8 @@ function startsInJson(path: string, text: string): (readonly [tool: string, offs
 }
 
 /** Splits a text into the runs of load testers. Any other text is one part without a tool. */
-export function runsOf(path: string, text: string): RunText[] {
+export function runsOf(path: string, report: string): RunText[] {
+  const text = withoutParts(report);
   const inJson = startsInJson(path, text);
   const starts = inJson.length > 0 ? inJson : startsInText(text);
   if (starts.length === 0) return [{ text, line: 1 }];

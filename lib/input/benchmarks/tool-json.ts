@@ -91,6 +91,15 @@ const TOOLS: readonly Tool[] = [
     help: "--print-percentiles",
   },
   {
+    name: "memtier",
+    fields: ["BEST RUN RESULTS", "WORST RUN RESULTS"],
+    unit: 1e3,
+    kind: "command",
+    usual: totals,
+    help: "--print-percentiles",
+    only: /^AGGREGATED AVERAGE RESULTS/,
+  },
+  {
     name: "autocannon",
     fields: ["latency", "non2xx"],
     unit: 1e3,

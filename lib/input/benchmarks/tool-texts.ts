@@ -5,6 +5,7 @@ import { type Entry, shortNames, summaryOf } from "../latency/statistics-by-name
 import type { LatencySummary } from "../latency/summary.ts";
 import { unitIn } from "../tables/column-names.ts";
 import { DURATION, secondsIn } from "../tables/durations.ts";
+import { goYcsbOperations } from "./go-ycsb.ts";
 
 /** The statistics that a tool printed for one measurement. */
 interface Found {
@@ -89,7 +90,7 @@ const fio: Format = (_path, text) => {
 };
 
 /** YCSB sections that do not describe successful operations. */
-const NO_OPERATION = /^(?:OVERALL|CLEANUP|TOTAL.*|.*-FAILED)$/;
+const NO_OPERATION = /^(?:OVERALL|CLEANUP|TOTAL.*|.*[-_](?:FAILED|ERROR|NOT_FOUND))$/;
 
 /**
  * Parses YCSB's text (`[READ], 99thPercentileLatency(us), 875`) and JSON output, and go-ycsb's (`READ -
@@ -97,7 +98,7 @@ const NO_OPERATION = /^(?:OVERALL|CLEANUP|TOTAL.*|.*-FAILED)$/;
  */
 const ycsb: Format = (_path, text) => {
   const runs = new Runs();
-  const entryOf = (name: string, value: string): Entry[] => {
+  const entryOf = (name: string, value: string | number): Entry[] => {
     const [, what, unit] = /^([^(]*)(?:\((\w+)\))?$/.exec(name) ?? [];
     return what === undefined ? [] : [[what, Number(value) / (unit === undefined ? 1 : perSecond(unit))]];
   };
@@ -109,21 +110,10 @@ const ycsb: Format = (_path, text) => {
     for (const [, operation, name, value] of text.matchAll(pattern))
       if (/Latency\(\w+\)$|^Operations$/.test(name) && !NO_OPERATION.test(operation))
         runs.add([operation], entryOf(name, value));
-  // go-ycsb reports every ten seconds. The last line for each operation covers the whole run.
-  const takes = new Map(
-    [...text.matchAll(/^\s*(\w+)\s+- Takes\(s\): [\d.]+, (.*)$/gm)].map(([, operation, list]) => [
-      operation,
-      list,
-    ]),
-  );
-  for (const [operation, list] of takes)
-    if (!NO_OPERATION.test(operation))
-      runs.add(
-        [operation],
-        [...list.matchAll(/([\w.]+(?:\(\w+\))?): ([\d.]+)/g)].flatMap(([, name, value]) =>
-          entryOf(name, value),
-        ),
-      );
+  for (const [operation, statistics] of goYcsbOperations(text)) {
+    const entries = [...statistics].flatMap(([name, value]) => entryOf(name, value));
+    if (!NO_OPERATION.test(operation)) runs.add([operation], entries);
+  }
   return outputOf("YCSB", "operation", runs.found);
 };
 
@@ -192,8 +182,10 @@ const memtier: Format = (_path, text) => {
   return outputOf("memtier", "command", found, "Totals");
 };
 
-/** Parses one command's summary table or, if there is none, its lines such as `50.00% <= 2 milliseconds`. */
+/** Parses one command's median, its summary table, or its lines such as `50.00% <= 2 milliseconds`. */
 function redisEntries(section: string): Entry[] {
+  const median = /requests per second, p50=([\d.]+) msec/.exec(section);
+  if (median !== null) return [["p50", Number(median[1]) / 1000]];
   const table = /latency summary \(msec\):\s*\n(.*)\n(.*)/.exec(section.replaceAll("\r", ""));
   if (table !== null) {
     const [names, times] = table.slice(1).map((line) => line.trim().split(/\s+/));
@@ -205,10 +197,24 @@ function redisEntries(section: string): Entry[] {
     .reverse();
 }
 
+/** Matches the one line that `redis-benchmark -q` prints for a command. Before Redis 6.2, it has no median. */
+export const REDIS_QUIET =
+  /^[^#\r\n].*: \d+\.\d\d requests per second, p50=[\d.]+ msec|^ *[A-Z_]{3}.*: \d+\.\d\d requests per second *$/m;
+
+/** Returns the command of a run of redis-benchmark. Progress lines may precede it, if a copy lost their carriage returns. */
+export function redisCommand(text: string): string | undefined {
+  const line = REDIS_QUIET.exec(text)?.[0];
+  if (line === undefined) return /====== (.*?) ======/.exec(text)?.[1];
+  return line
+    .replace(/: [\d.]+ requests per second.*/, "")
+    .replace(/^.*\(overall: [^)]*\)/, "")
+    .trim();
+}
+
 /** Parses redis-benchmark's report, or an excerpt without the command's title. */
 const redisBenchmark: Format = (_path, text) => {
   const count = Number(/(?<!\d)(\d+) requests completed/.exec(text)?.[1]);
-  const name = /====== (.*?) ======/.exec(text)?.[1] ?? "";
+  const name = redisCommand(text) ?? "";
   return outputOf("redis-benchmark", "command", [
     { name: [name], entries: [...redisEntries(text), ["count", count]] },
   ]);

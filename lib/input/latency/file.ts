@@ -3,7 +3,7 @@ import { empirical } from "../../core/distributions.ts";
 import { checkNames, DataError } from "../../core/errors.ts";
 import { noteFile } from "../../core/spec/file-notes.ts";
 import { failureNotes, MOSTLY_FAILED } from "../benchmarks/failed-requests.ts";
-import { readFileText, withChoice } from "../file-text.ts";
+import { choicesIn, readFileText, WITH_ERRORS, withChoice } from "../file-text.ts";
 import { unitNamed } from "../tables/column-names.ts";
 import { sheetIn } from "../tables/json-sheet.ts";
 import { openText } from "../text-source.ts";
@@ -31,12 +31,18 @@ export interface LatencyOptions {
  *
  * @param path file to look up in the working directory and then in the project. `FILE#COLUMN` and `FILE#us`
  *   are alternatives to the options.
- * @throws DataError if the file has no latencies, several columns could hold them, or most requests failed
+ * @throws DataError if the file has no latencies, several columns could hold them, most requests failed,
+ *   or the tool changed their distribution
  * @example
  * measuredLatency("data/published/epaxos_wan_rtts.csv", { column: "value_ms" }).distribution.maximum; // => 0.341
  */
 export function measuredLatency(path: string, options: LatencyOptions = {}): MeasuredLatency {
-  const { failures, ...parsed } = read(path, options);
+  const { failures, flaw, ...parsed } = read(path, options);
+  const [file, choices] = choicesIn(path);
+  if (flaw !== undefined && !choices.includes(WITH_ERRORS))
+    throw new DataError(
+      `${file}: latencies must be those of all real requests, but ${flaw}; measure with hey or vegeta, or add #${WITH_ERRORS} to the file name`,
+    );
   const failed = failures === undefined ? [] : failureNotes(path, failures, MOSTLY_FAILED);
   const measured = { ...parsed, notes: [...parsed.notes, ...failed] };
   noteFile(measured.distribution.spec, path, measured.notes);
@@ -67,6 +73,7 @@ function fromOutput(path: string, output: ToolOutput, wanted: string | undefined
     weights,
     summary,
     notes,
+    flaw,
     failures = output.failures,
   } = chosenMeasurement(path, output, wanted);
   if (values !== undefined)
@@ -86,5 +93,6 @@ function fromOutput(path: string, output: ToolOutput, wanted: string | undefined
     count: summary.count ?? null,
     notes: [notes[0], ...meanNote(summary, distribution), ...notes.slice(1)],
     failures,
+    flaw,
   };
 }

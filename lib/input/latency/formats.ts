@@ -1,13 +1,15 @@
 /** The registry of supported latency formats, and parsers for the output of common HTTP load generators. */
 
 import { DataError, orElse } from "../../core/errors.ts";
-import { failuresInText } from "../benchmarks/failed-requests.ts";
+import { failuresInText, lengthNotes } from "../benchmarks/failed-requests.ts";
 import { fioLog } from "../benchmarks/fio-log.ts";
 import { pings } from "../benchmarks/ping-format.ts";
 import { prometheusMetrics, prometheusResponse } from "../benchmarks/prometheus.ts";
+import { partNotes } from "../benchmarks/run-parts.ts";
 import { type RunText, runsOf } from "../benchmarks/runs.ts";
 import { toolJson } from "../benchmarks/tool-json.ts";
 import { namedQuantiles } from "../benchmarks/tool-texts.ts";
+import { wrkRunOf } from "../benchmarks/wrk-run.ts";
 import { DURATION, secondsIn } from "../tables/durations.ts";
 import { histogramLog, percentileTable } from "./histogram-formats.ts";
 import { namedTimes, timesInLines } from "./named-times.ts";
@@ -38,17 +40,34 @@ export const toolOutput: Format = (path, text, unit) => {
   const other = UNSUPPORTED.find(([sign]) => sign.test(text));
   if (other !== undefined) throw new DataError(`${path}: ${other[1]} is not supported; ${other[2]}`);
   const runs = runsOf(path, text);
-  return runs.length === 1 ? runOutput(path, text, unit) : joined(path, runs, unit);
+  return runs.length === 1 ? runOutput(path, runs[0].text, unit) : joined(path, runs, unit);
 };
+
+/** Says where the numbers of a run are not read as they are printed. */
+export const runNotes = (text: string): string[] => [
+  ...partNotes(text),
+  ...(wrkRunOf(text)?.notes ?? []),
+  ...lengthNotes(text),
+];
 
 /** Parses the output of one run. */
 export const runOutput: Format = (path, text, unit) => {
   for (const format of FORMATS) {
     const found = format(path, text, unit);
-    if (found !== undefined) return { ...found, failures: found.failures ?? failuresInText(text) };
+    if (found === undefined) continue;
+    const measurements = found.measurements.map((one) => ({
+      ...one,
+      read: () => withDoubts(one.read(), text),
+    }));
+    return { ...found, measurements, failures: found.failures ?? failuresInText(text) };
   }
   return undefined;
 };
+
+function withDoubts(recorded: Recorded, text: string): Recorded {
+  const flaw = wrkRunOf(text)?.flaw;
+  return { ...recorded, flaw, notes: [...recorded.notes, ...(flaw === undefined ? runNotes(text) : [flaw])] };
+}
 
 /** Lists the measurements of several runs, each with the failures of its own run. */
 function joined(path: string, runs: readonly RunText[], unit: number | undefined): ToolOutput | undefined {

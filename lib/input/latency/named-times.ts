@@ -3,16 +3,19 @@
  * `p99=12ms`.
  */
 import { unitIn, wordsOf } from "../tables/column-names.ts";
+import { tableNumerals } from "../tables/table-numerals.ts";
 import { type Format, numbered, type Recorded } from "./output.ts";
 import { type Entry, statisticOf, summaryOf } from "./statistics-by-name.ts";
 
 const NUMBER = "\\d+(?:\\.\\d+)?";
+/** A statistic's value may also have a decimal comma, or marks between its thousands. */
+const NUMERAL = "\\d+(?:[.,]\\d+)*";
 const UNIT = "(?:ns|nsec|us|µs|μs|usec|usecs|microseconds|ms|msec|msecs|milliseconds|s|sec|secs|seconds)";
 const NAME_FIRST = new RegExp(
-  `^(?<name>.*?)(?:\\s*[:=]+\\s*|\\s+)(?<value>${NUMBER}) ?(?<unit>${UNIT})?$`,
+  `^(?<name>.*?)(?:\\s*[:=]+\\s*|\\s+)(?<value>${NUMERAL}) ?(?<unit>${UNIT})?$`,
   "i",
 );
-const NAME_LAST = new RegExp(`^(?<value>${NUMBER}) ?(?<unit>${UNIT}) (?<name>.+?)\\.?$`, "i");
+const NAME_LAST = new RegExp(`^(?<value>${NUMERAL}) ?(?<unit>${UNIT}) (?<name>.+?)\\.?$`, "i");
 /** Matches slash-separated lists, such as `min/median/99th latency: 100/250/1500 µs`. */
 const SLASH_SEPARATED = new RegExp(
   `([\\w.]+(?:/[\\w.]+)+)\\b[^:=\\d]*[:=] *([\\d.]+(?:/[\\d.]+)+) *(${UNIT})?`,
@@ -27,7 +30,7 @@ const MAX_BARE_NUMBERS = 5;
  * A time or count with its label. `unit` is the number of stated time units in a second, such as 1000 for ms,
  * or undefined if no unit is stated.
  */
-type LabeledValue = readonly [name: string, value: number, unit: number | undefined];
+type LabeledValue = readonly [name: string, value: string, unit: number | undefined, line: number];
 
 interface Section {
   readonly title: string;
@@ -38,24 +41,26 @@ const unitOf = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : unitIn([text.toLowerCase()]);
 
 /** Parses a fragment that pairs a statistic's name with a value. Returns undefined for any other text. */
-function parseStatistic(part: string): LabeledValue | undefined {
+function parseStatistic(part: string, line: number): LabeledValue | undefined {
   const text = part.trim();
   const { name = "", value, unit } = (NAME_FIRST.exec(text) ?? NAME_LAST.exec(text))?.groups ?? {};
   // Strip any prefix with the tool's name: `sockperf: ---> percentile 99.000 = 18.600`.
   const own = name.replace(/^.*(?:: |-> )(?=.)/, "");
   const isNumber = /^\d+(?:\.\d+)?$/.test(own);
   if (value === undefined || (!isNumber && statisticOf(own) === undefined)) return undefined;
-  return [own, Number(value), unitOf(unit) ?? unitIn(wordsOf(own))];
+  return [own, value, unitOf(unit) ?? unitIn(wordsOf(own)), line];
 }
 
-function parseSlashSeparated(line: string): LabeledValue[] {
-  const [, names, times, unit] = SLASH_SEPARATED.exec(line) ?? [];
+function parseSlashSeparated(text: string, line: number): LabeledValue[] {
+  const [, names, times, unit] = SLASH_SEPARATED.exec(text) ?? [];
   if (names === undefined) return [];
-  const values = times.split("/").map(Number);
+  const values = times.split("/");
   return names
     .split("/")
     .flatMap((name, i): LabeledValue[] =>
-      statisticOf(name) === undefined || values[i] === undefined ? [] : [[name, values[i], unitOf(unit)]],
+      statisticOf(name) === undefined || values[i] === undefined
+        ? []
+        : [[name, values[i], unitOf(unit), line]],
     );
 }
 
@@ -64,15 +69,15 @@ function parseSlashSeparated(line: string): LabeledValue[] {
  */
 function sectionsOf(text: string): Section[] {
   const sections: Section[] = [{ title: "", stated: [] }];
-  for (const line of text.split(/\r\n|\r|\n/)) {
+  for (const [i, line] of text.split(/\r\n|\r|\n/).entries()) {
     const title = /^\s*([^:=]*\p{L}[^:=]*):\s*$/u.exec(line)?.[1];
     if (title !== undefined) sections.push({ title, stated: [] });
     const parts = line
       .replace(/\bp\((\d+(?:\.\d+)?)\)/g, "p$1")
       .replace(/ ?\((ns|us|µs|ms|s|\w*sec\w*)\)/gi, " $1")
-      .split(/[,;[\]()]+/)
-      .map(parseStatistic);
-    const inOrder = parseSlashSeparated(line);
+      .split(/[;[\]()]|,(?!\d)|(?<!\d),/)
+      .map((part) => parseStatistic(part, i + 1));
+    const inOrder = parseSlashSeparated(line, i + 1);
     const stated =
       inOrder.length > 0 ? inOrder : parts.filter((one): one is LabeledValue => one !== undefined);
     const last = sections[sections.length - 1];
@@ -88,7 +93,7 @@ function sectionsOf(text: string): Section[] {
 const isCount = (name: string): boolean => statisticOf(name) === "count";
 
 /** Parses any text that contains labeled quantiles, or a labeled mean and standard deviation. */
-export const namedTimes: Format = (_path, whole, given) => {
+export const namedTimes: Format = (path, whole, given) => {
   // Ignore comments, which may summarize a table of raw samples below them.
   const text = whole.replace(/^[ \t]*#.*$/gm, "");
   const numbersAlone = text.match(SAMPLE_LINE)?.length ?? 0;
@@ -99,11 +104,16 @@ export const namedTimes: Format = (_path, whole, given) => {
     [...text.matchAll(new RegExp(`(?<![\\p{L}\\d])${UNIT}(?![\\p{L}])`, "gu"))].map(([unit]) => unitOf(unit)),
   );
   const only = mentioned.size === 1 ? [...mentioned][0] : undefined;
-  const found = sectionsOf(text).flatMap(({ title, stated }) => {
+  const sections = sectionsOf(text);
+  const numerals = tableNumerals({ path, separator: "\t" }, [], () => [])();
+  for (const [name, value, , line] of sections.flatMap(({ stated }) => stated))
+    numerals.see(value, line, name);
+  const found = sections.flatMap(({ title, stated }) => {
     const unit = given ?? unitIn(title.toLowerCase().split(/[^\p{L}]+/u)) ?? only;
-    const entries = stated.map(
-      ([name, value, own]): Entry => [name, isCount(name) ? value : value / (own ?? unit ?? 1000)],
-    );
+    const entries = stated.map(([name, numeral, own]): Entry => {
+      const value = numerals.read(numeral) ?? Number.NaN;
+      return [name, isCount(name) ? value : value / (own ?? unit ?? 1000)];
+    });
     const summary = summaryOf(entries);
     const isGuessed =
       unit === undefined && stated.some(([name, , own]) => !isCount(name) && own === undefined);

@@ -12,6 +12,8 @@ export interface Recorded {
   readonly summary?: LatencySummary;
   /** The failures of this run, if the output has several runs. */
   readonly failures?: Failures;
+  /** The reason why these are not the latencies of the real requests. It is also among the notes. */
+  readonly flaw?: string | undefined;
   readonly notes: readonly string[];
 }
 

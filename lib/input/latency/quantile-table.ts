@@ -1,9 +1,10 @@
 /** Reads tables of quantiles, with either one row per quantile or one column per quantile. */
 import { DataError, show } from "../../core/errors.ts";
 import { bareName, cellsText, timeColumns, unitIn, wordsOf } from "../tables/column-names.ts";
-import { isGap, Numerals, numberAndUnit } from "../tables/numerals.ts";
+import { isGap, type Numerals, numberAndUnit } from "../tables/numerals.ts";
 import type { Sheet, SheetRow } from "../tables/sheet.ts";
 import { unitStated } from "../tables/stated-units.ts";
+import { tableNumerals } from "../tables/table-numerals.ts";
 import { type Measurement, numbered, type Recorded, type ToolOutput } from "./output.ts";
 import {
   areUsualPercentiles,
@@ -24,6 +25,7 @@ interface StatisticCell {
   readonly name: string;
   readonly row: SheetRow;
   readonly column: number;
+  readonly numerals: Numerals;
   /** The column's name, which may include the unit. */
   readonly title: string;
   /** The unit that a comment states for this cell, as units per second. */
@@ -70,6 +72,18 @@ interface Found {
   readonly notes?: readonly string[];
 }
 
+/** Returns the parser of each column's numbers. */
+function numeralsByColumn(sheet: Sheet, names: readonly string[], rows: readonly SheetRow[]): Numerals[] {
+  const numerals = tableNumerals(sheet, names, () => rows);
+  const columns: Numerals[] = [];
+  for (const { cells, line } of rows)
+    for (const [i, cell] of cells.entries()) {
+      columns[i] ??= numerals();
+      columns[i].see(numberAndUnit(cell)[0], line, names[i] ?? String(i + 1));
+    }
+  return columns;
+}
+
 /** Reads a table such as `op,mean,p50,p99`. Each row is one measurement, named by its text cells. */
 function inColumns(sheet: Sheet): Found[] | undefined {
   const top = sheet.rows.slice(0, SAMPLE).findIndex(({ cells }) => {
@@ -85,6 +99,7 @@ function inColumns(sheet: Sheet): Found[] | undefined {
   const columns = names.flatMap((_, i) => (statistics[i] === undefined ? [] : [i]));
   const units = names.map((_, column) => unitStated(sheet.comments, names, column));
   const rows = [...sheet.rows.slice(top + 1), ...sheet.totals].filter(({ cells }) => cells.length > 1);
+  const numerals = numeralsByColumn(sheet, names, rows);
   const textsOf = ({ cells }: SheetRow): string =>
     cells.filter((cell, i) => !columns.includes(i) && /\p{L}/u.test(cell)).join(" ");
   return rows.length === 0
@@ -96,6 +111,7 @@ function inColumns(sheet: Sheet): Found[] | undefined {
           name: nameOfStatistic(statistics[column] ?? "count"),
           row,
           column,
+          numerals: numerals[column],
           title: names[column],
           unit: units[column],
         })),
@@ -215,6 +231,7 @@ function inRows(sheet: Sheet, wanted: string | undefined): Found[] | undefined {
   const isChosen = [header[time], bareName(header[time] ?? ""), `${time + 1}`].some(
     (name) => name === wanted,
   );
+  const numerals = numeralsByColumn(sheet, header, rows)[time];
   const groups = new Map<string, StatisticCell[]>();
   for (const [i, row] of rows.entries()) {
     const statistic = statistics[i];
@@ -222,19 +239,16 @@ function inRows(sheet: Sheet, wanted: string | undefined): Found[] | undefined {
     const name = keys.map((key) => row.cells[key]).join(" ") || (isChosen ? (wanted ?? "") : "");
     const title = `${header[time] ?? ""} ${row.cells[column]}`;
     const stated = groups.get(name) ?? [];
-    stated.push({ name: nameOfStatistic(statistic), row, column: time, title, unit });
+    stated.push({ name: nameOfStatistic(statistic), row, column: time, numerals, title, unit });
     groups.set(name, stated);
   }
   return [...groups].map(([name, stated]) => ({ name, isOverall: OVERALL.test(name), stated, notes }));
 }
 
 function read(sheet: Sheet, { stated, notes: left = [] }: Found, given: number | undefined): Recorded {
-  const numerals = new Numerals(sheet);
   const measured = stated.filter(({ row, column }) => !isGap(row.cells[column] ?? ""));
-  for (const { row, column, title } of measured)
-    numerals.see(numberAndUnit(row.cells[column])[0], row.line, title);
   let isGuessed = false;
-  const entries = measured.map(({ name, row, column, title, unit: inComment }): Entry => {
+  const entries = measured.map(({ name, row, column, numerals, title, unit: inComment }): Entry => {
     const [number, own] = numberAndUnit(row.cells[column]);
     const value = numerals.read(number) ?? Number.NaN;
     if (name === "count") return [name, value];
@@ -243,6 +257,9 @@ function read(sheet: Sheet, { stated, notes: left = [] }: Found, given: number |
     return [name, value / (unit ?? 1000)];
   });
   const summary = summaryOf(entries);
-  const notes = [...left, ...(isGuessed ? ["times in ms"] : [])];
+  const assumptions = new Set(measured.flatMap(({ numerals }) => numerals.assumption ?? []));
+  // A row of totals is a measurement here.
+  const omissions = sheet.omissions.slice(sheet.totals.length);
+  const notes = [...left, ...omissions, ...assumptions, ...(isGuessed ? ["times in ms"] : [])];
   return summary === undefined ? { notes } : { summary, notes };
 }

@@ -15,8 +15,9 @@ import {
   type NumberTable,
   nameOf,
   numberTable,
+  numeralsIn,
 } from "../tables/number-columns.ts";
-import { isGap, numberIn } from "../tables/numerals.ts";
+import { isGap, type Numerals, numberAndUnit } from "../tables/numerals.ts";
 import { type ChosenRows, rowsNamed, singleSeries } from "../tables/row-groups.ts";
 import type { Sheet, SheetRow } from "../tables/sheet.ts";
 import { isRanked, type ProbabilityColumns, probabilityColumns, readCdf, summaryOfCdf } from "./cdf-table.ts";
@@ -35,6 +36,8 @@ export interface MeasuredLatency {
 /** Latencies, and the failed requests that their file reports. */
 export interface ParsedLatency extends MeasuredLatency {
   readonly failures: Failures | undefined;
+  /** The reason why these are not the latencies of the real requests. */
+  readonly flaw?: string | undefined;
 }
 
 const MS = 1000;
@@ -172,7 +175,10 @@ const COUNTS =
 function countColumn(table: NumberTable, values: number): number | undefined {
   const column = table.names.findIndex((name) => COUNTS.test(wordsOf(bareName(name)).join(" ")));
   if (column < 0 || column === values || table.body.length < 2) return undefined;
-  const times = table.body.map(({ cells }) => Number.parseFloat((cells[values] ?? "").replace(",", ".")));
+  const numerals = numeralsIn(table, values);
+  const times = table.body.map(
+    ({ cells }) => numerals.read(numberAndUnit(cells[values] ?? "")[0]) ?? Number.NaN,
+  );
   return times.every((time, i) => i === 0 || time > times[i - 1]) ? column : undefined;
 }
 
@@ -225,6 +231,7 @@ class Histogram {
   private readonly table: NumberTable;
   private gaps = 0;
   private readonly column: number;
+  private readonly numerals: Numerals;
   private readonly isCumulative: boolean;
   private readonly values: number[] = [];
   private readonly weights: number[] = [];
@@ -232,6 +239,7 @@ class Histogram {
   constructor(table: NumberTable, column: number) {
     this.table = table;
     this.column = column;
+    this.numerals = numeralsIn(table, column);
     this.isCumulative = /cum/i.test(table.names[column]);
   }
 
@@ -247,7 +255,7 @@ class Histogram {
       this.gaps++;
       return;
     }
-    const count = numberIn(text.replace(/[ ,'’](?=\d{3}\b)/g, "").replace(",", "."));
+    const count = this.numerals.read(text);
     if (count === undefined || count < 0)
       throw new DataError(
         `${table.sheet.path}:${line}: column ${show(table.names[column])} must be a number >= 0, got ${show(text)}`,

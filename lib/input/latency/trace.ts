@@ -185,10 +185,10 @@ function instantsIn(table: NumberTable, column: number, rows: readonly SheetRow[
   const unit = inSeconds ? 1 : (unitIn(wordsOf(name)) ?? known ?? ofEpoch);
   if (unit === undefined)
     throw new DataError(`${path}:${table.line}: column ${show(name)} must name its unit, such as start_s`);
-  const byLine = new Map(own.map(({ line }, i) => [line, values[i] / unit]));
-  return rows.map(({ line }) => {
-    const time = byLine.get(line);
-    if (time === undefined) throw new DataError(`${path}:${line}: column ${show(name)} must have a time`);
+  const byRow = new Map(own.map((row, i) => [row, values[i] / unit]));
+  return rows.map((row) => {
+    const time = byRow.get(row);
+    if (time === undefined) throw new DataError(`${path}:${row.line}: column ${show(name)} must have a time`);
     return time;
   });
 }

@@ -87,7 +87,11 @@ export function arrivalsByRow(path: string, options: ArrivalOptions, maxRows?: n
     throw new DataError(`${file}: file must contain at least 2 arrival times, got ${times.length}`);
   return {
     times,
-    notes: [...(table.width === 1 ? [] : [`column ${show(nameOf(table, column))}`]), ...rows, ...notes],
+    notes: [
+      ...(table.width === 1 ? [] : [`column ${show(nameOf(table, column))}`]),
+      ...rows,
+      ...new Set([...notes, ...table.sheet.omissions]),
+    ],
   };
 }
 

@@ -98,7 +98,7 @@ export function recordedRates(path: string): RecordedRates {
     ...rates,
     notes: [
       `column ${show(nameOf(table, column))} read as ${meanings.map((one) => meaningText(one, interval, isAssumed)).join(" or ")}`,
-      ...new Set([...chosen.notes, ...sheet.notes, ...load.notes, ...notes]),
+      ...new Set([...chosen.notes, ...table.sheet.notes, ...load.notes, ...notes]),
       ...(outside === 0 ? [] : [`${counted(outside, "row")} without a value at the start or end left out`]),
       ...rates.notes,
     ],

@@ -5,7 +5,7 @@ import { secondsPer } from "../../core/time-words.ts";
 import { cellsText, wordsOf } from "../tables/column-names.ts";
 import { clockTime, instantOf, isDay, isInstant, ORDERS } from "../tables/dates.ts";
 import { columnsOf, type NumberTable, nameOf } from "../tables/number-columns.ts";
-import { Numerals, numberAndUnit } from "../tables/numerals.ts";
+import { type Numerals, numberAndUnit } from "../tables/numerals.ts";
 import type { SheetRow } from "../tables/sheet.ts";
 import { unixUnitOf } from "../tables/unix-times.ts";
 
@@ -104,7 +104,7 @@ export function timesOf(
       );
     if (isInstant(texts[0]) || isDay(texts[0])) return readDates({ texts, error });
     if (isClock(texts[0])) return readClocks({ texts, error }, parts.length === 1);
-    const numerals = new Numerals(table.sheet);
+    const numerals = table.numerals();
     for (const [i, text] of texts.entries()) numerals.see(numberAndUnit(text)[0], rows[i].line, name);
     const stated = (parts.length === 1 ? unit : undefined) ?? unitOfName(name);
     const perSecond = table.unitOf(column, "instant");

@@ -4,7 +4,7 @@ import { DataError, show } from "../../core/errors.ts";
 import { type RateHeading, rateHeading, rateUnit } from "../../core/rates.ts";
 import { wordsOf } from "../tables/column-names.ts";
 import { type NumberTable, nameOf } from "../tables/number-columns.ts";
-import { isGap, Numerals } from "../tables/numerals.ts";
+import { isGap } from "../tables/numerals.ts";
 import type { SheetRow } from "../tables/sheet.ts";
 
 /** The meaning of a column. A number is the length in seconds of the period that each value refers to. */
@@ -71,7 +71,7 @@ export interface LoadColumn {
 /** Reads the cells of a column. Throws a `DataError` if one is negative or is not an amount. */
 export function loadColumn(table: NumberTable, rows: readonly SheetRow[], column: number): LoadColumn {
   const name = nameOf(table, column);
-  const numerals = new Numerals(table.sheet);
+  const numerals = table.numerals();
   const amounts = rows.map(({ cells, line }) => {
     const amount = amountOf(cells[column] ?? "");
     if (amount !== undefined) numerals.see(amount.number, line, name);

@@ -5,12 +5,15 @@ import { DataError, show } from "../../core/errors.ts";
 import { readFileText, siteKey } from "../file-text.ts";
 import { cellsText, endColumns, timeColumns, unitIn } from "../tables/column-names.ts";
 import { readSheet, sheetIn } from "../tables/json-sheet.ts";
-import { type Cell, isGap, Numerals, numberAndUnit } from "../tables/numerals.ts";
+import { type Cell, isGap, type Numerals, numberAndUnit } from "../tables/numerals.ts";
+import { isAmount } from "../tables/remarks.ts";
 import type { Sheet, SheetRow } from "../tables/sheet.ts";
+import { tableNumerals } from "../tables/table-numerals.ts";
 import { chunkedText, startOfText } from "../text-source.ts";
 import { bandwidthIn, numberOf } from "./bandwidth-column.ts";
 import { HEADER_SEARCH_ROWS, type Layout, type RowChoice } from "./layout.ts";
 import { endsByContent, pairTable, splitPairColumn } from "./pair-table.ts";
+import { siteSheet } from "./site-json.ts";
 import {
   matrixWithoutHeader,
   matrixWithoutNames,
@@ -83,7 +86,7 @@ function sheetOfTrips(path: string, text: string): Sheet {
   const isHeader = ({ cells }: SheetRow): boolean =>
     !cells.some((cell) => /^\d/.test(cell)) && endColumns(cells).length > 0 && timeColumns(cells).length > 0;
   const isList = start !== undefined && start.rows.length >= MIN_LIST_ROWS && isHeader(start.rows[0]);
-  return isList ? start : splitPairColumn(readSheet(path, text));
+  return isList ? start : splitPairColumn(siteSheet(path, text) ?? readSheet(path, text));
 }
 
 function parsedFile(path: string): ParsedFile {
@@ -130,10 +133,15 @@ export function readRoundTrips(
   );
 }
 
+/** Returns the rows that have a number, which leaves out titles and headers. */
+const dataRows = (sheet: Sheet): Iterable<SheetRow> =>
+  Iterator.from(sheet.every()).filter(({ cells }) => cells.length > 1 && cells.some(isAmount));
+
 function tripsIn(sheet: Sheet, layout: Layout, sites: readonly string[] | undefined): RoundTrips {
   const { entries, ways, bandwidthColumn } = layout;
-  const numerals = new Numerals(sheet);
-  const bandwidthNumerals = new Numerals(sheet);
+  const newNumerals = tableNumerals(sheet, [], () => dataRows(sheet));
+  const numerals = newNumerals();
+  const bandwidthNumerals = newNumerals();
   const byPair = new Map<string, Map<string, Cells>>();
   const places = new Map<string, string>();
   const needed = sites && new Set(sites.map(siteKey));

@@ -4,18 +4,27 @@ import { DataError } from "../../core/errors.ts";
 import type { Failures } from "../benchmarks/failed-requests.ts";
 import { reportTable } from "../benchmarks/report-table.ts";
 import { openText } from "../text-source.ts";
+import { cellsText } from "./column-names.ts";
 import { sheetIn } from "./json-sheet.ts";
 import { isGap } from "./numerals.ts";
+import { isAmount, isApart, isName } from "./remarks.ts";
 import { type Sheet, type SheetRow, tooWide } from "./sheet.ts";
 import { isComment } from "./space-columns.ts";
 
+export interface TitledRow extends SheetRow {
+  /** The comment or title above this row's block, unless that is the first block of the file. */
+  readonly section?: string;
+}
+
 /** A table whose cells have not been interpreted. */
-export interface HeadedTable extends Pick<Sheet, "path" | "separator" | "totals" | "units" | "choice"> {
+export interface HeadedTable extends Pick<Sheet, "path" | "separator" | "units"> {
   readonly header: SheetRow;
+  /** Says which parts of the file were left out, and what its numbers mean. */
+  readonly notes: readonly string[];
   /** True if the file has no header, so that `header` numbers the columns from 1. */
   readonly isNumbered: boolean;
   /** Iterates over the rows below the header. A large file is read again on each call. */
-  readonly rows: () => Iterable<SheetRow>;
+  readonly rows: () => Iterable<TitledRow>;
   /** The comments and titles above the header. They may state units. */
   readonly preamble: readonly string[];
   /** The failed requests of each row, if the file is a load tester's report. */
@@ -43,11 +52,11 @@ function isData(cells: readonly string[], below: readonly string[]): boolean {
 /** Whether the first row holds merged cells above the header. A spreadsheet saves each as a title and empty cells. */
 function areGroupTitles([first, second, third]: readonly SheetRow[]): boolean {
   if (third === undefined) return false;
-  const isName = (cell: string): boolean => !isGap(cell) && !/^[+-]?\.?\d[^%]*$/.test(cell);
+  const isHeading = (cell: string): boolean => !isGap(cell) && !/^[+-]?\.?\d[^%]*$/.test(cell);
   // pandas leaves the first cell of a header empty.
   const isMerged = second.cells.some((_, i) => i > 0 && !first.cells[i]);
-  const namesNumbers = second.cells.some((cell, i) => isName(cell) && isNumber(third.cells[i] ?? ""));
-  return isMerged && !first.cells.some(isNumber) && second.cells.slice(1).every(isName) && namesNumbers;
+  const namesNumbers = second.cells.some((cell, i) => isHeading(cell) && isNumber(third.cells[i] ?? ""));
+  return isMerged && !first.cells.some(isNumber) && second.cells.slice(1).every(isHeading) && namesNumbers;
 }
 
 /** Splits a comment into column names. A unit in brackets stays with its name. Prose has no names. */
@@ -60,13 +69,20 @@ function namesIn(comment: string): string[] {
   return names.some((name) => /^(?:in|of|on|at|by|vs\.?|for|with|and)$|[:=]/.test(name)) ? [] : names;
 }
 
+/** Whether a row has names in place of all numbers of the row above it. */
+function isOtherHeader({ cells }: SheetRow, above: SheetRow): boolean {
+  const replaced = cells.filter((_, i) => isAmount(above.cells[i] ?? ""));
+  return cells.length > 1 && replaced.length > 0 && replaced.every(isName) && !cells.some(isAmount);
+}
+
 /**
  * Reads a table, or a load tester's report. Single-cell lines and a row of merged cells above the header are titles. If the first row is data, the header is a
  * comment with a name for each column, as in gnuplot's files. Without one, the columns are numbered.
  *
  * @param isHeader recognizes a header by its names, even if some are numbers
  * @param onSkipped receives each title, comment, and repeated header among the rows. With it, totals are rows too.
- * @throws DataError if the file cannot be read, has no rows, or has a row that is wider than the header
+ * @throws DataError if the file cannot be read, has no rows, or has a row that is wider than the header, or has
+ *   a second table with other columns
  */
 export function readHeadedTable(
   path: string,
@@ -80,10 +96,11 @@ export function readHeadedTable(
   const isQuoted = (cell: string): boolean =>
     sheet.separator === "json" || source.start.includes(`"${cell.replaceAll('"', '""')}"`);
   // A spreadsheet also quotes a comment, but gives it no other cells.
-  const isRemark = ({ cells: [first = "", ...others] }: SheetRow): boolean =>
-    isComment(first) &&
-    sheet.separator !== "json" &&
-    !(others.length > 0 && (sheet.separator === "|" || isQuoted(first)));
+  const isRemark = ({ cells: [first = "", ...others], isRemark: isMarked }: SheetRow): boolean =>
+    isMarked === true ||
+    (isComment(first) &&
+      sheet.separator !== "json" &&
+      !(others.length > 0 && (sheet.separator === "|" || isQuoted(first))));
   let start = Math.max(
     0,
     sheet.rows.findIndex(({ cells }) => cells.length > 1),
@@ -110,16 +127,38 @@ export function readHeadedTable(
         : numbered;
   const isNumbered = header === numbered;
   const names = header.cells;
-  function* rows(): Generator<SheetRow> {
+  function* rows(): Generator<TitledRow> {
     let index = 0;
+    let previous: SheetRow | undefined;
+    let data: SheetRow | undefined;
+    let remark: string | undefined;
+    let startsBlock = false;
+    let section: string | undefined;
     for (const row of sheet.every()) {
       const at = index++;
+      const followsGap = sheet.separator !== "json" && isApart(row, previous);
+      // A comment alone, such as one on a single run, starts no block.
+      startsBlock ||= followsGap && row.line > (previous?.line ?? 0) + 1;
+      previous = row;
       if (at === start && header === top) continue;
       // Concatenated files repeat their header.
       const isRepeated = !isNumbered && names.every((name, i) => row.cells[i] === name);
-      if (at < start || isRepeated || isRemark(row)) onSkipped?.(row);
-      else if (row.cells.length > names.length) throw tooWide(path, row, names.length);
-      else yield row;
+      if (at < start || isRepeated || isRemark(row)) {
+        startsBlock ||= isRepeated;
+        if (!isRepeated) remark = row.cells.join(", ").replace(/^#+ */, "");
+        onSkipped?.(row);
+        continue;
+      }
+      if (followsGap && data !== undefined && isOtherHeader(row, data))
+        throw new DataError(
+          `${path}:${row.line}: file must have one table, got a second header ${cellsText(row.cells)}; copy each table into its own file`,
+        );
+      if (row.cells.length > names.length) throw tooWide(path, row, names.length);
+      if (startsBlock && data !== undefined) section = remark ?? section;
+      startsBlock = false;
+      remark = undefined;
+      data = row;
+      yield section === undefined ? row : { ...row, section };
     }
   }
   const [first] = rows();
@@ -128,7 +167,9 @@ export function readHeadedTable(
       `${path}:${header.line + 1}: table must have at least 1 row below its header, got none`,
     );
   const titles = sheet.rows.slice(0, start).flatMap((row) => (row === groups ? row.cells : row.cells[0]));
-  const { separator, totals, comments, units, choice } = sheet;
+  const { separator, comments, units, omissions } = sheet;
+  // A caller that receives the skipped rows reports them itself.
+  const notes = onSkipped === undefined || separator === "json" ? omissions : [];
   const preamble = [...comments.filter((text) => text !== comment), ...titles];
-  return { path, separator, totals, units, choice, header, isNumbered, rows, preamble, isQuoted };
+  return { path, separator, units, notes, header, isNumbered, rows, preamble, isQuoted };
 }

@@ -3,8 +3,8 @@ import { test } from "node:test";
 import { choiceText, chooseList } from "./json-lists.ts";
 import { readSheet } from "./json-sheet.ts";
 
-const itemsOf = (document: unknown): readonly unknown[] | undefined => chooseList(document)?.list.items;
-const pathOf = (document: unknown): string | undefined => chooseList(document)?.list.path.join(".");
+const itemsOf = (document: unknown): readonly unknown[] | undefined => chooseList(document)?.items;
+const pathOf = (document: unknown): string | undefined => chooseList(document)?.path.join(".");
 
 test("a header and rows form a table, and a square matrix also gets its names down the side", () => {
   assert.deepEqual(itemsOf({ names: ["a", "b"], rows: [[1, 2]] }), [
@@ -39,10 +39,6 @@ test("the first list wins, unless a later one has rows and is shallower or follo
   assert.equal(pathOf({ a: { rows }, values: [1, 2] }), "a.rows");
   assert.equal(pathOf({ tags: ["x", "y"], rows }), "rows");
   assert.equal(pathOf({ times: ["1 ms", "2 ms"], rows }), "times");
-  assert.deepEqual(
-    chooseList({ a: { rows }, rows })?.others.map(({ path }) => path),
-    [["a", "rows"]],
-  );
   assert.equal(pathOf([{ rows }]), "rows");
   assert.equal(chooseList({ rows: [] }), undefined);
 });
@@ -76,9 +72,11 @@ test("a list of columns is the header, and never labels the rows of a square tab
 test("a note names joined lists, other lists, and the values beside a list in a lone record", () => {
   const noteOn = (document: unknown): string | undefined => {
     const chosen = chooseList(document);
-    return chosen && choiceText(chosen.list, chosen.others);
+    return chosen && choiceText(document, chosen);
   };
-  assert.equal(noteOn({ ms: [1, 2] }), undefined);
+  assert.equal(noteOn({ ms: [1, 2], unit: "us", errors: [], host: null }), undefined);
+  assert.equal(noteOn({ a: { ms: [1, 2] }, nodes: 0 }), 'read the list "a.ms", and left out "nodes"');
+  assert.equal(noteOn({ a: { ms: [1, 2] }, b: { ms: [3, 4] } }), 'read the list "a.ms", and left out "b"');
   assert.match(
     String(noteOn({ warmup: [{ ms: 9 }], samples: [{ ms: 1 }] })),
     /^joined the lists "warmup\+samples"/,

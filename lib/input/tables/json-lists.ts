@@ -2,6 +2,7 @@
 import { type Fields, isFields } from "../../core/collections/records.ts";
 import { show } from "../../core/errors.ts";
 import { cellsText } from "./column-names.ts";
+import { unreadParts } from "./json-objects.ts";
 
 /**
  * A JSON array that holds a table. Its items are either whole rows or the values of a single column, which is
@@ -14,8 +15,8 @@ export interface List {
   readonly path: readonly string[];
   /** How deeply it is nested. A list of one record adds no level for the lists in that record. */
   readonly depth: number;
-  /** The paths of the plain values in such records, which are not read. */
-  readonly beside: readonly (readonly string[])[];
+  /** The paths of the arrays that it is made of. */
+  readonly parts: readonly (readonly string[])[];
   /** If it joins several lists of records, the column that has their keys. */
   readonly joinedBy?: string;
 }
@@ -84,21 +85,14 @@ function combinedIn(value: Fields): Combined | undefined {
   };
 }
 
-/** Lists the table-like structures in a list's only item. */
-function listsInOnly(item: unknown, path: readonly string[], depth: number): List[] {
-  const fields = isFields(item) ? Object.entries(item) : [];
-  const plain = fields.filter(([, value]) => !isObject(value)).map(([key]) => [...path, key]);
-  return listsIn(item, path, depth - 1).map((list) => ({ ...list, beside: [...plain, ...list.beside] }));
-}
-
 /** Lists the table-like structures in a value, in the order of the document. */
 function listsIn(value: unknown, path: readonly string[], depth: number): List[] {
   const name = path.at(-1) ?? "value";
   if (Array.isArray(value)) {
-    const wrapped = value.length === 1 ? listsInOnly(value[0], path, depth) : [];
+    const wrapped = value.length === 1 ? listsIn(value[0], path, depth - 1) : [];
     return wrapped.length > 0 || value.length === 0
       ? wrapped
-      : [{ name, items: value, path, depth, beside: [] }];
+      : [{ name, items: value, path, depth, parts: [path] }];
   }
   if (!isFields(value)) return [];
   const combined = combinedIn(value);
@@ -108,7 +102,8 @@ function listsIn(value: unknown, path: readonly string[], depth: number): List[]
   );
   if (combined === undefined) return others;
   const { keys, ...table } = combined;
-  return [{ name, ...table, path: [...path, keys.join("+")], depth: depth + 1, beside: [] }, ...others];
+  const parts = keys.map((key) => [...path, key]);
+  return [{ name, ...table, path: [...path, keys.join("+")], depth: depth + 1, parts }, ...others];
 }
 
 const cellsIn = ({ items }: List): number =>
@@ -123,17 +118,15 @@ function isBetter(later: List, earlier: List): boolean {
   return (isShallower || parentOf(later) === parentOf(earlier)) && cellsIn(later) > cellsIn(earlier);
 }
 
-/** Returns the list to read and the document's other lists, or undefined if it has none. */
-export function chooseList(value: unknown): { list: List; others: List[] } | undefined {
+/** Returns the list to read, or undefined if the document has none. */
+export function chooseList(value: unknown): List | undefined {
   const lists = listsIn(value, [], 0);
-  if (lists.length === 0) return undefined;
-  const list = lists.reduce((best, one) => (isBetter(one, best) ? one : best));
-  return { list, others: lists.filter((one) => one !== list) };
+  return lists.length === 0 ? undefined : lists.reduce((best, one) => (isBetter(one, best) ? one : best));
 }
 
 /** Says what was joined and what was left out, or returns undefined if the list is all that the document has. */
-export function choiceText({ path, beside, joinedBy }: List, others: readonly List[]): string | undefined {
-  const unread = [...others.map((other) => other.path), ...beside].map((keys) => keys.join("."));
+export function choiceText(document: unknown, { path, parts, joinedBy }: List): string | undefined {
+  const unread = unreadParts(document, parts).map(({ name }) => name);
   if (unread.length === 0 && joinedBy === undefined) return undefined;
   const name = show(path.join("."));
   const read = joinedBy

@@ -1,13 +1,12 @@
-/**
- * Converts JSON to rows. Supports arrays of records, JSON Lines, arrays of arrays, and nested maps of sites.
- */
+/** Converts JSON to rows. Supports lists of records, rows, or values, JSON Lines, and records under keys. */
 
 import { type Fields, isFields } from "../../core/collections/records.ts";
 import { DataError, show } from "../../core/errors.ts";
 import { readFileText } from "../file-text.ts";
 import { chunkedText, isJsonLines, type TextSource } from "../text-source.ts";
-import { tidy, unitIn, wordsOf } from "./column-names.ts";
+import { tidy } from "./column-names.ts";
 import { choiceText, chooseList } from "./json-lists.ts";
+import { recordsInObject, UNIT_FIELD, unreadParts } from "./json-objects.ts";
 import { type JsonRecord, jsonRecords, parseJson } from "./json-records.ts";
 import { type Sheet, type SheetRow, sheetOf } from "./sheet.ts";
 
@@ -22,7 +21,7 @@ export function readSheet(path: string, text = readFileText(path)): Sheet {
     if (texts.size < MAX_SHARED_TEXTS && !texts.has(cell)) texts.set(cell, cell);
     return texts.get(cell) ?? cell;
   };
-  const rows = Array.from(sheet.every(), ({ line, cells }) => ({ line, cells: cells.map(shared) }));
+  const rows = Array.from(sheet.every(), (row) => ({ ...row, cells: row.cells.map(shared) }));
   return { ...sheet, rows, every: () => rows };
 }
 
@@ -30,41 +29,53 @@ export function readSheet(path: string, text = readFileText(path)): Sheet {
  * Parses a table from JSON or delimited text. For a long table, only the first rows are kept in memory, and
  * the rest are streamed.
  *
- * @param isLiteral whether to keep totals, and the fields that only late records have
+ * @param keepsTotals whether the summary rows at the end of delimited text are rows
+ * @throws DataError if the text is no table
  */
-export function sheetIn(source: TextSource, isLiteral = false): Sheet {
+export function sheetIn(source: TextSource, keepsTotals = false): Sheet {
   const { path, start } = source;
   // Web server logs also start with a bracket: [25/Dec/2026:09:00:00 +0000].
   const isList = /^\s*\[(?!\d+\/)/.test(start);
-  if (!isList && !/^\s*\{/.test(start) && !/\.json$/i.test(path)) return sheetOf(source, isLiteral);
-  if (isList || isJsonLines(start) || /\.(?:jsonl|ndjson)$/i.test(path))
-    return listSheet(path, "value", () => jsonRecords(path, source.pieces(), isList), isLiteral);
-  const value = parseJson(path, start);
-  const sites = siteRows(value, sharesNames);
-  const chosen = sites === undefined ? chooseList(value) : undefined;
-  const comments = unitsBeside(value, chosen?.list.path).map((unit) => `in ${unit}`);
-  if (chosen !== undefined) {
-    const { list, others } = chosen;
-    const sheet = listSheet(path, list.name, () => recordsOf(list.items), isLiteral);
-    const choice = choiceText(list, others);
-    if (choice === undefined) return { ...sheet, comments };
-    return { ...sheet, comments, choice, notes: [...sheet.notes, choice] };
-  }
-  const rows = sites ?? siteRows(value, holdsNumbers) ?? numbersByName(value);
-  if (rows !== undefined)
-    return {
-      ...jsonSheet(
-        path,
-        rows.map((cells) => rowOf(cells)),
-      ),
-      comments,
-    };
-  throw new DataError(
-    `${path}: JSON must be a list of records or a nested map of sites such as {"Oslo": {"Lima": 183}}, got ${show(value)}`,
-  );
+  if (!isList && !/^\s*\{/.test(start) && !/\.json$/i.test(path)) return sheetOf(source, keepsTotals);
+  if (!isList && !isJsonLines(start) && !/\.(?:jsonl|ndjson)$/i.test(path))
+    return documentSheet(path, parseJson(path, start));
+  const isOneList = isList && !LINES_OF_VALUES.test(start);
+  return listSheet(path, "value", () => jsonRecords(path, source.pieces(), isOneList));
 }
 
-const rowOf = (cells: readonly unknown[], line = 1): SheetRow => ({ line, cells: cells.map(cellText) });
+/** Matches JSON Lines whose lines are lists of plain values. */
+const LINES_OF_VALUES = /^\s*\[[^[\]{\n]*\][ \t]*\r?\n\s*\[/;
+
+function documentSheet(path: string, document: unknown): Sheet {
+  if (!isFields(document) || Object.keys(document).length === 0)
+    throw new DataError(`${path}:1: JSON must be a list of records, got ${show(document)}`);
+  const list = chooseList(document);
+  const comments = unitsBeside(document, list?.path).map((unit) => `in ${unit}`);
+  if (list === undefined) return { ...objectSheet(path, document), comments };
+  const sheet = listSheet(path, list.name, () => recordsOf(list.items));
+  const choice = choiceText(document, list);
+  const omissions = choice === undefined ? [] : [choice];
+  const unread = unreadParts(document, list.parts);
+  return { ...sheet, comments, unread, omissions, notes: [...sheet.notes, ...omissions] };
+}
+
+/** Reads an object without lists. Values under numbers or dates, as in `{"1": 950, "2": 1780}`, are two columns. */
+function objectSheet(path: string, document: Fields): Sheet {
+  const entries = Object.entries(document).filter(([key]) => !UNIT_FIELD.test(key));
+  const arePairs = entries.length > 1 && entries.every(([key, item]) => /^\d/.test(key) && !isFields(item));
+  if (arePairs) return sheetOfCells(path, entries);
+  // A unit beside the records is no record.
+  const hasRecords = entries.length > 0 && entries.every(([, item]) => isFields(item));
+  const records = recordsInObject(hasRecords ? Object.fromEntries(entries) : document);
+  return listSheet(path, "value", () => recordsOf(records));
+}
+
+/** Builds a sheet from the values of a JSON document. */
+export const sheetOfCells = (path: string, rows: readonly (readonly unknown[])[]): Sheet =>
+  jsonSheet(
+    path,
+    rows.map((cells) => ({ line: 1, cells: cells.map(cellText) })),
+  );
 
 const cellText = (cell: unknown): string =>
   tidy(
@@ -81,67 +92,10 @@ const jsonSheet = (
   every,
   separator: "json",
   notes: ["JSON"],
+  omissions: [],
   comments: [],
   totals: [],
 });
-
-const fieldsIn = (value: Fields): [string, Fields][] =>
-  Object.entries(value).filter((entry): entry is [string, Fields] => isFields(entry[1]));
-
-// Nested maps of sites, such as {"Oslo": {"Lima": 183}}.
-
-function siteRows(value: unknown, isSiteMap: (value: Fields) => boolean): unknown[][] | undefined {
-  if (!isFields(value)) return undefined;
-  const found = findSites(value, "", isSiteMap);
-  if (found === undefined) return undefined;
-  const [name, sites] = found;
-  const pairs = fieldsIn(sites).flatMap(([from, there]) =>
-    Object.entries(there).map(([to, item]) => ({ from, to, item })),
-  );
-  const records = pairs.filter(({ item }) => isFields(item)).map(({ item }) => item as Fields);
-  if (records.length > 0) {
-    const keys = [...new Set(records.flatMap(Object.keys))];
-    return [
-      ["from", "to", ...keys],
-      ...pairs.map(({ from, to, item }) => [
-        from,
-        to,
-        ...keys.map((key) => (isFields(item) ? item[key] : null)),
-      ]),
-    ];
-  }
-  const unit = [name, ...unitsBeside(value)].find((text) => unitIn(wordsOf(text)) !== undefined);
-  return [["from", "to", `rtt ${unit ?? ""}`], ...pairs.map(({ from, to, item }) => [from, to, item])];
-}
-
-/** Finds the object whose keys are sites, and returns it with its name. */
-function findSites(
-  value: Fields,
-  name: string,
-  isSiteMap: (value: Fields) => boolean,
-): readonly [name: string, places: Fields] | undefined {
-  if (isSiteMap(value)) return [name, value];
-  for (const [key, inner] of fieldsIn(value)) {
-    const found = findSites(inner, key, isSiteMap);
-    if (found !== undefined) return found;
-  }
-  return undefined;
-}
-
-/**
- * Returns true if a key of a nested object is also a top-level key. In a map of sites, this happens when a
- * site is both a source and a destination.
- */
-function sharesNames(value: Fields): boolean {
-  const inner = fieldsIn(value);
-  const ends = new Set(inner.flatMap(([, there]) => Object.keys(there)));
-  const hasLists = inner.some(([, there]) => Object.values(there).some(Array.isArray));
-  return !hasLists && inner.some(([name]) => ends.has(name));
-}
-
-/** Returns true if an inner object holds a number. This also matches a map that has only one source site. */
-const holdsNumbers = (value: Fields): boolean =>
-  fieldsIn(value).some(([, there]) => Object.values(there).some((item) => /^\d/.test(String(item))));
 
 /** Whether an object has data of its own, which its `unit` then describes. */
 const hasOwnData = (fields: Fields): boolean =>
@@ -152,10 +106,10 @@ const hasOwnData = (fields: Fields): boolean =>
  *
  * @param path the keys that lead to the list that is read. The units of other data are then left out.
  */
-function unitsBeside(value: unknown, path?: readonly string[]): string[] {
+export function unitsBeside(value: unknown, path?: readonly string[]): string[] {
   if (!isFields(value)) return [];
   return Object.entries(value).flatMap(([key, item]) => {
-    if (!isFields(item)) return /^units?$/i.test(key) && typeof item === "string" ? [item] : [];
+    if (!isFields(item)) return UNIT_FIELD.test(key) && typeof item === "string" ? [item] : [];
     if (path === undefined || key === path[0]) return unitsBeside(item, path?.slice(1));
     return hasOwnData(item) ? [] : unitsBeside(item, []);
   });
@@ -163,20 +117,21 @@ function unitsBeside(value: unknown, path?: readonly string[]): string[] {
 
 // Arrays of records, rows, or values.
 
-/** Number of records inspected to determine the columns. */
+/** Number of records that are kept in memory. */
 const SAMPLE = 1000;
 
 function* recordsOf(items: readonly unknown[]): Generator<JsonRecord> {
   for (const value of items) yield { line: 1, value };
 }
 
-/** Builds a sheet with one row per record. Unless it is read whole, only the first `SAMPLE` or so are kept in memory. */
-function listSheet(path: string, name: string, records: () => Iterable<JsonRecord>, isWhole: boolean): Sheet {
-  const sample = isWhole ? Number.POSITIVE_INFINITY : SAMPLE;
-  const first: JsonRecord[] = [];
-  for (const record of records()) if (first.push(record) > sample) break;
+/** Builds a sheet with one row per record. */
+function listSheet(path: string, name: string, records: () => Iterable<JsonRecord>): Sheet {
+  const first = Iterator.from(records())
+    .take(SAMPLE + 1)
+    .toArray();
   if (first.length === 0) throw new DataError(`${path}:1: table must have rows, got none`);
-  const columns = columnsIn(first.map(({ value }) => value));
+  const isWhole = first.length <= SAMPLE;
+  const columns = columnsIn(path, isWhole ? first : records());
   const cellsOf = (value: unknown): SheetRow["cells"] =>
     columns === undefined
       ? (Array.isArray(value) ? value : [value]).map(cellText)
@@ -187,7 +142,7 @@ function listSheet(path: string, name: string, records: () => Iterable<JsonRecor
     columns === undefined ? (isColumn ? [name] : undefined) : columns.map((column) => column.name);
   const top: SheetRow[] = header === undefined ? [] : [{ line: first[0].line, cells: header }];
   const rows = [...top, ...first.map(row)];
-  if (first.length <= sample) return jsonSheet(path, rows);
+  if (isWhole) return jsonSheet(path, rows);
   return jsonSheet(path, rows, function* () {
     yield* top;
     for (const record of records()) yield row(record);
@@ -202,10 +157,11 @@ interface Column {
 }
 
 /**
- * Returns one column per field, flattening nested records. Returns undefined if any value is not a record.
+ * Returns one column per field, flattening nested records. Returns undefined if no value is a record.
+ *
+ * @throws DataError if only some are
  */
-function columnsIn(values: readonly unknown[]): readonly Column[] | undefined {
-  if (!values.every(isFields)) return undefined;
+function columnsIn(file: string, records: Iterable<JsonRecord>): readonly Column[] | undefined {
   const paths = new Map<string, readonly string[]>();
   const add = (value: Fields, above: readonly string[]): void => {
     for (const [key, item] of Object.entries(value)) {
@@ -214,19 +170,19 @@ function columnsIn(values: readonly unknown[]): readonly Column[] | undefined {
       else paths.set(path.join("."), path);
     }
   };
-  for (const value of values) add(value, []);
+  let other: JsonRecord | undefined;
+  for (const record of records) {
+    if (isFields(record.value)) add(record.value, []);
+    else other ??= record;
+  }
+  if (paths.size === 0) return undefined;
+  if (other !== undefined)
+    throw new DataError(`${file}:${other.line}: list must hold only records, got ${show(other.value)}`);
+  // A column is named after the last segment of its path, unless another path ends in the same way.
   const all = [...paths.values()];
-  // Name a column after the last segment of its path, unless another column's path ends with the same
-  // segment.
-  const isOnly = (name: string): boolean => all.filter((path) => path.at(-1) === name).length === 1;
+  const byEnd = Map.groupBy(all, (path) => path.at(-1));
   return all.map((path) => ({
     path,
-    name: isOnly(path.at(-1) as string) ? `${path.at(-1)}` : path.join("."),
+    name: byEnd.get(path.at(-1))?.length === 1 ? `${path.at(-1)}` : path.join("."),
   }));
-}
-
-/** Converts a map of numbers, such as `{"1": 950, "2": 1780}`, to rows. */
-function numbersByName(value: unknown): unknown[][] | undefined {
-  const numbers = isFields(value) ? Object.entries(value).filter(([, item]) => typeof item === "number") : [];
-  return numbers.length > 1 ? numbers : undefined;
 }

@@ -1,6 +1,6 @@
 /** Reads one column of a user's table as numbers in one unit, if all of its cells allow that. */
 import type { WrittenUnit } from "../../core/units.ts";
-import { isGap } from "./numerals.ts";
+import { FACTORS, isGap, scaled } from "./numerals.ts";
 import { converted, writtenUnit } from "./written-unit.ts";
 
 /** Matches a number with at most one decimal mark. Any other mark must separate thousands. */
@@ -33,6 +33,10 @@ export function amountsIn(text: string): Amounts | undefined {
 /** Returns the unit of a cell's value. In `8.9 ± 0.6 ms`, it comes last, but in `8.9 ± 2%`, that is the half-width's own. */
 const unitOfValue = ([[, own], [, next] = ["", ""]]: Amounts): string => own || (next === "%" ? "" : next);
 
+/** Returns the first cell with a factor, such as `2.5K`. */
+export const scaledCell = ({ cells }: NumericColumn): string | undefined =>
+  cells.keys().find((text) => FACTORS.has(unitOfValue(cells.get(text) as Amounts)));
+
 export interface NumericColumn {
   /** The parts of each distinct cell that is no gap. */
   readonly cells: ReadonlyMap<string, Amounts>;
@@ -60,7 +64,10 @@ export function numericColumn(
     unitOfValue(amounts),
     ...amounts.slice(1).map(([, unit]) => unit.replace("%", "")),
   ]);
-  const units = new Map([...new Set(written)].filter(Boolean).map((text) => [text, writtenUnit(text)]));
+  // Of bytes, `4k` may mean 4,096.
+  const isUnit = (text: string): boolean =>
+    text !== "" && (!FACTORS.has(text) || ofHeading?.dimension === "size");
+  const units = new Map([...new Set(written)].filter(isUnit).map((text) => [text, writtenUnit(text)]));
   const [first] = units.values();
   if (first === undefined) return { cells, units };
   const unit = first.dimension && ofHeading?.dimension === first.dimension ? ofHeading : first;
@@ -68,7 +75,7 @@ export function numericColumn(
     dimension ? dimension === unit.dimension : text === unit.text && OTHER_UNIT.test(text),
   );
   const areStated =
-    unit === ofHeading || all.every((amounts) => unitOfValue(amounts) || Number(amounts[0][0]) === 0);
+    unit === ofHeading || all.every((amounts) => isUnit(unitOfValue(amounts)) || Number(amounts[0][0]) === 0);
   return areAlike && areStated ? { cells, unit, units } : undefined;
 }
 
@@ -81,9 +88,10 @@ export function numbersIn(
   const amounts = cells.get(text);
   if (amounts === undefined) return [Number.NaN];
   const own = unitOfValue(amounts);
-  const numbers = amounts.map(([numeral, stated]) =>
-    unit ? converted(read(numeral), units.get(stated || own), unit) : read(numeral),
-  );
+  const numbers = amounts.map(([numeral, stated], i) => {
+    const number = scaled(read(numeral), FACTORS.get(i === 0 ? own : stated) ?? 1);
+    return unit ? converted(number, units.get(stated || own), unit) : number;
+  });
   if (numbers.length !== 2) return numbers;
   const [value, spread] = numbers;
   const half = amounts[1][1] === "%" && own !== "%" ? (Math.abs(value) * spread) / 100 : spread;

@@ -4,9 +4,11 @@ import { checkNames, DataError, show } from "../../core/errors.ts";
 import type { WrittenUnit } from "../../core/units.ts";
 import { cellsText } from "./column-names.ts";
 import { type HeadedTable, readHeadedTable } from "./headed-table.ts";
-import { amountsIn, type NumericColumn, numbersIn, numericColumn } from "./literal-column.ts";
-import { type Mark, Numerals } from "./numerals.ts";
+import { amountsIn, type NumericColumn, numbersIn, numericColumn, scaledCell } from "./literal-column.ts";
+import type { Mark, Numerals } from "./numerals.ts";
+import { leftOutNotes } from "./remarks.ts";
 import { isTotal, type SheetRow } from "./sheet.ts";
+import { type NumeralsOf, tableNumerals } from "./table-numerals.ts";
 import { splitHeading, writtenUnit } from "./written-unit.ts";
 
 export interface LiteralColumn {
@@ -58,6 +60,7 @@ class Reader {
   private readonly table: HeadedTable;
   private readonly rows: readonly SheetRow[];
   private readonly decimal: Mark | undefined;
+  private readonly newNumerals: NumeralsOf;
   private readonly numeric: readonly (NumericColumn | undefined)[];
   /** The unit that each column's heading or the caller names. */
   private readonly named: readonly (WrittenUnit | undefined)[];
@@ -71,42 +74,25 @@ class Reader {
     this.rows = rows;
     this.decimal = decimal;
     const headings = table.header.cells;
+    this.newNumerals = tableNumerals(table, headings, () => rows);
     this.named = headings.map((name) => {
       const { unit } = splitHeading(name);
       return Object.hasOwn(units, name) && !unit?.dimension ? writtenUnit(units[name]) : unit;
     });
     this.numeric = headings.map((name, i) => {
       const column = numericColumn(textsOf(rows, i), this.named[i]);
-      return keepUnits && column?.unit && !Object.hasOwn(units, name) ? undefined : column;
+      const hasUnits = column !== undefined && (column.unit ?? scaledCell(column)) !== undefined;
+      return keepUnits && hasUnits && !Object.hasOwn(units, name) ? undefined : column;
     });
   }
 
-  /** Returns the format of the numbers in some columns. */
-  private formatOf(columns: readonly number[]): Numerals {
-    const numerals = new Numerals(this.table, 'pass { decimal: "." } or { decimal: "," } to readRows');
-    if (this.decimal !== undefined) return numerals.withMark(this.decimal);
-    for (const i of columns)
-      for (const { cells, line } of this.rows)
-        for (const [numeral] of this.numeric[i]?.cells.get(cells[i]) ?? [])
-          numerals.see(numeral, line, this.table.header.cells[i]);
-    return numerals;
-  }
-
-  /** A column decides its own decimal mark. Only if `1,125` is all that it has do the other numbers count. */
   private numeralsOf(column: number): Numerals {
-    const own = this.formatOf([column]);
-    const { separator, header } = this.table;
-    if (!own.isUnsure) return own;
-    const example = textsOf(this.rows, column).find((text) => /\d[.,]\d/.test(text)) as string;
-    const hasPeriod = /\d\.\d/.test(example);
-    if (hasPeriod && separator === "json") return own;
-    const all = this.formatOf([column, ...header.cells.keys()]);
-    if (hasPeriod && separator !== ";" && !all.hasOnly(",")) return own.withMark(".");
-    if (all.hasOnly(",") && separator !== ";")
-      this.notes.push(
-        `${show(example)} in column ${show(header.cells[column])} is read with a decimal comma, like other numbers; the option decimal changes that`,
-      );
-    return all;
+    const numerals = this.newNumerals('pass { decimal: "." } or { decimal: "," } to readRows');
+    if (this.decimal !== undefined) return numerals.withMark(this.decimal);
+    for (const { cells, line } of this.rows)
+      for (const [numeral] of this.numeric[column]?.cells.get(cells[column]) ?? [])
+        numerals.see(numeral, line, this.table.header.cells[column]);
+    return numerals;
   }
 
   column(index: number): LiteralColumn {
@@ -126,6 +112,13 @@ class Reader {
         numbersIn(numeric, text, (numeral) => numerals.read(numeral) ?? Number.NaN),
       ]),
     );
+    if (numerals.assumption !== undefined)
+      this.notes.push(`${numerals.assumption}; the option decimal changes that`);
+    const withFactor = scaledCell(numeric);
+    if (withFactor !== undefined)
+      this.notes.push(
+        `${show(withFactor)} in column ${show(heading)} is read as ${numbers.get(withFactor)?.[0]}; pass { keepUnits: true } to keep it as text`,
+      );
     const plain = [...numeric.cells].flatMap(([text, [[numeral]]]) => (numeral === text ? text : []));
     const merged = [...Map.groupBy(plain, (text) => numbers.get(text)?.[0])].filter(
       ([, same]) => same.length > 1,
@@ -183,10 +176,8 @@ export function readLiteralTable(path: string, options: LiteralOptions = {}): Li
     );
   const mayBeData = !table.isNumbered && headings.some(amountsIn);
   const notes = [
-    ...(table.choice === undefined ? [] : [table.choice]),
-    ...(leftOut.length > 0
-      ? [`left out ${cellsText(leftOut.map((row) => `line ${row.line}: ${row.cells.join(", ")}`))}`]
-      : []),
+    ...table.notes,
+    ...leftOutNotes(leftOut),
     ...(mayBeData ? [`line ${line} is read as the header: ${cellsText(headings)}`] : []),
   ];
   return { columns, notes: [...notes, ...reader.notes] };

@@ -3,7 +3,9 @@ import { DataError } from "../../core/errors.ts";
 import { LIMITS } from "../../core/limits.ts";
 import { openText, rejectLongFile, type TextSource, tooManyRows } from "../text-source.ts";
 import { cellsText, wordsOf } from "./column-names.ts";
+import { type Numerals, numberAndUnit } from "./numerals.ts";
 import { type Sheet, type SheetRow, tooWide } from "./sheet.ts";
+import { type NumeralsOf, tableNumerals } from "./table-numerals.ts";
 
 /** Opens a table whose rows will all be held in memory. Throws a `DataError` if it is too long for that. */
 export function openTable(path: string): TextSource {
@@ -31,6 +33,7 @@ export interface NamedTable {
   readonly header: SheetRow;
   /** The rows below the header, without repeated headers and footnotes. There is at least one. */
   readonly rows: readonly SheetRow[];
+  readonly numerals: NumeralsOf;
 }
 
 /** Number of rows that are searched for the header. */
@@ -60,13 +63,30 @@ export function namedTable(
       `${path}:${header.line}: table must have a column ${missing}, got ${cellsText(header.cells)}`,
     );
   const names = header.cells;
-  const isData = ({ cells }: SheetRow): boolean =>
-    !names.every((name, i) => cells[i] === name) && (cells.length >= width || !/\p{L}.* /u.test(cells[0]));
+  const isData = ({ cells, isRemark }: SheetRow): boolean =>
+    !isRemark &&
+    !names.every((name, i) => cells[i] === name) &&
+    (cells.length >= width || !/\p{L}.* /u.test(cells[0]));
   const rows = rowsWithinLimit(path, sheet.every())
     .slice(top.indexOf(header) + 1)
     .filter(isData);
   const wide = rows.find(({ cells }) => cells.length > names.length);
   if (wide !== undefined) throw tooWide(path, wide, names.length);
   if (rows.length === 0) throw new DataError(`${path}:${header.line + 1}: table must have rows, got none`);
-  return { header, rows };
+  return { header, rows, numerals: tableNumerals(sheet, names, () => rows) };
+}
+
+/**
+ * Returns the parser of a column's numbers.
+ *
+ * @param numberOf extracts the number from a cell
+ */
+export function columnNumerals(
+  { header, rows, numerals }: NamedTable,
+  column: number,
+  numberOf = (cell: string): string => numberAndUnit(cell)[0],
+): Numerals {
+  const own = numerals();
+  for (const { cells, line } of rows) own.see(numberOf(cells[column] ?? ""), line, header.cells[column]);
+  return own;
 }

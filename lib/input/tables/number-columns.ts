@@ -5,9 +5,11 @@ import { rateHeading } from "../../core/rates.ts";
 import { quoted } from "../../core/shell-word.ts";
 import { statisticOf } from "../latency/statistics-by-name.ts";
 import { bareName, cellsText, timeColumns, unitIn, wordsOf } from "./column-names.ts";
-import { isGap, Numerals, numberAndUnit } from "./numerals.ts";
+import { isGap, type Numerals, numberAndUnit } from "./numerals.ts";
+import { leftOutNotes } from "./remarks.ts";
 import { type Sheet, type SheetRow, tooWide } from "./sheet.ts";
 import { rateWritten, type TimeKind, unitStated } from "./stated-units.ts";
+import { type NumeralsOf, tableNumerals } from "./table-numerals.ts";
 
 /** A table of numbers, with an optional header. */
 export interface NumberTable {
@@ -21,6 +23,7 @@ export interface NumberTable {
   readonly body: readonly SheetRow[];
   /** Iterates over all data rows. A large file is read again on each call. */
   readonly every: () => Iterable<SheetRow>;
+  readonly numerals: NumeralsOf;
   /** Returns the time unit that a title or comment states for a column, as units per second (1000 for ms). */
   readonly unitOf: (column: number, kind?: TimeKind) => number | undefined;
   /** Returns the name of a column of rates. If it has no unit, the one that a title or comment states is added. */
@@ -28,7 +31,7 @@ export interface NumberTable {
 }
 
 const isNumeral = (text: string): boolean =>
-  /^(?:< ?)?[+\-−]?[.,]?\d[\d.,'’ ]*(?:e[+-]?\d+)?$/i.test(numberAndUnit(text)[0]);
+  /^(?:< ?)?[+\-−]?[.,]?\d[\d.,'’ ]*(?:[eE][+-]?\d+)?[kKM]?$/.test(numberAndUnit(text)[0]);
 
 /** Number of rows inspected to determine a column's content. */
 const SAMPLE = 100;
@@ -39,9 +42,11 @@ const SAMPLE = 100;
  */
 function firstMeasured(rows: readonly SheetRow[], isValue: (text: string) => boolean): number {
   const continues = (row: number, column: number): boolean =>
-    rows
-      .slice(row + 1, row + 6)
-      .every(({ cells }) => isValue(cells[column] ?? "") || isGap(cells[column] ?? ""));
+    rows.slice(row + 1, row + 6).every(({ cells, isRemark }) => {
+      const text = cells[column] ?? "";
+      const repeatsHeader = text === rows[row - 1]?.cells[column];
+      return isRemark || repeatsHeader || isValue(text) || isGap(text);
+    });
   const found = rows
     .slice(0, SAMPLE)
     .findIndex(({ cells }, row) => cells.some((cell, column) => isValue(cell) && continues(row, column)));
@@ -127,14 +132,21 @@ export function numberTable(
     );
   const first = firstDataRow(rows, measured, isValue);
   const names = first === 0 ? [] : rows[first - 1].cells;
-  const preamble = [...comments, ...rows.slice(0, Math.max(0, first - 1)).flatMap(({ cells }) => cells)];
+  const above = rows.slice(0, Math.max(0, first - 1));
+  const preamble = [...comments, ...above.flatMap(({ cells }) => cells)];
   // Concatenated files repeat their header.
   const isHeader = ({ cells }: SheetRow): boolean =>
     cells[0] === names[0] && cells.length === names.length && cells.every((cell, i) => cell === names[i]);
-  const body = rows.slice(first).filter((row) => !isHeader(row));
+  const isData = (row: SheetRow): boolean => !row.isRemark && !isHeader(row);
+  const body = rows.slice(first).filter(isData);
+  function* every(): Generator<SheetRow> {
+    let i = 0;
+    for (const row of sheet.every()) if (i++ >= first && isData(row)) yield row;
+  }
   const widths = body.slice(0, SAMPLE).map(({ cells }) => cells.length);
+  const skipped = leftOutNotes(above.filter(({ cells }) => cells.length > 1 && cells.some(isValue)));
   return {
-    sheet,
+    sheet: { ...sheet, notes: [...sheet.notes, ...skipped], omissions: [...sheet.omissions, ...skipped] },
     names,
     body,
     line: rows[Math.max(0, first - 1)].line,
@@ -149,10 +161,8 @@ export function numberTable(
       return stated === undefined ? name : `${name} (${stated})`;
     },
     width: names.length > 0 ? Math.max(names.length, ...widths) : (modeOf(widths) ?? 1),
-    *every() {
-      let i = 0;
-      for (const row of sheet.every()) if (i++ >= first && !isHeader(row)) yield row;
-    },
+    every,
+    numerals: tableNumerals(sheet, names, every),
   };
 }
 
@@ -217,6 +227,8 @@ export interface Column {
   /** True if the cells state their own units, in which case the values are in seconds. */
   readonly inSeconds: boolean;
   readonly notes: readonly string[];
+  /** Those of the notes that concern this column and could change a conclusion. */
+  readonly doubts: readonly string[];
 }
 
 /** Iterates over the cells of a column, skipping missing values. */
@@ -239,10 +251,9 @@ export class MeasuredCells {
     for (const row of table.every()) {
       const { cells } = row;
       if (names.length > 0 && cells.length > names.length) throw tooWide(sheet.path, row, names.length);
-      // Skip single-cell rows, which are footnotes.
-      if (width > 1 && cells.length < 2) continue;
       const text = cells[column] ?? "";
-      if (isGap(text)) this.gaps++;
+      const isFootnote = width > 1 && cells.length < 2 && !isNumeral(text);
+      if (isFootnote || isGap(text)) this.gaps++;
       else yield [text, row];
     }
   }
@@ -270,7 +281,7 @@ export class NumberColumn {
    */
   constructor(table: NumberTable, column: number, least = 0) {
     [this.table, this.name, this.least] = [table, nameOf(table, column), least];
-    this.numerals = new Numerals(table.sheet);
+    this.numerals = table.numerals();
     this.cells = new MeasuredCells(table, column);
     let count = 0;
     let inSeconds = false;
@@ -310,10 +321,25 @@ export class NumberColumn {
     );
   }
 
+  /** Notes on missing values and on a borrowed decimal mark. Complete only after `forEach`. */
+  get doubts(): readonly string[] {
+    const { assumption } = this.numerals;
+    return [...(assumption === undefined ? [] : [assumption]), ...this.cells.notes];
+  }
+
   /** Notes on how the column was read. Complete only after `forEach`. */
   get notes(): readonly string[] {
     return [...this.table.sheet.notes, ...this.numerals.notes, ...this.cells.notes];
   }
+}
+
+/** Returns the parser of a column's numbers, for a reader that handles its cells itself. */
+export function numeralsIn(table: NumberTable, column: number): Numerals {
+  const numerals = table.numerals();
+  const name = nameOf(table, column);
+  for (const { cells, line } of table.every())
+    numerals.see(numberAndUnit(cells[column] ?? "")[0], line, name);
+  return numerals;
 }
 
 /**
@@ -329,5 +355,5 @@ export function numbersIn(table: NumberTable, column: number, least = 0): Column
     values.push(value);
     rows.push(row);
   });
-  return { values, rows, inSeconds: numbers.inSeconds, notes: numbers.notes };
+  return { values, rows, inSeconds: numbers.inSeconds, notes: numbers.notes, doubts: numbers.doubts };
 }

@@ -1,6 +1,4 @@
-/**
- * Parses numbers in any locale's format. The decimal mark is inferred once per table, from all of its cells.
- */
+/** Parses numbers in any locale's format. */
 import { DataError, show } from "../../core/errors.ts";
 import type { Sheet } from "./sheet.ts";
 
@@ -20,16 +18,33 @@ export const isGap = (text: string): boolean =>
     text,
   );
 
+/** The factors that may follow a number, as in `2.5K`. */
+export const FACTORS: ReadonlyMap<string, number> = new Map([
+  ["k", 1e3],
+  ["K", 1e3],
+  ["M", 1e6],
+]);
+
+/** Multiplies a number by a factor, without the rounding error of a binary fraction. */
+export const scaled = (value: number, factor: number): number =>
+  factor === 1 ? value : Number((value * factor).toPrecision(15));
+
+/** Splits text such as `2.5K` into its digits and its factor, which is 1 if there is none. */
+function withoutFactor(text: string): readonly [digits: string, factor: number] {
+  const factor = FACTORS.get(text.slice(-1));
+  return factor === undefined ? [text, 1] : [text.slice(0, -1).trimEnd(), factor];
+}
+
 /**
  * Splits text such as `183 ms`, `0.2s`, or `~183 ± 2 ms` into number and unit. The unit is empty if there is
- * none.
+ * none. A factor belongs to the number.
  */
 export function numberAndUnit(text: string): readonly [number: string, unit: string] {
   if (/^[\d.,]+$/.test(text)) return [text, ""];
   // Spreadsheets prefix text cells with an apostrophe.
   const plain = text.replace(/^(?:[~≈]\s*|'(?=\d))/, "").replace(/\s*(?:±|\+\/-)\s*[\d.,]+/, "");
   const parts = /\d$/.test(plain) ? null : /^(.*?\d[.,]?)\s*(\p{L}+)$/u.exec(plain);
-  return parts === null ? [plain, ""] : [parts[1], parts[2]];
+  return parts === null || FACTORS.has(parts[2]) ? [plain, ""] : [parts[1], parts[2]];
 }
 
 const PLAIN = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/;
@@ -67,19 +82,35 @@ function inferMark(text: string): { readonly mark: Mark; readonly unsure: boolea
   return { mark: last, unsure: /^[+-]?[1-9]\d{0,2}[.,]\d{3}$/.test(text) };
 }
 
-/** Parses the numbers of one table. Call `see` on every cell before calling `read`. */
+/** Returns the decimal mark that a number shows beyond doubt. */
+export function shownMark(text: string): Mark | undefined {
+  const form = inferMark(clean(text));
+  return form?.unsure ? undefined : form?.mark;
+}
+
+/** The table around a column of numbers. */
+interface Surroundings extends Pick<Sheet, "path" | "separator"> {
+  /** Returns a cell for each decimal mark that the table's numbers show. */
+  readonly marks: () => ReadonlyMap<Mark, Cell>;
+}
+
+/**
+ * Parses the numbers of one column. Get one from `tableNumerals`, and call `see` on every cell before calling `read`.
+ *
+ * A column decides its own decimal mark. The other columns count only if it has nothing but numbers such as `1,125`.
+ */
 export class Numerals {
-  private readonly sheet: Pick<Sheet, "path" | "separator">;
+  /** A note if other columns gave this one a decimal comma that its separator does not suggest. */
+  assumption: string | undefined;
+  private readonly table: Surroundings;
+  private readonly remedy: string | undefined;
   private readonly seen = new Map<Mark, Cell>();
   private unsure: Cell | undefined;
-  private sawInteger = false;
+  private found: Mark | undefined;
   private limits = 0;
 
-  private readonly remedy: string | undefined;
-
-  /** @param remedy says how the user can state the decimal mark without editing the file */
-  constructor(sheet: Pick<Sheet, "path" | "separator">, remedy?: string) {
-    this.sheet = sheet;
+  constructor(table: Surroundings, remedy?: string) {
+    this.table = table;
     this.remedy = remedy;
   }
 
@@ -89,45 +120,38 @@ export class Numerals {
     return this;
   }
 
-  /** Whether some cell shows this decimal mark, and none shows the other. */
-  hasOnly(mark: Mark): boolean {
-    return this.seen.size === 1 && this.seen.has(mark);
-  }
-
   /** Records a cell's number format. Non-numeric cells are ignored. */
   see(text: string, line: number, column: string): void {
-    const numeral = clean(text);
+    const numeral = clean(withoutFactor(text)[0]);
     if (!NUMERAL.test(numeral)) return;
     const form = inferMark(numeral);
-    if (form === undefined) this.sawInteger = true;
-    else if (form.unsure) this.unsure ??= { text, line, column };
+    if (form === undefined) return;
+    if (form.unsure) this.unsure ??= { text, line, column };
     else if (!this.seen.has(form.mark)) this.seen.set(form.mark, { text, line, column });
   }
 
-  /** True if the cells so far have separators, but none of them shows which one is the decimal mark. */
-  get isUnsure(): boolean {
-    return this.unsure !== undefined && this.seen.size === 0;
+  /** Returns the mark that the cells show, if any. Throws a `DataError` if they show both. */
+  private onlyMark(marks: ReadonlyMap<Mark, Cell>): Mark | undefined {
+    const [first, second] = [...marks.values()].sort((a, b) => a.line - b.line);
+    if (second === undefined) return [...marks.keys()].at(0);
+    throw new DataError(
+      `${this.table.path}:${second.line}: column ${show(second.column)} must have one decimal mark, got ${show(second.text)} after ${show(first.text)} on line ${first.line}`,
+    );
   }
 
-  /** The table's decimal mark. Throws a `DataError` if the cells are inconsistent or ambiguous. */
-  private get mark(): Mark {
-    const { path, separator } = this.sheet;
-    const point = this.seen.get(".");
-    const comma = this.seen.get(",");
-    if (point !== undefined && comma !== undefined) {
-      const [first, second] = point.line <= comma.line ? [point, comma] : [comma, point];
-      throw new DataError(
-        `${path}:${second.line}: column ${show(second.column)} must have one decimal mark, got ${show(second.text)} after ${show(first.text)} on line ${first.line}`,
-      );
-    }
-    if (point !== undefined || comma !== undefined) return point === undefined ? "," : ".";
-    if (this.unsure === undefined) return ".";
+  /** Returns the column's decimal mark. Throws a `DataError` if the cells are inconsistent or ambiguous. */
+  private findMark(): Mark {
+    const { path, separator, marks } = this.table;
+    const own = this.onlyMark(this.seen);
+    if (own !== undefined || this.unsure === undefined) return own ?? ".";
     const { text, line, column } = this.unsure;
-    // A cell such as 1.234 could also mean 1234. Read the period as a decimal point if the file is
-    // comma-separated, or if the table has no plain integers to suggest that the period separates thousands.
-    const isDecimalPoint =
-      text.includes(".") && (separator === "," || (separator !== ";" && !this.sawInteger));
-    if (isDecimalPoint || separator === "json") return ".";
+    // Semicolons suggest a locale in which a period separates thousands.
+    const isLikelyPoint = text.includes(".") && separator !== ";";
+    if (isLikelyPoint && (separator === "json" || marks().has(".") || !marks().has(","))) return ".";
+    const shared = this.onlyMark(marks());
+    if (shared === "," && separator !== ";")
+      this.assumption = `${show(text)} in column ${show(column)} is read with a decimal comma, like other numbers`;
+    if (shared !== undefined || separator === "json") return shared ?? ".";
     const digits = text.replace(/[.,]/, "");
     const [name, suffix] = text.includes(".") ? ["period", ",0"] : ["comma", ".0"];
     const edit = `append "${suffix}" to this number if the ${name} separates thousands, or "0" if it is a decimal mark`;
@@ -136,13 +160,14 @@ export class Numerals {
     );
   }
 
-  private found: Mark | undefined;
-
   /** Parses a number, or returns undefined. An upper bound such as `<1` is read as half of the bound. */
   read(text: string): number | undefined {
     if (this.found === "." && PLAIN.test(text)) return numberIn(text);
-    const value = this.valueOf(text);
-    if (!text.startsWith("<") || value === undefined) return value;
+    const [digits, factor] = withoutFactor(text);
+    const plain = this.valueOf(digits);
+    if (plain === undefined) return undefined;
+    const value = scaled(plain, factor);
+    if (!text.startsWith("<")) return value;
     this.limits++;
     return value / 2;
   }
@@ -151,7 +176,7 @@ export class Numerals {
     const numeral = clean(text);
     if (/^[+-]?\d+$/.test(numeral)) return numberIn(numeral);
     if (!NUMERAL.test(numeral)) return undefined;
-    this.found ??= this.mark;
+    this.found ??= this.findMark();
     const groups = other(this.found);
     const grouped = new RegExp(`^[+-]?\\d{1,3}(?:\\${groups}\\d{3})+(?:\\${this.found}\\d*)?$`);
     const bare = grouped.test(numeral) ? numeral.replaceAll(groups, "") : numeral;
@@ -160,9 +185,9 @@ export class Numerals {
 
   /** Notes on how the numbers were read. */
   get notes(): readonly string[] {
-    const { found, limits } = this;
+    const { found, limits, assumption } = this;
     return [
-      ...(found === "," ? ["decimal commas"] : []),
+      ...(found === "," ? [assumption ?? "decimal commas"] : []),
       ...(limits === 0 ? [] : [`${limits} upper bounds such as <1 read as half the bound`]),
     ];
   }

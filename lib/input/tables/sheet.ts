@@ -2,16 +2,21 @@
 
 import { type Options, parse } from "csv-parse/sync";
 import { DataError } from "../../core/errors.ts";
+import { markdownCells, unformatted } from "../../core/markdown-text.ts";
 import { rateFactor } from "../../core/rates.ts";
 import { unescapeFormula } from "../../core/spreadsheet-text.ts";
 import { startOfText, type TextSource, wholeLines } from "../text-source.ts";
 import { tidy, unitIn, wordsOf } from "./column-names.ts";
+import type { Part } from "./json-objects.ts";
+import { leftOutNotes, withRemarks } from "./remarks.ts";
 import { tabsForSpaces } from "./space-columns.ts";
 
 /** A row and the number of the line on which it starts. */
 export interface SheetRow {
   readonly line: number;
   readonly cells: readonly string[];
+  /** True for a comment or a sentence among or below the rows of a table with several columns. */
+  readonly isRemark?: true;
 }
 
 /** Candidate separators. The comma comes last, because it also appears inside numbers and names. */
@@ -42,9 +47,14 @@ export interface Sheet {
   readonly units?: readonly string[] | undefined;
   /** Assumptions made while parsing. */
   readonly notes: readonly string[];
-  /** The note that says which list of a JSON document was read, if it has several. */
-  readonly choice?: string | undefined;
+  /** Those of the notes that say which parts of the file were left out or joined. */
+  readonly omissions: readonly string[];
+  /** The parts of a JSON document beside the list that was read. */
+  readonly unread?: readonly Part[];
 }
+
+/** Matches the line below the header of a Markdown table, such as `|---|--:|`. */
+const MARKDOWN_RULE = /^(?=.*\|)(?=.*(?:--|:))[ \t]*\|?(?: *:?-+:? *\|)*(?: *:?-+:? *)\|?[ \t]*$/m;
 
 /** Parses delimited text. Throws a `DataError` if it has no rows or a misplaced quote. */
 export function sheetOf(source: TextSource, keepsTotals = false): Sheet {
@@ -71,10 +81,11 @@ export function sheetOf(source: TextSource, keepsTotals = false): Sheet {
     skipped++;
   }
   const toTabs = declared === null ? tabsForSpaces(body, comments) : undefined;
-  const separator =
-    declared !== null && isSeparator(declared[1]) ? declared[1] : toTabs ? "\t" : separatorOf(body);
+  const isMarkdown = MARKDOWN_RULE.test(startOfText(body));
+  const stated = declared !== null && isSeparator(declared[1]) ? declared[1] : undefined;
+  const separator = isMarkdown ? "|" : (stated ?? (toTabs ? "\t" : separatorOf(body)));
   const parsed = (text: string, line: number): SheetRow[] =>
-    parseRows(path, toTabs?.(text) ?? text, separator, line);
+    isMarkdown ? markdownRows(text, line) : parseRows(path, toTabs?.(text) ?? text, separator, line);
   const all = parsed(body, skipped);
   const margin = marginOf(all);
   const rows = withoutMargin(all, margin);
@@ -86,26 +97,22 @@ export function sheetOf(source: TextSource, keepsTotals = false): Sheet {
   const separatorName = toTabs !== undefined ? "spaces" : SEPARATORS[separator];
   const plain = separatorName === "commas" || rows.every(({ cells }) => cells.length === 1);
   const last = rows[rows.length - 1].line;
+  const stating = takeUnits(rows, comments);
+  const marked = [...withRemarks(rows)];
+  const omissions = [
+    ...totals.map(({ cells }) => `row "${nameOfRow(cells)}" left out`),
+    ...leftOutNotes(marked.filter(({ isRemark }) => isRemark)),
+  ];
+  const further = (text: string, line: number): SheetRow[] => withoutMargin(parsed(text, line), margin);
   return {
     path,
     separator,
-    rows,
+    rows: marked,
     totals,
-    ...takeUnits(rows, comments),
-    notes: [
-      ...(plain ? [] : [`columns separated by ${separatorName}`]),
-      ...totals.map(({ cells }) => `row "${nameOfRow(cells)}" left out`),
-    ],
-    every: () =>
-      isWhole
-        ? rows
-        : furtherRows(
-            rows,
-            source,
-            (text, line) => withoutMargin(parsed(text, line), margin),
-            last,
-            keepsTotals,
-          ),
+    ...stating,
+    notes: [...(plain ? [] : [`columns separated by ${separatorName}`]), ...omissions],
+    omissions,
+    every: () => (isWhole ? marked : withRemarks(furtherRows(rows, source, further, last, keepsTotals))),
   };
 }
 
@@ -232,7 +239,7 @@ function widthsOf(sample: string, separator: Separator): number[] {
 const optionsFor = (separator: Separator): Options => ({
   delimiter: separator,
   relax_column_count: true,
-  // Markdown has no quoted cells, and the sentences around its tables may quote words.
+  // The output of a database has no quoted cells, but its cells may quote words.
   relax_quotes: separator === "|",
   // In tab-separated files, spaces belong to the cell and are trimmed later.
   trim: separator !== "\t",
@@ -247,12 +254,24 @@ function parseRows(path: string, given: string, separator: Separator, skipped: n
   for (const record of recordsOf(path, text, separator, skipped)) {
     line++;
     const cells = record.map((cell) =>
-      separator === "|" ? stripMarkdown(tidy(cell)) : tidy(unescapeFormula(cell)),
+      separator === "|" ? unformatted(tidy(cell)) : tidy(unescapeFormula(cell)),
     );
     while (cells.at(-1) === "") cells.pop();
     if (cells.length > 0 && !isRule(cells)) rows.push({ line, cells });
     // A quoted cell can span several lines.
     for (const cell of record) if (cell.includes("\n")) line += cell.split("\n").length - 1;
+  }
+  return rows;
+}
+
+function markdownRows(text: string, skipped: number): SheetRow[] {
+  const rows: SheetRow[] = [];
+  let line = skipped;
+  for (const row of text.split(/\r\n|\r|\n/)) {
+    line++;
+    const cells = markdownCells(row).map(tidy);
+    while (cells.at(-1) === "") cells.pop();
+    if (cells.length > 0 && !isRule(cells) && !MARKDOWN_RULE.test(row)) rows.push({ line, cells });
   }
   return rows;
 }
@@ -277,14 +296,6 @@ const isRule = (cells: readonly string[]): boolean =>
   cells.length > 1
     ? cells.every((cell) => cell === "" || /^:?-+:?$/.test(cell)) && cells.some((cell) => /--|:/.test(cell))
     : /^(?=.*\+)[-+=]{3,}$/.test(cells[0]);
-
-/** Strips Markdown formatting from a cell such as `**Oslo**`, `` `eu-west-1` ``, or `[Oslo](https://…)`. */
-function stripMarkdown(cell: string): string {
-  const plain = cell
-    .replace(/^\[([^\]]+)\]\([^)]*\)$/, "$1")
-    .replace(/^(\*\*\*|\*\*|__|~~|[*_`])(?=\S)(.*\S)\1$/, "$2");
-  return plain === cell ? cell : stripMarkdown(plain);
-}
 
 function recordsOf(path: string, text: string, separator: Separator, skipped: number): readonly string[][] {
   // Fast path. Files can have millions of rows, and without quotes, splitting is enough.

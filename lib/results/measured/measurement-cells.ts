@@ -6,15 +6,16 @@ import { DataError, show } from "../../core/errors.ts";
 import { rateUnit } from "../../core/rates.ts";
 import { type Dimension, formatQuantity, parseQuantity, SI_UNIT } from "../../core/units.ts";
 import { type Failures, failuresText, MOSTLY_FAILED } from "../../input/benchmarks/failed-requests.ts";
-import type { HeadedTable } from "../../input/tables/headed-table.ts";
-import { isGap, Numerals } from "../../input/tables/numerals.ts";
+import type { HeadedTable, TitledRow } from "../../input/tables/headed-table.ts";
+import { FACTORS, isGap, type Numerals, scaled } from "../../input/tables/numerals.ts";
 import type { SheetRow } from "../../input/tables/sheet.ts";
 import { rateWritten, unitWritten } from "../../input/tables/stated-units.ts";
+import { tableNumerals } from "../../input/tables/table-numerals.ts";
 import { metricInfo, readMetric } from "../../measure/metrics/metrics.ts";
 import type { PointShape, PointValue } from "../../measure/planning/points.ts";
 import { studentInterval } from "../../statistics/interval.ts";
 import type { MeasuredScope, MetricColumns, Source } from "./measurement-columns.ts";
-import { countsClients, nameAndUnit, unitSize, unitSpelled } from "./measurement-names.ts";
+import { countsClients, isRepetition, nameAndUnit, unitSize, unitSpelled } from "./measurement-names.ts";
 import { remedy } from "./measurement-options.ts";
 import type { Row } from "./measurement-rows.ts";
 
@@ -24,7 +25,8 @@ export interface Table {
   readonly name: string;
   readonly header: Row;
   readonly rows: () => Iterable<Row>;
-  readonly numerals: Numerals;
+  /** The parser of each column's numbers. */
+  readonly numerals: readonly Numerals[];
   /** The comments and titles above the header. */
   readonly preamble: readonly string[];
   /** The user's unit for times that state none. */
@@ -63,19 +65,37 @@ function failedRuns({ path, failures = new Map() }: HeadedTable): { rows: Set<Sh
   };
 }
 
+/** Whether a title only numbers a run, as `run 2` does. */
+const numbersRun = (title: string): boolean => isRepetition(title.replace(/\s*#?\d+\W*$/, ""));
+
+/** Reads a file's rows. If its blocks have different titles, a last column has them, so that they are not averaged unasked. */
 export function tableOfFile(table: HeadedTable): Table {
-  const { path, separator, header, rows, preamble, totals } = table;
+  const { path, header, rows, preamble } = table;
   const failed = failedRuns(table);
+  const names = header.cells;
+  const firstTitle = preamble.at(-1)?.replace(/^#+ */, "") ?? "";
+  const newNumerals = tableNumerals(table, names, rows);
+  const numerals = names.map(() => newNumerals());
+  let hasSections = false;
+  for (const { cells, line, section } of rows()) {
+    hasSections ||= section !== undefined && section !== firstTitle && !numbersRun(section);
+    for (const [i, cell] of cells.entries())
+      for (const part of cell.split(PLUS_MINUS))
+        numerals[i].see(QUANTITY.exec(part)?.[1] ?? "", line, names[i]);
+  }
+  const cellsOf = ({ cells, section = firstTitle }: TitledRow): readonly string[] =>
+    hasSections ? [...names.map((_, i) => cells[i] ?? ""), section] : cells;
+  const added = names.includes("section") ? "section of the file" : "section";
   return {
     name: path,
-    header: { where: `${path}:${header.line}`, cells: header.cells },
+    header: { where: `${path}:${header.line}`, cells: hasSections ? [...names, added] : names },
     *rows() {
       for (const row of rows())
-        if (!failed.rows.has(row)) yield { where: `${path}:${row.line}`, line: row.line, cells: row.cells };
+        if (!failed.rows.has(row)) yield { where: `${path}:${row.line}`, cells: cellsOf(row) };
     },
-    numerals: new Numerals({ path, separator }),
+    numerals: [...numerals, newNumerals()],
     preamble,
-    notes: [...totals.map(({ line }) => `summary row on line ${line} left out`), ...failed.notes],
+    notes: [...table.notes, ...failed.notes],
   };
 }
 
@@ -88,7 +108,9 @@ export function tableOfObjects(objects: readonly PointShape[]): Table {
     cells: cellsOf(withUnitTexts(row)),
     bare: cellsOf(row),
   }));
-  const numerals = new Numerals({ path: name, separator: "json" });
+  // The numbers of a list always have a decimal point.
+  const newNumerals = tableNumerals({ path: name, separator: "json" }, names, () => []);
+  const numerals = names.map(() => newNumerals());
   return {
     name,
     header: { where: name, cells: names },
@@ -114,22 +136,6 @@ export function lostUnitNotes({ name, objects = [], timeUnit }: Table, { header,
   throw new DataError(
     `${name}: column ${show(header)} was changed in some rows, which then have no unit; ${advice}`,
   );
-}
-
-/** Infers a file's decimal mark from the columns that are read. The others count only if these leave it open. */
-export function findDecimalMark({ header, rows, numerals }: Table, leftOut: readonly Source[]): void {
-  const see = (columns: readonly number[]): void => {
-    for (const { line, cells } of rows()) {
-      // The numbers of a list always have a decimal point.
-      if (line === undefined) return;
-      for (const i of columns)
-        for (const part of String(cells[i] ?? "").split(PLUS_MINUS))
-          numerals.see(QUANTITY.exec(part)?.[1] ?? "", line, String(header.cells[i]));
-    }
-  };
-  const others = leftOut.map(({ index }) => index);
-  see([...header.cells.keys()].filter((i) => !others.includes(i)));
-  if (numerals.isUnsure) see(others);
 }
 
 /** Returns true if a row has no value in a column, as with an empty cell or `NaN`. */
@@ -174,9 +180,11 @@ export function quantityOf(
 ): number {
   const where = (): string => `${row.where}: column ${show(source.header)}`;
   const [, numeral = "", written] = QUANTITY.exec(String(cell)) ?? [];
-  const number = typeof cell === "number" ? cell : table.numerals.read(numeral);
+  const number = typeof cell === "number" ? cell : table.numerals[source.index].read(numeral);
   if (number === undefined || !Number.isFinite(number))
     throw new DataError(`${where()} must be a number, got ${show(cell)}`);
+  const factor = dimension === "one" || dimension === "time" ? FACTORS.get(written ?? "") : undefined;
+  if (factor !== undefined) return quantityOf(table, row, source, dimension, scaled(number, factor));
   const own = dimension === "rate" && written !== undefined ? rateUnit(written) : undefined;
   // In `222k`, the factor adds to the column's unit.
   if (own !== undefined && own.period === undefined)
@@ -279,7 +287,10 @@ export function parameterReader(
   const isAllText = texts.length === swept.length;
   return (row) => {
     const cell = cellOf(row, source);
-    if (isClients && Number.isInteger(Number(cell))) return `closed:${Number(cell)}`;
+    if (isClients && /^\d[\d.,'’ ]*[kKM]?$/.test(String(cell))) {
+      const users = quantityOf(table, row, source, "one");
+      if (Number.isInteger(users)) return `closed:${users}`;
+    }
     const named =
       texts.find((value) => value === cell) ?? texts.find((value) => nameKey(value) === nameKey(cell));
     if (named !== undefined) return named;
@@ -327,8 +338,8 @@ function valueIn(
   const [first, second, ...more] = typeof cell === "string" ? cell.split(PLUS_MINUS) : [cell];
   const unitOf = (part: PointValue | undefined): string | undefined => QUANTITY.exec(String(part ?? ""))?.[2];
   const own = unitOf(first) ?? unitOf(second);
-  const isFactor =
-    dimension === "rate" && rateUnit(own ?? "/s")?.period === undefined && unitOf(first) === own;
+  const hasNoPeriod = dimension === "rate" && rateUnit(own ?? "/s")?.period === undefined;
+  const isFactor = (hasNoPeriod || FACTORS.has(own ?? "")) && unitOf(first) === own;
   const unit = isFactor ? value.unit : (own ?? value.unit);
   const read = (source: Source, part?: PointValue): number => {
     const number = quantityOf(table, row, { ...source, unit: source.unit ?? unit }, dimension, part);

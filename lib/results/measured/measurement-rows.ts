@@ -9,8 +9,6 @@ import { type MeasurementOptions, remedy, skipping } from "./measurement-options
 /** A row of a file or a list, with its location for messages. */
 export interface Row {
   readonly where: string;
-  /** The line number, if the row comes from a file. */
-  readonly line?: number;
   readonly cells: readonly (PointValue | undefined)[];
   /** The cells of an object, without the units that it carries. */
   readonly bare?: readonly (PointValue | undefined)[];

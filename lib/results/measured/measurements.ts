@@ -8,7 +8,6 @@ import { readMetric, referenceText } from "../../measure/metrics/metrics.ts";
 import { type PointShape, type PointValue, pointKey } from "../../measure/planning/points.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import {
-  findDecimalMark,
   isMissing,
   lostUnitNotes,
   metricReader,
@@ -266,7 +265,6 @@ function measurementsIn(scope: MeasuredScope, whole: Table, options: Measurement
   const filtered = filteredRows(header, whole.rows, where);
   const table = { ...whole, rows: filtered.rows, timeUnit: unit };
   for (const source of columns.numbering) checkNumbering(table.rows(), source);
-  findDecimalMark(whole, columns.leftOut);
   const read = [...columns.parameters.values(), ...columns.metrics.map(({ value }) => value)];
   const changed = read.flatMap((source) => lostUnitNotes(table, source));
   const { measurements, notes } = averaged(scope, table, columns, options);
@@ -283,6 +281,7 @@ function measurementsIn(scope: MeasuredScope, whole: Table, options: Measurement
     ...(leftOut.length === 0 ? [] : [`columns left out: ${leftOut.join(", ")}`]),
     ...filtered.notes,
     ...whole.notes,
+    ...whole.numerals.flatMap(({ assumption }) => assumption ?? []),
     ...notes,
   ];
   return withFileNotes(

@@ -95,6 +95,9 @@ test("cells with units and intervals become numbers in one unit", () => {
     ["p99 (us)", ["12.5 ms", "7"], [12_500, 7]],
     ["size", ["64B", "1 KiB"], [64, 1024]],
     ["size", ["1.5 KB", "2 KB"], [1.5, 2]],
+    ["rate", ["500", "1K", "2.3k", "1.1 M"], [500, 1000, 2300, 1_100_000]],
+    ["rate", ["2K ± 100", "2 ± 0.1K"], [2000, 1900, 2100, 2000, 1900, 2100]],
+    ["block (B)", ["4k", "8k"], ["4k", "8k"]],
     ["lost", ["1.5%", "+2%"], [1.5, 2]],
     ["mean", ["8.9 ± 0.6", "6 (5 to 9)", "200 ± 2%"], [8.9, 8.3, 9.5, 6, 5, 9, 200, 196, 204]],
     ["mean", ["9 ms ± 500 us", "2 ± 0.1 s"], [9, 8.5, 9.5, 2000, 1900, 2100]],
@@ -102,7 +105,7 @@ test("cells with units and intervals become numbers in one unit", () => {
       ["1 KB", "2 MB"],
       ["5 ms", "7"],
       ["5 ms", "1 kB"],
-      ["4k", "8k"],
+      ["4k", "8k", "7B"],
       ["3 nodes", "5 nodes"],
     ].map((cells): [string, string[], string[]] => ["text", cells, cells]),
   ];
@@ -146,10 +149,10 @@ test("of several lists in a JSON file, the outermost table is read, and a note n
   const rows = benchmarks.map(Object.values);
   const caches = [{ level: 1 }, { level: 2 }];
   const cases: [object, unknown[][], string][] = [
-    [{ context: { caches }, benchmarks }, rows, 'read the list "benchmarks", and left out "context.caches"'],
+    [{ context: { caches }, benchmarks }, rows, 'read the list "benchmarks", and left out "context"'],
     [{ tags: ["a", "b"], run: { benchmarks } }, rows, 'read the list "run.benchmarks", and left out "tags"'],
     [{ run: { benchmarks }, shape: [2, 2] }, rows, 'read the list "run.benchmarks", and left out "shape"'],
-    [{ x: [1, 2], y: [4.5, 2.4], host: { caches } }, rows, 'read the list "x+y", and left out "host.caches"'],
+    [{ x: [1, 2], y: [4.5, 2.4], host: { caches } }, rows, 'read the list "x+y", and left out "host"'],
     [{ samples: [3, 4], caches }, [[3], [4]], 'read the list "samples", and left out "caches"'],
     [{ errors: [], benchmarks }, rows, ""],
   ];

@@ -34,13 +34,13 @@ const vegetaJson = (run: LoadRun): object => ({
 /** The reports, each under a name that starts with the tool's. */
 export const REPORTS: Readonly<Record<string, (run: LoadRun) => string>> = {
   wrk: (run) => `Running 10s test @ http://app.example/
-  2 threads and 16 connections
+  2 threads and 160 connections
   Thread Stats   Avg      Stdev     Max   +/- Stdev
 ${wrkLatencies(run)}
   ${run.requests} requests in 10.00s, 1.00MB read
 ${run.failed > 0 ? `  Non-2xx or 3xx responses: ${run.failed}\n` : ""}Requests/sec: ${run.requests / 10}
 `,
-  bombardier: (run) => `Bombarding http://app.example/ for 10s using 16 connection(s)
+  bombardier: (run) => `Bombarding http://app.example/ for 10s using 160 connection(s)
 Statistics        Avg      Stdev        Max
   Reqs/sec ${run.requests / 10} 1.00 9000.00
 ${wrkLatencies(run)}
@@ -89,8 +89,31 @@ ${run.failed > 0 ? 'Get "http://app.example/": EOF\n' : ""}`,
 [UPDATE], Return=OK, ${run.requests - run.failed}
 [UPDATE], Return=ERROR, ${run.failed}
 `,
+  "hey in etcd's form": (run) => `
+Summary:
+  Total:\t10.0000 secs.
+  Slowest:\t${secs(4 * run.median)}.
+  Fastest:\t${secs(run.median / 2)}.
+  Average:\t${secs(meanOf(run))}.
+  Requests/sec:\t${(run.requests - run.failed) / 10}
+
+Response time histogram:
+  ${run.median / 1000} [${run.requests - run.failed}]\t|
+
+Latency distribution:
+  50% in ${secs(run.median)}.
+  99% in ${secs(3 * run.median)}.
+
+Error distribution:
+  [${run.failed}]\tetcdserver: too many requests
+
+`,
+  "YCSB in Go": (run) => `UPDATE - Takes(s): 5.0, Count: 7, OPS: 1.4, Avg(us): 9, 50th(us): 9, 99th(us): 9
+Run finished, takes 10s
+UPDATE - Takes(s): 10.0, Count: ${run.requests - run.failed}, OPS: ${(run.requests - run.failed) / 10}, Avg(us): ${1000 * meanOf(run)}, Max(us): ${4000 * run.median}, 50th(us): ${1000 * run.median}, 99th(us): ${3000 * run.median}
+${run.failed > 0 ? `UPDATE_ERROR - Takes(s): 10.0, Count: ${run.failed}, OPS: ${run.failed / 10}, Avg(us): 9, 50th(us): 9, 99th(us): 9\n` : ""}`,
   ApacheBench: (run) => `This is ApacheBench, Version 2.3
-Concurrency Level:      16
+Concurrency Level:      160
 Complete requests:      ${run.requests}
 Failed requests:        ${run.failed}
 Requests per second:    ${run.requests / 10} [#/sec] (mean)

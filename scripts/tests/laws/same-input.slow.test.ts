@@ -23,9 +23,9 @@ import { type LoadRun, meanOf, REPORTS } from "./reports.fixture.ts";
 
 type Write = (text: string) => string;
 
-const result = await study(scenario("raft", { users: 16 }))
+const result = await study(scenario("raft", { users: 160 }))
   .sweep({ nodes: [3] })
-  .run({ seed: 1, runs: 2, operations: 200 });
+  .run({ seed: 1, runs: 2, operations: 800 });
 
 /** Checks a law for each seed, and reports how many seeds break it. */
 function law(name: string, seeds: number, check: (pick: Choices, write: Write) => void): void {
