@@ -113,7 +113,8 @@ export function busiestEstimate(
   if (!isBetter && high === plain.high) return { values, interval: plain };
 
   // The winner may owe its place to luck, so its lower bound must hold for all that are close to it (Bonferroni).
-  const close = all.filter((one) => one.sum / runs.length >= winner.mean - 2 * winner.halfWidth).length;
+  const highest = highestBy(all, (one) => one.sum).sum;
+  const close = all.filter((one) => (highest - one.sum) / runs.length <= 2 * winner.halfWidth).length;
   const degrees = runs.length - 1;
   const strict = criticalValue(1 - (1 - level) / close, degrees) / criticalValue(level, degrees);
   const floor = Math.max(plain.low, winner.mean - strict * winner.halfWidth);
