@@ -77,6 +77,13 @@ export class Gauge {
     }
   }
 
+  /** Records whether the capacity behind a utilization is infinite from now on. */
+  setUnlimited(isUnlimited: boolean, now: number): void {
+    const { part } = this;
+    if (isUnlimited) part.unlimited ??= new Quantity(`${part.name}∞`, MINOR);
+    part.unlimited?.set(Number(isUnlimited), now);
+  }
+
   /** Sets a value that then rises by `slope` per second. */
   slide(value: number, slope: number, now: number): void {
     const { part } = this;
@@ -152,6 +159,10 @@ export abstract class Monitored {
     this.extra ??= new Quantity("", MINOR);
     this.load.reweigh(fraction - 1 - this.extra.value, now);
     this.extra.set(fraction - 1, now);
+  }
+
+  protected setUnlimited(isUnlimited: boolean): void {
+    this.load.setUnlimited(isUnlimited, this.host.scheduler.now);
   }
 
   stateAt(now: number): ResourceState {

@@ -66,6 +66,8 @@ export class Quantity {
   epoch = 0;
   /** For a utilization, the capacity that has been added since the start, which is negative if it was removed. */
   extra: Quantity | null = null;
+  /** For a part of a utilization, a level that is 1 while the capacity is infinite. */
+  unlimited: Quantity | null = null;
   /** A result, or the function that computes it. */
   final: number | boolean | (() => number | boolean) = Number.NaN;
   /** The parts by label. A level or a result without a label has the part "". */
@@ -243,6 +245,7 @@ export class Quantities {
         const sum = kind === "level" ? part.area(now) : kind === "result" ? result : part.sum;
         const weight = kind === "level" ? Math.max(part.peak, part.valueAt(now) / part.size) : part.count;
         totals.set(part.name, [sum, weight]);
+        if (part.unlimited) totals.set(part.unlimited.name, [part.unlimited.area(now), 0]);
         all += sum;
         highest = Math.max(highest, weight);
       }
@@ -279,6 +282,8 @@ export class Quantities {
       (after.get(name)?.[at] ?? 0) - (before.get(name)?.[at] ?? 0);
     const added = (one: Quantity | undefined, at: 0 | 1 = 0): number =>
       one === undefined ? 0 : rise(one.name, at) + (isWindow ? one.correction[at] : 0);
+    // No work is a fraction of an infinite slot time.
+    const wasUnlimited = ({ unlimited }: Quantity): boolean => unlimited !== null && rise(unlimited.name) > 0;
     const put = (name: string, info: QuantityInfo, sum: number, among: number): void => {
       values.own[name] = among > 0 ? sum / among : Number.NaN;
       values.quantities[name] = info;
@@ -291,7 +296,8 @@ export class Quantities {
         const { name, info, size } = one;
         if (info.kind === "result") put(name, info, after.get(name)?.[0] ?? Number.NaN, size);
         else if (info.kind === "level") {
-          put(name, info, rise(name), size * seconds + rise(`${name}+`));
+          const parts = one === whole ? whole.parts.values() : [one].values();
+          put(name, info, parts.every(wasUnlimited) ? 0 : rise(name), size * seconds + rise(`${name}+`));
           const of = `${whole.name}.max`;
           if (!info.isAutomatic || (one === whole && !name.endsWith(".utilization")))
             put(

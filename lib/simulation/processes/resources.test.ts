@@ -111,3 +111,19 @@ test("a full channel makes put wait and offer fail, and keeps the order of its i
   assert.deepEqual(log, [1, 2, "all put at 2", false, 3]);
   assert.equal(own["pipe.waiting"], 5 / 3);
 });
+
+test("slots that are unlimited for a while have no utilization, and a limit from the start has its own", () => {
+  const utilizationWith = (first: number, later: number, from: number): number =>
+    runProcesses(function* (sim) {
+      const road = sim.resource("road", first);
+      sim.spawn(road.use(8));
+      yield* sim.sleep(from);
+      road.slots = later;
+      yield* sim.sleep(8 - from);
+    }).own["road.utilization"];
+  assert.deepEqual(
+    [utilizationWith(Infinity, 0, 4), utilizationWith(Infinity, 2, 4), utilizationWith(2, Infinity, 4)],
+    [0, 0, 0],
+  );
+  assert.equal(utilizationWith(Infinity, 4, 0), 0.25);
+});

@@ -82,6 +82,7 @@ export class Resource<Job = unknown> extends Monitored {
     this.size = checkCount(`the slots of ${name}`, slots);
     this.unit = Math.max(1, slots);
     if (slots === 0) this.setAvailable(0);
+    this.setUnlimited(slots === Number.POSITIVE_INFINITY);
     this.options = options;
     const { quantities } = host;
     this.wait = quantities.declare(`${name}.wait`, WAIT);
@@ -118,6 +119,7 @@ export class Resource<Job = unknown> extends Monitored {
 
   set slots(count: number) {
     this.size = checkCount(`the slots of ${this.name}`, count);
+    this.setUnlimited(count === Number.POSITIVE_INFINITY);
     this.serve();
   }
 
@@ -388,9 +390,10 @@ export class Resource<Job = unknown> extends Monitored {
     else this.report(Math.min(1, used / size));
   }
 
-  /** Slots that are in use stay available until they are released. Unlimited ones count as idle. */
+  /** Slots that are in use stay available until they are released, unless they were unlimited. Unlimited ones count as idle. */
   private reportResized(): void {
-    const { busy: used, size, unit } = this;
+    const { busy, size, unit } = this;
+    const used = Number.isFinite(unit) ? busy : Math.min(busy, size);
     const scale = Number.isFinite(unit) ? unit : Math.max(1, size);
     this.setAvailable(Number.isFinite(size) ? Math.max(used, size) / scale : 1);
     this.report(Number.isFinite(size) ? used / scale : 0);
