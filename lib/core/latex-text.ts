@@ -73,15 +73,31 @@ function escaped(sign: string): string {
   return name === undefined ? sign : `$\\${name}$`;
 }
 
+/** The pairs of characters that TeX's fonts set as one other sign, such as a dash or an inverted question mark. */
+const LIGATURES: readonly string[] = ["--", "``", "''", "?`", "!`", ",,"];
+
+/** Escapes one character of a text, and keeps it from forming a ligature with the next. */
+function apart(sign: string, at: number, text: string): string {
+  const own = escaped(sign);
+  const next = escaped(text[at + 1] ?? " ");
+  return LIGATURES.includes(own.slice(-1) + next[0]) ? `${own}{}` : own;
+}
+
 /** Escapes a string for LaTeX, and typesets the hyphen of a negative number as a minus sign. */
 export function latexText(text: string): string {
   return text
     .normalize("NFC")
     .replace(/(?<=^|[\s=(])"(?=\S)/g, "“")
-    .replace(/[\s\S]/gu, escaped)
+    .replace(/[\s\S]/gu, apart)
     .replace(/\s+/g, " ")
-    .replace(/(?<![\w)}.])-(?=\d)/g, "$-$");
+    .replace(/(?<![\w)}.-])-(?=\d)/g, "$-$");
 }
+
+/** Escapes a string for `\text` in a formula. It has no bare dollar sign, which would end the formula in Markdown. */
+export const latexInMath = (text: string): string =>
+  latexText(text).replace(/\\\$|\$(.*?)\$/g, (whole, math?: string) =>
+    math === undefined ? whole : `\\(${math}\\)`,
+  );
 
 /** The characters that pdfLaTeX lacks by default, and what provides them. The first match counts. */
 const FONTS: readonly (readonly [RegExp, string])[] = [
