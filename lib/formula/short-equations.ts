@@ -1,8 +1,10 @@
 /** Builds a model from a line of equations, such as `commitLatency = rtt + (nodes - 1) * payload / bandwidth`. */
 
 import { DomainError, show, unknownName } from "../core/errors.ts";
+import { LABELED_NAME } from "../core/label-text.ts";
 import { HOW_TO_LIFT, LIMITS } from "../core/limits.ts";
 import type { Dimension } from "../core/units.ts";
+import { identifiersOf, marksOf, partsOfName } from "./defined-names.ts";
 import { DIMENSIONLESS, readDimension, unitText } from "./dimension.ts";
 import { type Kind, kindOf, type Scope } from "./dimension-check.ts";
 import { expanded, paperLatex, readCondition, readEquation } from "./equation.ts";
@@ -13,7 +15,7 @@ import { defineModel } from "./model.ts";
 import { LITERAL } from "./model-point.ts";
 import type { AnyModel, ModelFunction, NumberInput, Quantity, SymbolRow } from "./model-types.ts";
 import { STATISTICS } from "./setting-statistics.ts";
-import { approximatedIn, commentsOf, inAscii, statementsOf } from "./statement-list.ts";
+import { approximatedIn, commentsOf, definitionIn, spelled, statementsOf } from "./statement-list.ts";
 
 // biome-ignore lint/suspicious/noTsIgnore: the error occurs only in a project that has not installed mathjs
 /** @ts-ignore The declaration keeps this comment, so that mathjs stays optional. */
@@ -62,11 +64,8 @@ export interface EquationModel extends AnyModel {
   toMathjs(name?: string): MathNode;
 }
 
-/** The name may have a label, as `sentDataRate(node=2)` and `clientLatency(Tokyo)` do. */
-const ASSIGNMENT = /^([A-Za-z][\w.]*(?:\([^()]+\)[\w.]*)?)\s*=(?!=)\s*(.*)$/s;
-const LABEL = /\((.*)\)/;
-/** Matches the name of a statistic, such as `commitLatency.p99`. */
-const DOTTED = /(?<![\w.])[A-Za-z]\w*(?:\.\w+)+/g;
+/** Matches a name with a label or a statistic, such as `clientLatency(Tokyo)` or `commitLatency.p99`. */
+const QUALIFIED = new RegExp(String.raw`${LABELED_NAME}|(?<![\w.])[A-Za-z]\w*(?:\.\w+)+`, "g");
 
 /** Whether a text is an equation, and not the name or the path of a model. */
 export const isEquation = (text: string): boolean => /[=≈]/.test(text);
@@ -75,10 +74,7 @@ export const isEquation = (text: string): boolean => /[=≈]/.test(text);
 export const withoutMetric = (text: string): DomainError =>
   new DomainError(`model: ${show(text)} must predict a metric, as in "commitLatency = rtt + fsync"`);
 
-const targetOf = (name: string): string =>
-  name.replace(/\W+(\w?)/g, (_, first: string) => first.toUpperCase());
-
-const definedBy = (statement: string): string => targetOf(ASSIGNMENT.exec(statement)?.[1] ?? "");
+const definedBy = (statement: string): string => definitionIn(statement)?.name ?? "";
 
 /** Collects the parts of a model definition, one statement at a time. */
 class Statements {
@@ -103,8 +99,11 @@ class Statements {
   private readonly convertsBits: boolean;
   private readonly comments: Readonly<Record<string, string>>;
   private readonly pending: string[];
-  /** The names that the statements define, and those whose definitions are being read. */
-  private readonly targets: ReadonlySet<string>;
+  /** The identifier of each name that the statements define. */
+  private readonly targets: ReadonlyMap<string, string>;
+  /** The name whose equation gives each metric. */
+  private readonly sources = new Map<string, string>();
+  /** The identifiers whose definitions are being read. */
   private readonly open: string[] = [];
   /** What to compute in place of each literal whose unit has an exponent. */
   private readonly powers: Record<string, string> = {};
@@ -120,12 +119,19 @@ class Statements {
     this.vocabulary = vocabulary;
     this.convertsBits = !statements.join().includes("bitsPerByte");
     this.pending = [...statements];
-    this.targets = new Set(statements.map(definedBy));
+    this.targets = identifiersOf(statements.map(definedBy), (name) =>
+      Object.hasOwn(vocabulary.settings, name),
+    );
     this.ownTex = [
-      ...statements.map((one) => texOfName(ASSIGNMENT.exec(one)?.[1] ?? "")),
+      ...statements.map((one) => texOfName(definedBy(one))),
       ...Object.values(vocabulary.notation ?? {}).flatMap(({ tex }) => tex ?? []),
     ];
     while (this.pending.length > 0) this.add(this.pending.splice(0, 1)[0]);
+  }
+
+  /** Returns the identifier of a name as the statements spell it. */
+  targetOf(name: string): string {
+    return this.targets.get(name) ?? name;
   }
 
   symbolOf(name: string): Quantity | undefined {
@@ -134,21 +140,16 @@ class Statements {
 
   /** Returns the LaTeX and the meaning of a name. The user's notation wins, then the field's, then the fallback. */
   private described(name: string, meaning: string, fallback?: string): Pick<Quantity, "tex" | "meaning"> {
-    const [stem, statistic] = name.replace(LABEL, "").split(".");
-    const label = LABEL.exec(name)?.[1]
-      .replace(/^role=/, "")
-      .replace(/[^A-Za-z0-9=]+/g, " ");
-    const marks = [statistic, label]
-      .flatMap((one) => one ?? [])
-      .join(", ")
-      .replaceAll(" ", "\\,");
+    const parts = partsOfName(name);
+    const { stem } = parts;
+    const marks = marksOf(parts);
     const field =
       fallback !== undefined && Object.hasOwn(FIELD, stem) ? FIELD[stem as keyof typeof FIELD] : undefined;
     // Whichever resource it means, a utilization has the same letter.
     const usual = field?.[1] ?? (stem === "utilization" ? FIELD[stem][1] : fallback);
     const tex = usual === undefined || this.ownTex.includes(usual) ? texOfName(stem) : usual;
     return {
-      tex: marks === "" ? tex : `${tex}^{\\mathrm{${marks}}}`,
+      tex: marks === "" ? tex : `${tex}^{${marks}}`,
       meaning: this.comments[name] || (marks === "" && field?.[3]) || meaning,
       ...this.vocabulary.notation?.[name],
     };
@@ -161,9 +162,9 @@ class Statements {
       throw new DomainError(
         `${where} must have <= ${LIMITS.statementOperators} operators and parentheses, got ${operators}`,
       );
-    const [, name, right] = ASSIGNMENT.exec(statement) ?? [];
+    const { name, right = "" } = definitionIn(statement) ?? {};
     if (name === undefined) this.addCondition(where, this.withPlainNames(where, statement));
-    else if (this.symbolOf(name) !== undefined)
+    else if (this.symbolOf(this.targetOf(name)) !== undefined)
       throw new DomainError(`${where} must define a new name, but ${name} is already in use`);
     else if (right.startsWith("?")) this.addUnknown(where, name, right.slice(1).trim());
     else this.addEquation(where, name, this.withPlainNames(where, right));
@@ -184,7 +185,7 @@ class Statements {
   }
 
   private addEquation(where: string, name: string, right: string): void {
-    const target = targetOf(name);
+    const target = this.targetOf(name);
     this.open.push(target);
     this.declare(where, readEquation("model", `${target} = ${right}`).expression);
     this.open.pop();
@@ -201,16 +202,28 @@ class Statements {
       ...this.described(
         name,
         metric ? (this.vocabulary.meaningOf?.(name) ?? name) : "",
-        metric && texOfName(name.split(/[.(]/)[0]),
+        metric && texOfName(partsOfName(name).stem),
       ),
       dimension: metric?.dimension ?? unit,
     };
     if (metric) this.predicts[metric.reference] = target;
     const shown = metric ? undefined : this.vocabulary.unjudged?.(name);
-    if (!metric && shown === undefined && LABEL.test(name) && !this.vocabulary.needsNoMetric)
+    if (!metric && shown === undefined && name.includes("(") && !this.vocabulary.needsNoMetric)
       throw new DomainError(`${where} must define a plain name or a metric, got ${name}`);
     if (shown !== undefined) this.unjudged[shown] = target;
+    this.claim(where, name, metric?.reference ?? shown);
     this.rights[target] = converted;
+  }
+
+  /** Rejects a second equation for a metric that has several names, such as `p99` and `commitLatency.p99`. */
+  private claim(where: string, name: string, metric: string | undefined): void {
+    if (metric === undefined) return;
+    const other = this.sources.get(metric);
+    if (other !== undefined)
+      throw new DomainError(
+        `${where} must define a new metric, but ${other} and ${name} both mean ${metric}; rename or remove one`,
+      );
+    this.sources.set(metric, name);
   }
 
   /** Returns the metric that a statement predicts. A value in another unit may borrow the name of a user's metric. */
@@ -219,7 +232,12 @@ class Statements {
     const wanted = metric && unitText(readDimension(where, metric.dimension));
     if (wanted === undefined || unit === undefined || wanted === unit) return metric;
     const isRead =
-      this.open.length > 0 || this.pending.some((one) => new RegExp(`=.*\\b${name}\\b`).test(one));
+      this.open.length > 0 ||
+      this.pending.some((one) =>
+        definitionIn(one)
+          ?.right.split(/[^\w.]+/)
+          .includes(name),
+      );
     if (metric?.isOwn && isRead) return undefined;
     if (metric?.isBare) return { ...metric, dimension: unit as Dimension };
     const advice = metric?.isOwn ? `; processes can state a unit in the name, as in "${name} [s]"` : "";
@@ -265,7 +283,11 @@ class Statements {
       this.literals.push(name);
       return name;
     };
-    return replaceLiterals(text, ({ text: meaning, times, ...amount }) => {
+    const plain = text.replace(
+      QUALIFIED,
+      (name) => this.targets.get(name) ?? this.statisticInput(where, name),
+    );
+    return replaceLiterals(plain, ({ text: meaning, times, ...amount }) => {
       if (this.targets.has("s") && /^[\d.e+-]+\s*\/s/.test(meaning))
         throw new DomainError(
           `${where} has ${meaning}, which could be a rate or a division by s; put a space after the slash to divide, or write Hz for a rate`,
@@ -274,9 +296,6 @@ class Statements {
       if (times !== undefined)
         this.powers[name] = `(${name} * ${constant({ ...times.unit, tex: "1", meaning })}^(${times.power}))`;
       return name;
-    }).replace(DOTTED, (name) => {
-      if (this.targets.has(targetOf(name))) return targetOf(name);
-      return this.statisticInput(where, name);
     });
   }
 
@@ -306,7 +325,7 @@ class Statements {
     for (const name of symbolsOf(expression)) {
       if (this.symbolOf(name) !== undefined) continue;
       if (this.open.includes(name)) throw cycleError(where, this.open.slice(this.open.indexOf(name)));
-      const later = this.pending.findIndex((one) => definedBy(one) === name);
+      const later = this.pending.findIndex((one) => this.targetOf(definedBy(one)) === name);
       if (later >= 0) this.add(this.pending.splice(later, 1)[0]);
       else if (Object.hasOwn(settings, name)) {
         const { tex } = settingSymbol(name, settings[name], name);
@@ -374,7 +393,7 @@ function writtenForms(
   const { typeset, conditions, rights, inputs, literals, outputs, functions } = read;
   const rows: readonly SymbolRow[] = model.symbols().filter(({ name }) => !literals.includes(name));
   const known = (name: string): string => {
-    const target = targetOf(inAscii(name));
+    const target = read.targetOf(spelled(name));
     if (Object.hasOwn(rights, target)) return target;
     throw unknownName(model.id, "symbol", name, Object.keys(rights));
   };
@@ -431,16 +450,19 @@ export function equationModel(
     throw new DomainError(
       `model must have <= ${LIMITS.statements} statements, got ${statements.length}${HOW_TO_LIFT}`,
     );
-  const isUnknown = (line: string): boolean => /=\s*\?/.test(line);
+  const isUnknown = (line: string): boolean => definitionIn(line)?.right.startsWith("?") === true;
   const read = new Statements(
     vocabulary,
     [...statements.filter(isUnknown), ...statements.filter((one) => !isUnknown(one))],
     commentsOf(given),
   );
   const { inputs, between, outputs, functions, predicts, rights, stable, unknowns, unjudged } = read;
-  const approximate = approximatedIn(given).map(targetOf);
+  const approximate = approximatedIn(given);
   const text = statements
-    .map((one) => (approximate.includes(definedBy(one)) ? one.replace("=", "≈") : one))
+    .map((one) => {
+      const defined = definedBy(one);
+      return approximate.includes(defined) ? defined + one.slice(defined.length).replace("=", "≈") : one;
+    })
     .join("; ");
   const last = Object.keys(between).at(-1);
   if (Object.keys(outputs).length === 0) {
@@ -471,6 +493,10 @@ export function equationModel(
   return Object.assign(
     model,
     { text, unknowns, unjudged, label: name },
-    writtenForms(read, model, approximate),
+    writtenForms(
+      read,
+      model,
+      approximate.map((one) => read.targetOf(one)),
+    ),
   );
 }

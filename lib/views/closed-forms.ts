@@ -2,7 +2,7 @@
 import { inspect, RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { withPrintUnits } from "../charts/text.ts";
 import { escapeHtml } from "../core/html-text.ts";
-import { latexText } from "../core/latex-text.ts";
+import { fontComments, latexText } from "../core/latex-text.ts";
 import { counted } from "../core/words.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -237,7 +237,10 @@ export function closedFormsLatex(result: ResultData): string {
     ],
     "\n",
   );
-  return `% For \\input. The document needs \\usepackage{amsmath}. The comments have the verdicts, and the equations as text for formula.\n${body}\n`;
+  const fonts = fontComments(
+    (result.facts.closedForms ?? []).flatMap((form) => form.latex && forPaper(form, isOneOfMany)),
+  );
+  return `% For \\input. The document needs \\usepackage{amsmath}. The comments have the verdicts, and the equations as text for formula.\n${fonts}${body}\n`;
 }
 
 /** Returns a result's closed forms as an array that consoles print and notebooks typeset. */

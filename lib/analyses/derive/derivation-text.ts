@@ -1,4 +1,5 @@
 /** Describes a derivation in sentences, for a terminal and for a notebook. */
+import { latexInMath } from "../../core/latex-text.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { coveredRequests, restrictionOf } from "../../derive/causal/model.ts";
 import { STATISTICS } from "../../derive/causal/sampling.ts";
@@ -71,7 +72,7 @@ const loadSentences = (
 /** Describes the work per request, as text and as a LaTeX `aligned` environment. */
 export function loadFormula(load: LoadFormulas): Typeset {
   const row = (name: string, { latex, exact }: Formula): string =>
-    `\\text{${name}} &${exact ? "=" : "\\approx"} ${latex}`;
+    `\\text{${latexInMath(name)}} &${exact ? "=" : "\\approx"} ${latex}`;
   const rows = load.roles.flatMap(({ role, bytesSent, bytesReceived, cpuTime, workerTime, syncs }) =>
     Object.entries({
       "bytes sent": bytesSent,
@@ -81,7 +82,7 @@ export function loadFormula(load: LoadFormulas): Typeset {
       fsyncs: syncs,
     })
       .filter(([, formula]) => !isZero(formula))
-      .map(([name, formula]) => row(`${role.replace(/[^\w -]|_/g, " ")}, ${name}`, formula)),
+      .map(([name, formula]) => row(`${role}, ${name}`, formula)),
   );
   return {
     text: loadSentences(PLAIN, load).join(" "),

@@ -39,3 +39,15 @@ test("a column cannot take the name of a swept setting, or read a load that was 
   ]);
   assert.deepEqual(columns.get("more")?.inputs, [{ measure: "commitLatency", statistic: "mean" }]);
 });
+
+test("metrics whose labels differ only outside ASCII are different inputs", () => {
+  const scope = { ...SCOPE, hasMetric: () => true };
+  for (const [near, far] of [
+    ["clientLatency(Москва)", "clientLatency(Казань)"],
+    ["clientLatency(Αθήνα).p99", "clientLatency(Σπάρτη).p99"],
+    ["utilization(role=cache (EU))", "utilization(role=缓存 (EU))"],
+  ]) {
+    const { computation, meaning } = readColumn(scope, `gap = ${far} - ${near}`, {});
+    assert.deepEqual([computation.valueAt({}, [5, 2]), meaning], [3, `gap = ${far} - ${near}`]);
+  }
+});

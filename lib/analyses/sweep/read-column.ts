@@ -10,8 +10,10 @@ import {
   UsageError,
 } from "../../core/errors.ts";
 import { DIRECTIONS, type Direction, RESPONSE_TIME } from "../../core/general-metrics.ts";
+import { LABELED_NAME } from "../../core/label-text.ts";
 import { sharedRow } from "../../core/settings/shared-settings.ts";
 import { type Dimension, dimensionOfSiUnit } from "../../core/units.ts";
+import { identifiersOf } from "../../formula/defined-names.ts";
 import { equationModel, isEquation } from "../../formula/short-equations.ts";
 import { statementsOf } from "../../formula/statement-list.ts";
 import { inputAt } from "../../measure/comparison/bound-inputs.ts";
@@ -52,8 +54,7 @@ export interface ColumnScope {
 
 export const WHERE = "withColumn";
 /** Matches a name with any label and statistic, such as `commitLatency.p99.9`, `clientLatency(Tokyo)`, or `sentDataRate(node=2)`. */
-const NAME =
-  /(?<![\w.])(?:(?:commitLatency|clientLatency|fraction)\([^()]+\)|[A-Za-z]\w*(?:\.\w+)*(?:\(\w+=[\w -]+\))?)(?:\.\w+)*/g;
+const NAME = new RegExp(String.raw`${LABELED_NAME}|(?<![\w.])[A-Za-z]\w*(?:\.\w+)*`, "g");
 /** The cost of an interval triples with each further metric. */
 const MAX_METRICS = 8;
 
@@ -89,6 +90,7 @@ function withPlainNames(
 ): { readonly plain: string; readonly named: ReadonlyMap<string, MeasureReference> } {
   const named = new Map<string, MeasureReference>();
   const defined = statementsOf(text).flatMap((one) => /^(\w+)\s*=(?!=)/.exec(one)?.[1] ?? []);
+  const keys = identifiersOf(text.match(NAME) ?? [], (key) => Object.hasOwn(scope.units, key));
   const plain = text.replace(NAME, (name) => {
     if (isUsersName(name, scope, defined)) return name;
     const reference = referenceIn(name, scope);
@@ -97,7 +99,7 @@ function withPlainNames(
       if (!isLoad(reference.measure) || Object.hasOwn(scope.units, name)) return name;
       throw new UsageError(`${WHERE}: the runs did not measure ${name}; add it to the option measure`);
     }
-    const key = name.replace(/\W+/g, "_");
+    const key = keys.get(name) ?? name;
     named.set(key, reference);
     return key;
   });

@@ -1,5 +1,9 @@
 /** Parses `--set key=value` arguments. The values stay strings. */
 import { show, UsageError } from "../errors.ts";
+import { LABEL } from "../label-text.ts";
+
+/** Matches a key with a label, whose own `=` does not end the key. */
+const LABELED_KEY = new RegExp(String.raw`^\s*[\w.]+${LABEL}(?=[\w.]*\s*=)`);
 
 /**
  * Settings by name. Every setting is an own property of the object, so a setting named `__proto__` is
@@ -16,7 +20,7 @@ export type Settings = Readonly<Record<string, string>>;
 export function readSettings(where: string, option: string, texts: readonly string[]): Settings {
   const settings = new Map<string, string>();
   for (const text of texts) {
-    const equals = text.indexOf("=", /^\s*[\w.]+\([^()]*\)(?=[\w.]*\s*=)/.exec(text)?.[0].length);
+    const equals = text.indexOf("=", LABELED_KEY.exec(text)?.[0].length);
     if (equals < 1) throw new UsageError(`${where}: ${option} must be key=value, got ${show(text)}`);
     const key = text.slice(0, equals).trim();
     if (settings.has(key)) throw new UsageError(`${where}: ${key} must be set once, got it twice`);

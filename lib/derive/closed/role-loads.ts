@@ -1,4 +1,5 @@
 /** Writes the utilization and the traffic of a role or of one node, from the work that was counted for each role. */
+import { isSpellable } from "../../core/label-text.ts";
 import { type SymbolCells, type Symbols, sub, symbolsFrom } from "../../formula/field-symbols.ts";
 import { demandOf, mixed } from "../equations.ts";
 import { sumOfCounts } from "../items/count-sums.ts";
@@ -50,9 +51,10 @@ function isCounted({ screened, swept, write, read }: Structure, part: string, no
 /** Returns the reason why the work of some kinds of nodes does not give a metric, if there is one. */
 function obstacleOf(
   structure: Structure,
-  { node }: NodeMetric,
+  { name, node }: NodeMetric,
   parts: readonly string[],
 ): string | undefined {
+  if (!isSpellable(name)) return "the parentheses in the role's name do not pair up";
   if (node === undefined) return undefined;
   if (parts.length > 1) return "the node's work changes in kind within the sweep";
   return isCounted(structure, parts[0], node)
@@ -125,6 +127,13 @@ class RoleWriter {
   }
 }
 
+/** Returns the subscript of a role's demand: its Latin letters and digits, with a number if those do not identify it. */
+function freeIndex(word: string, taken: readonly string[]): string {
+  let index = word || "role1";
+  for (let count = 2; taken.includes(`D_${index}`); count++) index = `${word || "role"}${count}`;
+  return index;
+}
+
 export interface RoleLoads {
   readonly system: System;
   readonly symbols: Symbols;
@@ -162,11 +171,11 @@ export function roleLoadsOf(
     }
     if (traffic === undefined) {
       const word = (role ?? `node${node}`).replace(/[^A-Za-z0-9]/g, "");
-      const isTaken = [
+      const taken = [
         ...Object.values(known).map(({ text }) => text),
         ...Object.values(cells).map(([text]) => text),
-      ].includes(`D_${word}`);
-      const index = isTaken || word === "" ? `${word}${i + 1}` : word;
+      ];
+      const index = freeIndex(word, taken);
       const whose = role === undefined ? `node ${node}` : role === "leader" ? "the leader" : `any ${role}`;
       cells[`part${i}Demand`] = [
         ...sub("D", index),

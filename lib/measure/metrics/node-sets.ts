@@ -15,7 +15,7 @@ const EVERY_ROLE = "*";
 
 /** Splits a metric's name into its stem and its nodes. The stem of any other name is that name. */
 export function readNodeSet(name: string): NodeSet & { readonly stem: string } {
-  const [, stem, role] = /^(\w+)\(role=([^()]+)\)$/.exec(name) ?? [];
+  const [, stem, role] = /^(\w+)\(role=(.+)\)$/s.exec(name) ?? [];
   return stem === undefined ? readNode(name) : { stem, role };
 }
 

@@ -166,8 +166,9 @@ function latexOf(written: InSettings, model: EquationModel): string {
     [`${UTILIZATION} < 1`]: `${notation[UTILIZATION]} &< 1`,
     "rate < capacity": `${notation["rate"]} &< ${notation["capacity"]}`,
   };
+  const defined = Object.keys({ ...written.constants, ...written.system });
   const typeset = statements.map((text) => {
-    const [name] = text.split(/ [=≈<] /);
+    const name = defined.find((one) => text.startsWith(`${one} = `) || text.startsWith(`${one} ≈ `)) ?? "";
     if (name in written.fitted) return `${notation[name]} &= ${written.fitted[name]}`;
     return conditions[text] ?? lines[name] ?? model.latex(name).replace(" = ", " &= ");
   });
