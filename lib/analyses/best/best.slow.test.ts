@@ -106,3 +106,12 @@ test("a capacity that saturated probes do not reach still guides the search", as
   // The leader handles four messages per request, at 5 us each.
   near(Number(simulated?.mean), 50_000, 0.1);
 });
+
+test("a computed time may be negative", async () => {
+  const slack = study(scenario("raft", { rate: 200, batchMax: 10 })).withColumn(
+    "slack = 0.1 ms - commitLatency",
+    { better: "higher" },
+  );
+  const options = { ...SHORT, measure: "slack", model: "slack = 0.1 ms - rtt - batchDelay" };
+  assert.equal((await slack.best({ batchDelay: "1 ms:5 ms" }, options)).rows[0].value, 0.001);
+});

@@ -1,11 +1,13 @@
 /** Turns functions of a study's point into a model. */
 import { DomainError, unknownName } from "../../core/errors.ts";
+import { latexInMath } from "../../core/latex-text.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { hasFlag } from "../../protocols/declarations.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { metricInfo, readMetric } from "../metrics/metrics.ts";
 import type { ComparableModel } from "./comparison.ts";
+import { isDuration } from "./negative-time.ts";
 
 /** A function of the point for each metric. It returns Infinity for overload, and null for no prediction. */
 export type MetricFunctions<P> = Readonly<Record<string, (point: P) => number | null>>;
@@ -39,10 +41,12 @@ export function functionModel(
 ): ComparableModel {
   const each = <Value>(valueFor: (metric: string) => Value): Record<string, Value> =>
     Object.fromEntries(Object.keys(functions).map((metric) => [metric, valueFor(metric)]));
-  const described = each((metric) => {
-    const { dimension } = metricInfo(readMetric("study: compareWith", metric).measure, []);
-    return { dimension, meaning: metric, tex: `\\text{${metric}}` };
-  });
+  const records = each((metric) => metricInfo(readMetric("study: compareWith", metric).measure, []));
+  const described = each((metric) => ({
+    dimension: records[metric].dimension,
+    meaning: metric,
+    tex: `\\text{${latexInMath(metric)}}`,
+  }));
   const namesRead = (point: object): string[] => {
     const read = new Set<string>();
     const watched = new Proxy(point, {
@@ -62,10 +66,7 @@ export function functionModel(
       const outputs = each((metric) => functions[metric](point) ?? Number.NaN);
       const values = Object.values(outputs);
       if (values.includes(Infinity)) return { stable: false, reason: `unstable: ${id} is infinite` };
-      // A queue's formula changes its sign at saturation.
-      if (
-        Object.keys(outputs).some((metric) => outputs[metric] < 0 && described[metric].dimension === "time")
-      )
+      if (Object.keys(outputs).some((metric) => outputs[metric] < 0 && isDuration(records[metric])))
         return { stable: false, reason: `unstable: ${id} gives a negative time` };
       if (values.every(Number.isFinite)) return { stable: true, outputs };
       const unknown = namesRead(point).find((name) => !(name in (point as object)));

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fitConstants } from "../../formula/curve-fit.ts";
+import { simulation } from "../../scenario/define-simulation.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
 import { slow } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
@@ -120,4 +121,21 @@ test("an equation is unstable where it gives a negative time", () => {
 slow("runs that end before the first stall give no verdict", async () => {
   const { rows } = await study(scenario("raft", { stalls: "1 s every 6000 s" })).run(RUN);
   assert.equal(rows[0].comparisons[0].verdict, "undecided");
+});
+
+slow("a quantity that processes compute may be negative, and their waits may not", () => {
+  const shop = simulation("shop", {}, (sim) => {
+    const desk = sim.resource("desk");
+    sim.arrivals(function* () {
+      yield* desk.use(0.01);
+      sim.record("slack [s]", -0.005);
+    });
+  });
+  const unstableIn = (text: string): string | null => {
+    const subject = study(scenario(shop)).compareWith(text);
+    const at = { point: {}, system: subject.systemAt({}), workload: subject.workloadAt({}) };
+    return predict(subject.compared[0], at).unstable;
+  };
+  assert.equal(unstableIn("slack = 5 ms - 10 ms"), null);
+  assert.match(String(unstableIn("desk.wait = 5 ms - 10 ms")), /negative time/);
 });

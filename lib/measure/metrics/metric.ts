@@ -63,6 +63,8 @@ export interface Metric extends MetricInfo {
   course?(period: Period): Course | undefined;
   /** Returns the number of samples that are only lower bounds, because the run ended first. */
   censored?(period: Period): number;
+  /** True if the user computes it, so that even a time may be negative. */
+  readonly isSigned?: boolean;
   /** True if it has quantiles, over its samples or over the runs. */
   readonly hasQuantiles?: boolean;
   /** True for the fraction of trials in which an event occurred. */

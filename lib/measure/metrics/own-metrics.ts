@@ -16,6 +16,7 @@ export function ownMetric(name: string, measure: OwnMeasure, quantity?: Quantity
   return {
     ...(isCost && { better: "lower" }),
     ...(quantity?.isAutomatic && name.includes(".utilization") && { inPercent: true }),
+    ...(quantity && !quantity.isElapsed && !quantity.isAutomatic && { isSigned: true }),
     ...declared,
     source: isObserved ? "samples" : isOnce ? "run" : "counters",
     canGrow: quantity ? canGrow(name, quantity) : isObserved && measure.dimension === "time",
