@@ -10,7 +10,6 @@ import { counted } from "../core/words.ts";
 import type { Comparison } from "../measure/comparison/comparison.ts";
 import { modelLabel } from "../measure/comparison/model-names.ts";
 import { UTILIZATION } from "../measure/metrics/load-metrics.ts";
-import { referenceText } from "../measure/metrics/metrics.ts";
 import { withLoadModels } from "../results/load-models.ts";
 import { busiestText } from "../results/load-notes.ts";
 import type { ResultData } from "../results/result-data.ts";
@@ -19,6 +18,7 @@ import { withShownModels } from "../results/shown-models.ts";
 import { closedFormsHtml, closedFormsText, type Typeset } from "./closed-forms.ts";
 import { causesText, largestErrorText } from "./largest-error.ts";
 import { capitalized } from "./plots/figure-text.ts";
+import { shownMetric } from "./plots/highest-load.ts";
 import { defaultLoad, hasLoadPlot, type LoadPlotOptions, loadPlot } from "./plots/load-plot.ts";
 import { leadingMetric, rowsAt, studyPlot } from "./plots/main-figure.ts";
 import { studyMetric } from "./plots/study-source.ts";
@@ -122,7 +122,7 @@ const marked: Typeset = (latex, isDisplay, text) =>
 
 /** Whether the figure of latency and load comes first. A sweep with a fault leads with its outage. */
 export const opensWithLoad = (result: ResultData): boolean =>
-  hasLoadPlot(result) && leadingMetric(result) === referenceText(result.mainMeasure);
+  hasLoadPlot(result) && leadingMetric(result) === shownMetric(result);
 
 function figureOf(result: ResultData, options: LoadPlotOptions): Chart {
   const { load, titles, columns, ...shared } = options;

@@ -10,6 +10,7 @@ import type { ResultData } from "../../results/result-data.ts";
 import { measuredRoles, ROLE, roleSource } from "../role-source.ts";
 import { downsample } from "./downsample.ts";
 import { WORD_KEYS } from "./figure-text.ts";
+import { highestLoad } from "./highest-load.ts";
 import { hiddenPoints, plotSource, rowsAt, studyPlot } from "./main-figure.ts";
 import { pairedPlot } from "./paired-plot.ts";
 import { loadOrRatePlot, overRates } from "./rate-axis.ts";
@@ -41,7 +42,7 @@ export interface LoadPlotOptions
     Pick<SweepPlotOptions, (typeof SHARED)[number]> {
   /** The metric of the upper row. Defaults to the first measured one that is no load. */
   readonly y?: MetricName;
-  /** The metric of the lower row. Defaults to the first load in `measure` or in a formula, or else `utilization`. */
+  /** The metric of the lower row. Defaults to the first load in `measure` or in a formula, or else `utilization`. Among several roles, it is that of the busiest. */
   readonly load?: MetricName;
   /** Draws only the load, with a line for each role. The study must measure them, as with `utilization(role=*)`. */
   readonly by?: "role";
@@ -56,16 +57,21 @@ function firstMeasured({ facts }: ResultData, ofLoad: boolean): string | undefin
   return found && referenceText(found);
 }
 
+/** Returns the first load in `measure`. Among the same load of several roles or nodes, it returns the highest. */
+function measuredLoad(result: ResultData): string | undefined {
+  const first = firstMeasured(result, true);
+  return first && highestLoad(result, first);
+}
+
 /**
  * Returns the load that a result shows by default, or undefined if its runs have measured none. A capacity gets none,
  * because it comes from other runs than the load does.
  */
 export function defaultLoad(result: ResultData): string | undefined {
-  if (firstMeasured(result, false) === "capacity") return firstMeasured(result, true);
+  if (firstMeasured(result, false) === "capacity") return measuredLoad(result);
   const isMeasured = (metric: string): boolean => result.rows.some(({ measures }) => measures[metric]?.mean);
   return (
-    firstMeasured(result, true) ??
-    [...statedMetrics(result.rows).filter(isOfLoad), UTILIZATION].find(isMeasured)
+    measuredLoad(result) ?? [...statedMetrics(result.rows).filter(isOfLoad), UTILIZATION].find(isMeasured)
   );
 }
 

@@ -8,7 +8,7 @@ import { warningOf } from "../../core/warning-codes.ts";
 import { listed } from "../../core/words.ts";
 import { predictedMetrics } from "../../measure/comparison/predicted-metrics.ts";
 import { hasMeans } from "../../measure/diagnosis/state.ts";
-import { hasQuantiles, metricIn, referenceText } from "../../measure/metrics/metrics.ts";
+import { hasQuantiles, metricIn, readMetric, referenceText } from "../../measure/metrics/metrics.ts";
 import type { PointValue } from "../../measure/planning/points.ts";
 import { withLoadModels } from "../../results/load-models.ts";
 import type { ResultData } from "../../results/result-data.ts";
@@ -19,6 +19,7 @@ import { plotEstimates } from "../common.ts";
 import { defaultColumns } from "../tables/default-columns.ts";
 import { downsample } from "./downsample.ts";
 import { type FixedValues, parameterTitle, studyTitle, WORD_KEYS } from "./figure-text.ts";
+import { shownMetric } from "./highest-load.ts";
 import { loadOrRatePlot } from "./rate-axis.ts";
 import type { PlotSource } from "./source.ts";
 import { countLines, countValues, groupRows, isNumeric, selectRows, valuesOf, varyingIn } from "./source.ts";
@@ -238,7 +239,7 @@ function hasOwnTail(rows: readonly StudyRow[], measure: string): boolean {
 /** Splits a sweep into charts of the main metric, each with one parameter for x and one for the series. */
 export function sweepParts(result: ResultData): PlotOptions[] {
   const { rows } = result;
-  const reference = result.mainMeasure;
+  const reference = readMetric("study: plot", shownMetric(result));
   const { measure } = reference;
   const x = defaultX(rows);
   const hasMarks =
@@ -297,4 +298,4 @@ export function outageOptions(result: ResultData): SweepPlotOptions | undefined 
 
 /** Returns the metric of a result's main figure. */
 export const leadingMetric = (result: ResultData): string =>
-  `${(result.facts.settings.measures === null && outageOptions(result)?.y) || referenceText(result.mainMeasure)}`;
+  `${(result.facts.settings.measures === null && outageOptions(result)?.y) || shownMetric(result)}`;

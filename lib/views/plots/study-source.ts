@@ -46,6 +46,7 @@ import { simulatedOrTransient } from "../tables/estimate-tables.ts";
 import { failureNotes, runNotes } from "../tables/table-notes.ts";
 import { unsteadyNotes } from "./figure-notes.ts";
 import { downsamplingNotes, parameterTitle, pointLabel, statedNotes, subjectOf } from "./figure-text.ts";
+import { shownMetric } from "./highest-load.ts";
 import { evaluatorOf } from "./model-curve.ts";
 import {
   type ModelValue,
@@ -104,7 +105,7 @@ export function studySource(given: ResultData, { everyModel = false } = {}): Plo
       ...(everyModel && chosen.length > 0 && { byModel: byModel(row) }),
     })),
     measured: measuredRows(result),
-    mainMetric: referenceText(result.mainMeasure),
+    mainMetric: shownMetric(result),
     level: result.facts.settings.level,
     metric: (where, name) => studyMetric(where, name, result.rows),
     unitOf: (parameter) => result.study.unitOf(parameter),
