@@ -18,10 +18,16 @@ export interface Job<Given extends readonly unknown[], Value> {
 /** The arguments of one call of a job. */
 export type CallOf<Own> = Own extends Job<infer Given, unknown> ? Given : never;
 
+export type PlainSubject = Omit<
+  Subject,
+  "protocol" | "counts" | "spent" | "unsampledUse" | "pause" | "backend"
+>;
+
 export interface PackedJob {
   readonly name: string;
-  readonly screened: Omit<Screened, "subject">;
-  readonly subject: Omit<Subject, "protocol" | "counts" | "spent" | "unsampledUse" | "pause" | "backend">;
+  /** Absent for the job that screens. */
+  readonly screened?: Omit<Screened, "subject">;
+  readonly subject: PlainSubject;
   readonly given: readonly unknown[];
 }
 
@@ -35,10 +41,13 @@ export interface JobBackend {
   run(job: PackedJob): Promise<JobResult>;
 }
 
-function packed(name: string, { subject, ...screened }: Screened, given: readonly unknown[]): PackedJob {
+export function plainSubject(subject: Subject): PlainSubject {
   const { protocol: _, counts: _c, spent: _s, unsampledUse: _u, pause: _p, backend: _b, ...plain } = subject;
-  const handler = plain.handler && { ...plain.handler, only: null };
-  return { name, screened, subject: { ...plain, handler }, given };
+  return { ...plain, handler: plain.handler && { ...plain.handler, only: null } };
+}
+
+function packed(name: string, { subject, ...screened }: Screened, given: readonly unknown[]): PackedJob {
+  return { name, screened, subject: plainSubject(subject), given };
 }
 
 export function runJob<Given extends readonly unknown[]>(
@@ -54,7 +63,10 @@ export function runJob<Given extends readonly unknown[]>(
     spent: { events: 0 },
     pause: async () => {},
   };
-  return { value: job.run({ ...screened, subject }, ...(given as Given)), events: subject.spent.events };
+  return {
+    value: job.run({ ...screened, subject } as Screened, ...(given as Given)),
+    events: subject.spent.events,
+  };
 }
 
 /**

@@ -24,7 +24,7 @@ import { valuesAt } from "../derive/evaluation.ts";
 import { allEquations, anywhere, inFlightLimit } from "../derive/fitting.ts";
 import { withOwnFraming } from "../derive/items/framing.ts";
 import type { JobBackend } from "../derive/jobs.ts";
-import { screen } from "../derive/screening.ts";
+import { screenedOf } from "../derive/screen-job.ts";
 import { type Structure, structureOf } from "../derive/structure.ts";
 import { type Subject, subjectOf } from "../derive/subject.ts";
 import { LATENCY_TOLERANCE, validate } from "../derive/validation.ts";
@@ -307,7 +307,7 @@ export async function deriveFrom(
       rate === null || causal?.prediction.commit.mean === Infinity
         ? null
         : await simulated(system, workload, seed, options, watch, runs);
-    const screened = screen(subject);
+    const screened = await screenedOf(subject);
     ahead.idle(screened.behavior);
     const structure = await structureOf(screened);
     ahead.loaded();

@@ -107,7 +107,9 @@ function report(error: unknown, terminal: Terminal): number {
   if (terminal.signal.aborted) {
     // Errors are expected after an interruption. Report only a DataError, which means that results were not
     // saved.
-    if (error instanceof DataError) terminal.err(`protolab: ${error.message}\n`);
+    terminal.err(
+      `protolab: ${error instanceof DataError ? error.message : "stopped before it had a result"}\n`,
+    );
     return interruptionCode(terminal.signal);
   }
   // Commander has already printed the help or version. It exits nonzero if a subcommand is missing.

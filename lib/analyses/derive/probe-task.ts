@@ -2,6 +2,7 @@
 import { TAIL_JOB } from "../../derive/closed/tail-probes.ts";
 import { type Job, type JobResult, type PackedJob, runJob } from "../../derive/jobs.ts";
 import { SATURATED_JOB } from "../../derive/load.ts";
+import { SCREEN_JOB } from "../../derive/screen-job.ts";
 import { CYCLE_JOB, LATENCY_JOB, USERS_JOB } from "../../derive/under-load.ts";
 import { outcomeOfTask, protocolOf, type SystemTask } from "../../measure/estimation/protocol-run.ts";
 import { withProtocols } from "../../protocols/registry.ts";
@@ -14,7 +15,7 @@ export interface ProbeTask extends SystemTask {
 }
 
 const JOBS: ReadonlyMap<string, Job<never, unknown>> = new Map(
-  [CYCLE_JOB, LATENCY_JOB, SATURATED_JOB, TAIL_JOB, USERS_JOB].map((job) => [job.name, job]),
+  [CYCLE_JOB, LATENCY_JOB, SATURATED_JOB, SCREEN_JOB, TAIL_JOB, USERS_JOB].map((job) => [job.name, job]),
 );
 
 export function runProbeTask(task: ProbeTask): Outcomes<JobResult> {

@@ -47,3 +47,30 @@ test("a study file with an infinite loop can be interrupted", async () => {
   await endOf(child);
   assert.equal(child.signalCode, "SIGINT"); // A shell reports this as exit code 130.
 });
+
+test("a derivation for a large cluster reports its progress, and says that a signal stopped it", async () => {
+  const settings = ["rate=10/s", "operations=10", "runs=5", "--seed", "1", "--workers", "1"];
+  const child = startCommand([
+    "sweep",
+    "raft",
+    "--over",
+    "nodes=2000,2002",
+    "--model",
+    "derived",
+    ...settings,
+  ]);
+  let shown = "";
+  child.stderr?.once("data", () => child.kill("SIGTERM"));
+  for (const stream of [child.stdout, child.stderr]) stream?.on("data", (text) => (shown += String(text)));
+  assert.equal(await endOf(child), 143);
+  assert.match(shown, /deriving closed forms, 0 probes[\s\S]*stopped: 0 of 2 points/);
+});
+
+test("a command without partial results says that a signal stopped it", async () => {
+  const child = startCommand(["derive", "raft", "--workers", "1"]);
+  let shown = "";
+  child.stderr?.once("data", () => child.kill("SIGINT"));
+  child.stderr?.on("data", (text) => (shown += String(text)));
+  assert.equal(await endOf(child), 130);
+  assert.match(shown, /protolab: stopped before it had a result\n$/);
+});

@@ -14,7 +14,8 @@ import type { ShortForms } from "../../../derive/closed/short-forms.ts";
 import { LATENCIES, shortForms } from "../../../derive/closed/short-forms.ts";
 import { neededFor } from "../../../derive/closed/shorten.ts";
 import { type Covered, isClosed } from "../../../derive/closed/situation.ts";
-import { type Screened, screen } from "../../../derive/screening.ts";
+import { screenedOf } from "../../../derive/screen-job.ts";
+import type { Screened } from "../../../derive/screening.ts";
 import { structureOf } from "../../../derive/structure.ts";
 import { type Point, type Subject, subjectOf } from "../../../derive/subject.ts";
 import type { ItemList } from "../../../formula/item-list.ts";
@@ -97,7 +98,7 @@ async function formsAt(
   readonly covered: readonly number[];
   readonly items: ItemList | null;
 }> {
-  const screened = screen(chosen);
+  const screened = await screenedOf(chosen);
   const batching = batchingOf(screened);
   const subject = withoutLimit(screened.subject, batching ?? {});
   const pointsIn = (own: Screened): (Point | null)[] =>
