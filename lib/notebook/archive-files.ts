@@ -4,10 +4,10 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, extname, isAbsolute, resolve } from "node:path";
+import { extname, resolve } from "node:path";
 import { DataError } from "../core/errors.ts";
-import { isFile } from "../files/is-file.ts";
 import { type CodeInputs, cellInputs, scriptInputs } from "./inputs/code-inputs.ts";
+import { texInputs } from "./inputs/tex-inputs.ts";
 import { joined, readNotebook } from "./notebook-file.ts";
 import { filesOf, isOutOfDate } from "./out-of-date.ts";
 
@@ -41,32 +41,6 @@ function inputsOf(file: string): Promise<CodeInputs> {
   return cellInputs(cells, file);
 }
 
-/** The LaTeX commands that read a file, with the extensions that each one tries. */
-const TEX_COMMANDS: Readonly<Record<string, readonly string[]>> = {
-  input: [".tex"],
-  include: [".tex"],
-  includegraphics: [".pdf", ".png", ".jpg"],
-  bibliography: [".bib"],
-  addbibresource: [],
-  bibliographystyle: [".bst"],
-  documentclass: [".cls"],
-  usepackage: [".sty"],
-};
-
-/** Adds the files that a LaTeX source reads, directly or transitively. Their paths are relative to `folder`. */
-function addTexInputs(file: string, folder: string, files: Set<string>): void {
-  const source = readFileSync(file, "utf8").replace(/(?<!\\)%.*/g, "");
-  for (const [, command, names] of source.matchAll(/\\([a-z]+)\*?(?:\[[^\]]*\])?\{([^{}]+)\}/g)) {
-    if (!Object.hasOwn(TEX_COMMANDS, command)) continue;
-    for (const name of names.split(",").map((part) => part.trim())) {
-      const path = [...TEX_COMMANDS[command], ""].map((end) => resolve(folder, name + end)).find(isFile);
-      if (path === undefined || isAbsolute(name) || files.has(path)) continue;
-      files.add(path);
-      if (extname(path) === ".tex") addTexInputs(path, folder, files);
-    }
-  }
-}
-
 /**
  * Returns the version of a package as resolved from `file`, or undefined for built-in and missing packages.
  */
@@ -80,20 +54,24 @@ function versionOf(name: string, file: string): string | undefined {
  * Finds the modules and packages that a study, notebook, or protocol imports, and the data files that it
  * reads. For a LaTeX file among them, it also finds the files that LaTeX reads.
  *
+ * @param named the absolute paths of files that the user adds
  * @throws DataError if the file does not exist or its imports cannot be resolved
  */
-export async function neededBy(file: string): Promise<Needed> {
+export async function neededBy(file: string, named: readonly string[] = []): Promise<Needed> {
   const start = resolve(file);
   if (!existsSync(start)) throw new DataError(`${file}: cannot be read (ENOENT: no such file or directory)`);
   const inputs = await inputsOf(start).catch((error: unknown) => {
     if (!(error instanceof DataError)) throw error;
     throw new DataError(`${file}: cannot resolve its imports (${error.message})`);
   });
-  const files = new Set([start, ...inputs.imports.modules.keys(), ...inputs.files]);
+  const files = new Set([start, ...inputs.imports.modules.keys(), ...inputs.files, ...named]);
   const packages = new Set(
     [...inputs.imports.packages].map((path) => path.split("/", path.startsWith("@") ? 2 : 1).join("/")),
   );
-  for (const path of [...files]) if (extname(path) === ".tex") addTexInputs(path, dirname(path), files);
+  const documents = [...files].filter((path) => extname(path) === ".tex").map(texInputs);
+  for (const path of documents.flatMap((one) => [...one.files])) files.add(path);
+  const suspects = new Map([inputs, ...documents].flatMap((one) => [...one.suspects]));
+  const settled = new Set([...files].flatMap((path) => suspects.get(path) ?? []));
   packages.delete("protolab");
   const versions = [...packages].sort(byCodeUnit).flatMap((name) => {
     const version = versionOf(name, start);
@@ -102,7 +80,7 @@ export async function neededBy(file: string): Promise<Needed> {
   return {
     files: [...files].sort(byCodeUnit),
     elsewhere: [...inputs.elsewhere],
-    doubts: [...inputs.doubts],
+    doubts: [...new Set([...inputs.doubts, ...suspects.values()]).difference(settled)],
     hasExports: inputs.hasExports,
     packages: Object.fromEntries(versions),
   };

@@ -28,6 +28,7 @@ import {
   type Value,
   type Values,
 } from "./code-values.ts";
+import { afterBreaks, type Exit, eitherOf, exitOf, STAYS } from "./exits.ts";
 import type { UserModule } from "./imports.ts";
 import { listMethod } from "./list-methods.ts";
 
@@ -77,8 +78,7 @@ export class CallFinder {
   readonly calls: Call[] = [];
   /** The strings that the code evaluates, whether or not they reach a call. */
   readonly literals = new Set<string>();
-  /** The strings that a condition which is not a constant selects. */
-  readonly selected = new Set<string>();
+  readonly #forgetsUndecided: boolean;
   readonly #ts = loadCompiler();
   /** The names that some statement assigns to. */
   readonly #assigned = new Set<string>();
@@ -92,8 +92,12 @@ export class CallFinder {
   readonly #open = new Set<ts.Node>();
   #during: UserModule | undefined;
 
-  /** @param modules the user's modules, by path */
-  constructor(modules: ReadonlyMap<string, UserModule>) {
+  /**
+   * @param modules the user's modules, by path
+   * @param options with `forgetsUndecided`, a value is unknown if a condition that is not a constant selects or changes it
+   */
+  constructor(modules: ReadonlyMap<string, UserModule>, { forgetsUndecided = false } = {}) {
+    this.#forgetsUndecided = forgetsUndecided;
     this.#modules = modules;
   }
 
@@ -186,25 +190,64 @@ export class CallFinder {
     }
   }
 
-  /** Returns whether the block certainly returns. */
-  #block(statements: readonly ts.Statement[], scope: Scope): boolean {
+  #block(statements: readonly ts.Statement[], scope: Scope): Exit {
     const isHoisted = (node: ts.Node): boolean =>
       this.#ts.isFunctionDeclaration(node) || this.#ts.isImportDeclaration(node);
     for (const statement of statements.filter(isHoisted)) this.#statement(statement, scope);
-    return statements.some((statement) => !isHoisted(statement) && this.#statement(statement, scope));
+    const outer = this.#conditions;
+    let exit: Exit = STAYS;
+    for (const statement of statements.filter((one) => !isHoisted(one))) {
+      const own = this.#statement(statement, scope);
+      exit = { ways: [...exit.ways, ...own.ways], isCertain: own.isCertain };
+      if (own.isCertain) break;
+      if (own.ways.length > 0) this.#conditions = outer + 1;
+    }
+    this.#conditions = outer;
+    return exit;
   }
 
-  /** Returns whether the statement certainly returns, so that nothing after it runs. */
-  #statement(node: ts.Node, scope: Scope): boolean {
+  #statement(node: ts.Node, scope: Scope): Exit {
     const is = this.#ts;
+    const follow = (inner: ts.Node | undefined): Exit =>
+      inner === undefined ? STAYS : this.#statement(inner, scope);
     if (is.isBlock(node)) return this.#block(node.statements, inside(scope));
-    if (is.isIfStatement(node)) {
-      const follow = (branch: ts.Node | undefined): boolean =>
-        branch !== undefined && this.#statement(branch, scope);
-      return this.#branches(node.expression, [node.thenStatement, node.elseStatement], follow, scope).every(
-        Boolean,
+    if (is.isIfStatement(node))
+      return eitherOf(
+        this.#branches(node.expression, [node.thenStatement, node.elseStatement], follow, scope),
       );
+    if (is.isSwitchStatement(node)) return this.#switch(node, inside(scope));
+    if (is.isTryStatement(node)) {
+      const exits = [follow(node.tryBlock), this.#undecided(() => follow(node.catchClause?.block))];
+      follow(node.finallyBlock);
+      return eitherOf(exits);
     }
+    this.#simpleStatement(node, scope);
+    return exitOf(is, node);
+  }
+
+  /** Follows the clauses that a `switch` may select. */
+  #switch({ expression, caseBlock: { clauses } }: ts.SwitchStatement, scope: Scope): Exit {
+    const value = this.#value(expression, scope);
+    const cases = clauses.map((one) =>
+      this.#ts.isCaseClause(one) ? this.#value(one.expression, scope) : undefined,
+    );
+    const from = (start: number): Exit =>
+      start < 0
+        ? STAYS
+        : afterBreaks(
+            this.#block(
+              clauses.slice(start).flatMap(({ statements }) => [...statements]),
+              scope,
+            ),
+          );
+    if (![value, ...cases].every((one) => one === undefined || isWord(one)))
+      return eitherOf([STAYS, ...this.#undecided(() => clauses.map((_, start) => from(start)))]);
+    const match = cases.findIndex((one) => one?.[0] === value[0]);
+    return from(match < 0 ? cases.indexOf(undefined) : match);
+  }
+
+  #simpleStatement(node: ts.Node, scope: Scope): void {
+    const is = this.#ts;
     if (is.isImportDeclaration(node)) {
       const from = this.#import(this.#value(node.moduleSpecifier, scope), node);
       const { name, namedBindings: named } = node.importClause ?? {};
@@ -233,7 +276,6 @@ export class CallFinder {
       this.#assign(RETURNED, this.#value(node.expression, scope), scope);
     else if (is.isExpression(node)) this.#value(node, scope);
     else if (!is.isExportAssignment(node)) node.forEachChild((child) => void this.#statement(child, scope));
-    return is.isReturnStatement(node);
   }
 
   /** Follows the branches that a condition may select. */
@@ -257,11 +299,16 @@ export class CallFinder {
     return result;
   }
 
-  /** Notes the strings among some values if they depend on an undecided condition, and returns the values. */
-  #noteSelected(values: Values): Values {
-    if (this.#conditions > 0)
-      for (const leaf of leavesOf(values)) if ("text" in leaf) this.selected.add(leaf.text);
-    return values;
+  /** Returns some values, without the texts that an undecided condition selects if those are to be forgotten. */
+  #selected(values: Values): Values {
+    if (!this.#forgets) return values;
+    return union(
+      values.map((value) => (value instanceof Closure || value instanceof Foreign ? value : UNKNOWN)),
+    );
+  }
+
+  get #forgets(): boolean {
+    return this.#forgetsUndecided && this.#conditions > 0;
   }
 
   #loop(node: ts.ForInOrOfStatement, scope: Scope): void {
@@ -305,14 +352,16 @@ export class CallFinder {
   /** Adds a default to some values, unless they are known. */
   #orDefault(given: Values, fallback: ts.Node | undefined, scope: Scope): Values {
     const isKnown = given.length > 0 && !given.some((value) => value instanceof Foreign || value === UNKNOWN);
-    return fallback === undefined || isKnown ? given : union(given, this.#value(fallback, scope));
+    if (fallback === undefined || isKnown) return given;
+    const follow = (): Values => this.#value(fallback, scope);
+    // A default path is the one that a run without arguments reads. A call may never be made.
+    return union(given, given.length > 0 ? this.#undecided(follow) : follow());
   }
 
   /** @param isCertain whether the assignment always happens, so that it replaces the earlier values */
   #assign(name: string, values: Values, scope: Scope, isCertain = false): void {
     const { names } = scopeWith(scope, name) ?? scope;
-    this.#noteSelected(values);
-    names.set(name, isCertain ? values : union(names.get(name) ?? [], values));
+    names.set(name, isCertain ? values : this.#selected(union(names.get(name) ?? [], values)));
   }
 
   #key(node: ts.Node, scope: Scope): Values {
@@ -359,7 +408,7 @@ export class CallFinder {
     if (is.isCallExpression(node) || is.isNewExpression(node)) return this.#call(node, scope);
     if (is.isBinaryExpression(node)) return this.#binary(node, scope);
     if (is.isConditionalExpression(node)) {
-      const follow = (branch: ts.Node): Values => this.#noteSelected(of(branch));
+      const follow = (branch: ts.Node): Values => this.#selected(of(branch));
       return union(...this.#branches(node.condition, [node.whenTrue, node.whenFalse], follow, scope));
     }
     if (is.isPrefixUnaryExpression(node) || is.isPostfixUnaryExpression(node)) {
@@ -428,8 +477,11 @@ export class CallFinder {
         scope,
       );
     if (operator === "&&" && left.length > 0 && left.every((value) => value === false)) return left;
-    const follow = (): Values => this.#noteSelected(this.#value(node.right, scope));
-    const right = operator === "&&" && onlyValue(left) !== true ? this.#undecided(follow) : follow();
+    const follow = (): Values => this.#value(node.right, scope);
+    const right =
+      operator === "&&" && onlyValue(left) !== true
+        ? this.#undecided(() => this.#selected(follow()))
+        : follow();
     const isText = [...left, ...right].some((value) => typeof value === "string");
     let values: Values = [UNKNOWN];
     if (["=", "??=", "||=", ","].includes(operator)) values = right;
@@ -449,6 +501,7 @@ export class CallFinder {
       if (!(owner instanceof Collection)) continue;
       else if (isCertain && owners.length === 1 && onlyValue(keys) !== undefined)
         owner.members.set(textOf(keys[0]), values);
+      else if (this.#forgets) for (const key of keys) owner.members.set(textOf(key), [UNKNOWN]);
       else for (const key of keys) owner.add(textOf(key), values);
   }
 
@@ -481,11 +534,16 @@ export class CallFinder {
   #method(owner: Value, name: string, args: readonly Values[]): Values | undefined {
     if (typeof owner === "string") return stringMethod(owner, name, args);
     if (!(owner instanceof Collection)) return undefined;
-    return listMethod(owner, name, args, {
-      own: (callback, element) => this.#apply(callback, [[element], [UNKNOWN]]),
-      foreign: (callback, elements) =>
-        this.#callOut(callback, [elements], this.#during?.file ?? "", `${name}(${callback.name})`),
-    });
+    return listMethod(
+      owner,
+      name,
+      args.map((values) => this.#selected(values)),
+      {
+        own: (callback, element) => this.#apply(callback, [[element], [UNKNOWN]]),
+        foreign: (callback, elements) =>
+          this.#callOut(callback, [elements], this.#during?.file ?? "", `${name}(${callback.name})`),
+      },
+    );
   }
 
   #apply({ node, scope }: Closure, args: readonly Values[]): Values {

@@ -90,6 +90,16 @@ const READ: Readonly<Record<string, string>> = {
   'import { execSync } from "node:child_process"; execSync("pdflatex -halt-on-error paper")': "paper.tex",
   'import { spawnSync } from "node:child_process"; spawnSync("python3", ["plot.py", "-o", "paper.tex", "../b.csv"], { cwd: "deep" })':
     "deep/plot.py",
+  'readRows("a.csv"); readRows(process.env.REAL ? "b.csv" : "a.csv")': "a.csv",
+  'if (!process.env.HOME) throw new Error("no"); if (!process.env.PATH) process.exit(1); readRows("a.csv")':
+    "a.csv",
+  'readRows("a.csv"); process.exit(); readRows("b.csv")': "a.csv",
+  'switch ("x") { case "y": readRows(".env"); case "x": readRows("a.csv"); break; default: readRows(".env") } readRows("b.csv")':
+    "a.csv b.csv",
+  'switch ("z") { case "y": readRows(".env"); default: readRows("a.csv") }': "a.csv",
+  'switch (process.env.X) { case "y": break; } try { readRows("a.csv") } finally { readRows("b.csv") }':
+    "a.csv b.csv",
+  'import { execSync } from "node:child_process"; if (process.env.X) execSync("pdflatex paper")': "",
   'openSync("a.csv", "r"); openSync("b.csv", "w")': "a.csv",
 };
 
@@ -155,18 +165,32 @@ test("a file that a cell's current run did not read stays out, and is named", as
   assert.deepEqual(namesOf(await ofCells(edited)), ["a.csv", "b.csv"]);
 });
 
-test("under a condition, a script's file counts, and a notebook's needs a record", async () => {
+test("under a condition, a file is only named, unless a notebook's last run read it", async () => {
   for (const source of [
     'const rows = process.env.REAL ? readRows("a.csv") : []',
     'process.env.REAL && readRows("a.csv")',
     'let rtt = "2 ms"; if (process.env.REAL) rtt = "a.csv"; scenario("raft", { rtt })',
     'function pick() { if (process.env.REAL) return "a.csv"; return "2 ms" } scenario("raft", { rtt: pick() })',
     'let isLate = false; for (;;) { if (isLate) readRows("a.csv"); isLate = true }',
+    'const name = process.env.REAL ? "a" : "none"; readRows(name + ".csv")',
+    'let path = "a.csv"; if (process.env.DEMO) path = "none.csv"; readRows(path)',
+    'const all = []; if (process.env.REAL) all.push("a.csv"); for (const one of all) readRows(one)',
+    'const setup = {}; if (process.env.REAL) setup.rtt = "a.csv"; scenario("raft", setup)',
+    'switch (process.env.MODE) { case "real": readRows("a.csv"); }',
+    'try { readRows("none.csv") } catch { readRows("a.csv") }',
+    'process.env.DEMO || readRows("a.csv")',
+    'function load() { if (!process.env.REAL) return; readRows("a.csv") } load()',
+    'for (const n of [1]) { if (Math.random()) continue; readRows("a.csv") }',
+    'if (!process.env.REAL) process.exit(0); readRows("a.csv")',
   ]) {
-    const unread = await ofCells({ source });
-    assert.deepEqual([namesOf(unread), unread.doubts.size], [[], 1], source);
-    for (const inputs of [await ofScript(source), await ofCells({ source, files: { "a.csv": "" } })])
-      assert.deepEqual(namesOf(inputs), ["a.csv"], source);
+    for (const unread of [await ofScript(source), await ofCells({ source })]) {
+      assert.deepEqual(namesOf(unread), [], source);
+      assert.ok(
+        unread.doubts.values().some((doubt) => /may read \S*a\.csv/.test(doubt)),
+        source,
+      );
+    }
+    assert.deepEqual(namesOf(await ofCells({ source, files: { "a.csv": "" } })), ["a.csv"], source);
   }
 });
 

@@ -3,7 +3,7 @@
  *
  * A file counts only if the parsed code passes its path to something that reads it. If a part of the path is computed,
  * the files that a notebook's cell read in its last run fill the gap. A record alone never counts, because the cell may
- * have been edited since. A file that a cell reads only under a condition needs that record too.
+ * have been edited since. A file that is read only under an undecided condition needs that record too, which a script lacks.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
@@ -31,6 +31,8 @@ export interface CodeInputs {
   readonly elsewhere: ReadonlySet<string>;
   /** A sentence about each file that may be read, but is not among `files`. */
   readonly doubts: ReadonlySet<string>;
+  /** For each file that the code may read, the sentence that is among `doubts` unless it is among `files`. */
+  readonly suspects: ReadonlyMap<string, string>;
 }
 
 /** A computed setting with such an ending is worth a warning. */
@@ -82,10 +84,7 @@ class InputFinder implements CodeInputs {
   readonly recorded = new Map<UserModule, readonly string[]>();
   /** The cells whose record is that of their present code. */
   readonly current = new Set<UserModule>();
-  /** For each file that the code may read as well, the reason to think so. */
-  readonly #suspects = new Map<string, string>();
-  /** The names of files that a condition selects. */
-  readonly #selected: string[] = [];
+  readonly suspects = new Map<string, string>();
   /** The working directory. */
   #folder: string;
 
@@ -97,7 +96,7 @@ class InputFinder implements CodeInputs {
   async follow(parts: readonly UserModule[], isScript: boolean): Promise<void> {
     const finder = new CallFinder(this.imports.modules);
     const hasExports = finder.follow(parts);
-    for (const text of finder.selected) if (text.includes(".")) this.#selected.push(text);
+    const decided = this.#decidedPaths(parts);
     if (parts === this.parts) this.hasExports = hasExports;
     for (const call of finder.calls) {
       this.calls.push(call);
@@ -105,7 +104,7 @@ class InputFinder implements CodeInputs {
       if (to?.includes(UNKNOWN) === false) this.#folder = resolve(this.#folder, to.replace(ANCHOR, ""));
       const folders = [this.#folder, ...(isScript ? [dirname(this.parts[0].file)] : [])];
       for (const read of readPaths(call))
-        for (const path of this.#add(read, call, folders)) {
+        for (const path of this.#add(read, call, folders, call.isConditional || !decided.has(read.text))) {
           // Protolab loads models, protocols, and studies from the files that a call names.
           if (call.module !== "protolab" || !isModule(path) || this.imports.modules.has(path)) continue;
           const module = this.imports.modules.get(await this.imports.add(path, dirname(path)));
@@ -119,31 +118,45 @@ class InputFinder implements CodeInputs {
       if (!passed.has(text) && DATA_EXTENSION.test(text) && !text.includes(UNKNOWN))
         for (const path of [this.#folder, dirname(parts[0].file)].map((folder) => resolve(folder, text)))
           if (isFile(path))
-            this.#suspects.set(path, `${basename(parts[0].file)} names ${text}, but is not seen to read it`);
+            this.suspects.set(path, `${basename(parts[0].file)} names ${text}, but is not seen to read it`);
+  }
+
+  /** Returns the paths that the code reads whatever its undecided conditions select. */
+  #decidedPaths(parts: readonly UserModule[]): Set<string> {
+    const finder = new CallFinder(this.imports.modules, { forgetsUndecided: true });
+    finder.follow(parts);
+    const calls = finder.calls.filter(({ isConditional }) => !isConditional);
+    return new Set(calls.flatMap(readPaths).map(({ text }) => text));
   }
 
   /** Adds a doubt about each file that may be read, and that nothing else has made an input. */
   finish(): this {
-    for (const [path, doubt] of this.#suspects)
+    for (const [path, doubt] of this.suspects)
       if (!this.files.has(path) && !this.imports.modules.has(path)) this.doubts.add(doubt);
     return this;
   }
 
-  /** Whether a notebook's last run lacks a file that a call may read. Other programs leave no record. */
-  #wasSkipped(path: string, text: string, { during, module, isConditional }: Call): boolean {
+  /** Whether to leave out a file that a call may read. A notebook's last run decides, if it can. */
+  #isLeftOut(path: string, { during, module }: Call, isUndecided: boolean): boolean {
+    if (path.startsWith(packagePath("data/"))) return false;
+    // Scripts and other programs leave no record.
+    if (!this.recorded.has(during) || module === "child_process") return isUndecided;
     const read = [...this.recorded.values()].flat();
-    const isWatched = module !== "child_process" && !isModule(path) && !path.startsWith(packagePath("data/"));
-    if (!isWatched || !this.recorded.has(during) || read.includes(path)) return false;
+    if (isModule(path) || read.includes(path)) return false;
     // A notebook without any record may have run in Jupyter, which stores none.
-    const isRefuted = this.current.has(during) && read.length > 0;
-    return isRefuted || isConditional || this.#selected.some((name) => text.includes(name));
+    return isUndecided || (this.current.has(during) && read.length > 0);
   }
 
-  /** Adds the files that a path names, and returns them. */
+  /**
+   * Adds the files that a path names, and returns them.
+   *
+   * @param isUndecided whether a condition that is not a constant decides if the path is read
+   */
   #add(
     { text, isCertain, key, isDoubtful }: ReadPath,
     call: Call,
     folders: readonly string[],
+    isUndecided = false,
   ): readonly string[] {
     const names = withoutSelectors(text.replace(ANCHOR, ""));
     const paths = names.flatMap((name) => folders.map((folder) => resolve(folder, name)));
@@ -154,7 +167,7 @@ class InputFinder implements CodeInputs {
     const named = isComputed
       ? recorded.filter((file) => paths.some((path) => fits(path, file)))
       : filesAt(paths.find((path) => existsSync(path)) ?? "", call, key);
-    const found = isDoubtful ? [] : named.filter((path) => !this.#wasSkipped(path, text, call));
+    const found = isDoubtful ? [] : named.filter((path) => !this.#isLeftOut(path, call, isUndecided));
     const isInFolder = paths.some(
       (path) => dirname(path) !== this.#folder && isFolder(dirname(path)) && text.includes("/"),
     );
@@ -166,7 +179,7 @@ class InputFinder implements CodeInputs {
       this.doubts.add(`${basename(call.file)} computes a path in ${brief(call.code)}`);
     else if (!isAbsolute(text))
       for (const path of isComputed ? paths.flatMap(filesFitting) : named)
-        this.#suspects.set(
+        this.suspects.set(
           path,
           `${basename(call.file)} may read ${relative(this.#folder, path)} in ${brief(call.code)}`,
         );

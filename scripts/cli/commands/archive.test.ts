@@ -106,8 +106,8 @@ slow(
       join(folder, "c/r"),
       join(folder, "c/extra.bin"),
     ]);
-    assert.deepEqual(names.slice(3), ["ping.csv", "study.ts", "extra.bin", "r/provenance.json"]);
-    assert.ok(out.endsWith("\n  ping.csv\n  study.ts\n  extra.bin\n  r/provenance.json\n"), out);
+    assert.deepEqual(names.slice(3), ["extra.bin", "ping.csv", "study.ts", "r/provenance.json"]);
+    assert.ok(out.endsWith("\n  extra.bin\n  ping.csv\n  study.ts\n  r/provenance.json\n"), out);
     const notebook = newNotebook([
       { cell_type: "markdown", id: "a", metadata: {}, source: 'readRows("hosts.env")' },
       { cell_type: "code", id: "b", metadata: {}, source: code, execution_count: null, outputs: [] },
@@ -134,3 +134,24 @@ test("missing inputs and a bad output name are rejected before packing", async (
     /--out must end with \.zip, got b\.tar/,
   );
 });
+
+slow(
+  "an archive names the files that may not be read, and has them only if the user names them",
+  async () => {
+    const script = put(
+      "c/build.mts",
+      `import { readRows } from "protolab"; import { execFileSync } from "node:child_process";
+    readRows(process.env.INTERNAL ? "customer.csv" : "public.csv"); execFileSync("pdflatex", ["paper.tex"]);`,
+    );
+    put(
+      "c/paper.tex",
+      String.raw`\begin{document} \iffalse \input{rebuttal} \fi \end{document} \input{notes}`,
+    );
+    const hidden = ["customer.csv", "rebuttal.tex", "notes.tex"];
+    for (const name of hidden) put(`c/${name}`, "");
+    const { names, err } = await archived(script, [put("c/public.csv", "")]);
+    assert.deepEqual(names.slice(3), ["build.mts", "paper.tex", "public.csv"]);
+    const doubts = err.matchAll(/(?:may read|names) (?:\S*\/)?(\S+) .*; to include a file, name it after /g);
+    assert.deepEqual(doubts.map(([, name]) => name).toArray(), hidden);
+  },
+);

@@ -123,14 +123,14 @@ export async function archive(
   const out = flags.out ?? `${basename(file, extname(file))}.zip`;
   if (extname(out) !== ".zip") throw new UsageError(`archive: --out must end with .zip, got ${out}`);
   checkOutputFile(out);
-  const { files, elsewhere, doubts, hasExports, packages } = await neededBy(file);
+  const named = others.filter(isFile).map((path) => resolve(path));
+  const { files, elsewhere, doubts, hasExports, packages } = await neededBy(file, named);
   for (const path of elsewhere)
     terminal.err(`archive: skipping ${path}; refer to it by a relative path to include it\n`);
   for (const doubt of doubts)
     terminal.err(`archive: ${doubt}; to include a file, name it after ${quoted(file)}\n`);
   const results = others.filter((path) => !isFile(path));
-  const named = others.filter(isFile).map((path) => resolve(path));
-  const all = [...new Set([...files, ...named, ...results.flatMap(filesIn)])];
+  const all = [...new Set([...files, ...results.flatMap(filesIn)])];
   const kind = extname(file) === ".ipynb" ? "notebook" : hasExports ? "study" : "script";
   // A notebook runs in its project's root. A study runs in the working directory, or in its own folder if it is
   // outside that directory.
