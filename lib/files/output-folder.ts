@@ -5,7 +5,7 @@
  * cannot interleave. A record that another process or a crash loses only leads to a needless copy.
  */
 import * as fs from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { listed } from "../core/words.ts";
 import { copyDurably, isTaken } from "./copy.ts";
 import { type FileSource, sourceIn } from "./file-source.ts";
@@ -30,6 +30,8 @@ export interface Author extends Contents {
   readonly source?: FileSource;
   /** The folder that gets the `protolab-backups`, if it must not be that of the files. */
   readonly copiesIn?: string;
+  /** The file that has a whole result. It always gets a copy when a result of other settings replaces it. */
+  readonly resultFile?: string;
 }
 
 /** A complete file that waits to be put into the folder. */
@@ -38,6 +40,8 @@ export interface StagedFile {
   readonly name: string;
   /** Its present path, which `put` updates. */
   path: string;
+  /** Whether `put` has moved it to its destination. */
+  isPlaced?: boolean;
   /**
    * Present if the file is the user's own, such as a notebook. It is then not recorded as Protolab's output. The value is
    * its checksum when Protolab read it, or null if Protolab has not read it.
@@ -46,6 +50,20 @@ export interface StagedFile {
 }
 
 const PERMISSIONS = 0o777;
+
+/** The most links that a path may lead through, as on Linux. */
+const MAX_LINKS = 40;
+
+/** Returns the path that a link leads to, even if no file is there yet. Any other path stays as it is. */
+export function followed(path: string): string {
+  let present = path;
+  for (let links = 0; links < MAX_LINKS; links++) {
+    const target = attempt(() => fs.readlinkSync(present));
+    if (target === undefined) return present;
+    present = resolve(fs.realpathSync(dirname(present)), target);
+  }
+  return path;
+}
 
 /** Returns the permissions of a regular file. */
 function permissionsOf(path: string): number | undefined {
@@ -112,17 +130,20 @@ export class OutputFolder {
   readonly unrestored: string[] = [];
   readonly #author: Contents & { readonly source: string };
   readonly #copiesIn: string;
+  readonly #resultFile: string | undefined;
   #backups: string | undefined;
 
-  constructor(path: string, { copiesIn = path, ...author }: Author = {}) {
+  constructor(path: string, { copiesIn = path, resultFile, ...author }: Author = {}) {
     this.path = path;
     this.#copiesIn = copiesIn;
+    this.#resultFile = resultFile;
     this.#author = { ...author, source: sourceIn(path, author.source) };
   }
 
   /**
    * Moves files to their names. This is the only function that replaces a file in a user's folder. It keeps a copy, unless
-   * the file is unchanged since Protolab read it, or is Protolab's own output of the same source.
+   * the file is unchanged since Protolab read it, or is Protolab's own output of the same source. A link stays,
+   * and its target is replaced.
    *
    * It replaces nothing until all of them have arrived and all copies are made. If one
    * cannot be replaced, as when a viewer has locked it, the earlier files return.
@@ -132,11 +153,11 @@ export class OutputFolder {
   put(files: readonly StagedFile[]): void {
     const forAll = (step: (file: StagedFile, destination: string) => void): void => {
       for (const file of files) {
-        const destination = join(this.path, file.name);
+        const named = join(this.path, file.name);
         try {
-          step(file, destination);
+          step(file, followed(named));
         } catch (error) {
-          throw atPath(error, destination);
+          throw atPath(error, named);
         }
       }
     };
@@ -148,17 +169,18 @@ export class OutputFolder {
       const found = checksumOf(destination);
       const record = file.read === undefined ? before?.get(file.name) : undefined;
       const isUnedited = record !== undefined && found === record.checksum;
-      if (isUnedited && this.#supersedes(record)) return;
+      if (isUnedited && this.#supersedes(file.name, record)) return;
       if (found !== undefined && found === file.read) return;
-      if (found === undefined || found !== checksums.get(file.name)) this.keepCopy(file.name);
+      if (found === undefined || found !== checksums.get(file.name)) this.keepCopy(file.name, destination);
     });
     const spares = new Map<StagedFile, string | undefined>();
-    const placed = (): StagedFile[] => files.filter(({ name, path }) => path === join(this.path, name));
+    const placed = (): StagedFile[] => files.filter(({ isPlaced }) => isPlaced);
     try {
       forAll((file, destination) => {
         if (files.length > 1) spares.set(file, spareOf(destination));
         fs.renameSync(file.path, destination);
         file.path = destination;
+        file.isPlaced = true;
       });
     } catch (error) {
       for (const file of placed()) {
@@ -180,6 +202,7 @@ export class OutputFolder {
     try {
       fs.renameSync(destination, near);
       file.path = near;
+      file.isPlaced = false;
       if (spare !== undefined) fs.renameSync(spare, destination);
     } catch {
       this.unrestored.push(file.name);
@@ -231,17 +254,18 @@ export class OutputFolder {
   }
 
   /** Whether an unedited file may be overwritten or removed without a copy. */
-  #supersedes(record: WrittenFile): boolean {
-    const { result, fullExport, source } = this.#author;
+  #supersedes(name: string, record: WrittenFile): boolean {
+    const { result, fullExport, source, settings } = this.#author;
     if (result !== undefined && record.result === result) return true;
     if (record.source !== source) return false;
+    if (basename(name) === this.#resultFile && record.settings !== settings) return false;
     return result === undefined || (fullExport !== undefined && record.fullExport === fullExport);
   }
 
   /** Removes a file if it matches its record, and keeps a copy if it comes from another source. */
   remove(name: string, record: WrittenFile): void {
     if (record.checksum !== checksumOf(join(this.path, name))) return;
-    if (!this.#supersedes(record)) this.keepCopy(name);
+    if (!this.#supersedes(name, record)) this.keepCopy(name);
     fs.rmSync(join(this.path, name));
   }
 
@@ -256,20 +280,26 @@ export class OutputFolder {
     return copy;
   }
 
-  #newCopy(name: string, original: string): string {
+  /** Returns the numbered folder for this export's copies, and creates it on first use. */
+  backupsFolder(): string {
     for (let number = 1; this.#backups === undefined; number++) {
       const free = join(this.#copiesIn, BACKUPS, String(number));
       // The call returns undefined if another process has just created the folder.
       if (!isTaken(free) && fs.mkdirSync(free, { recursive: true }) !== undefined) this.#backups = free;
     }
-    const copy = join(this.#backups, name);
+    return this.#backups;
+  }
+
+  #newCopy(name: string, original: string): string {
+    const copy = join(this.backupsFolder(), name);
     copyDurably(original, copy);
     return copy;
   }
 }
 
 /** Returns the folder whose list records a file, and the file's name there. An export's list covers its charts. */
-function listedAs(path: string): readonly [folder: string, name: string] {
+function listedAs(given: string): readonly [folder: string, name: string] {
+  const path = followed(given);
   const folder = dirname(path);
   const name = basename(path);
   const isExported = basename(folder) === FIGURES && readWritten(dirname(folder)) !== undefined;
@@ -297,11 +327,12 @@ export class FileSaver {
     const [folder, name] = listedAs(path);
     const into = this.#folders.get(folder) ?? new OutputFolder(folder, this.#author);
     this.#folders.set(folder, into);
-    const file = { name, path: tempPathFor(path), read };
+    const target = join(folder, name);
+    const file = { name, path: tempPathFor(target), read };
     try {
-      fs.mkdirSync(dirname(path), { recursive: true });
+      fs.mkdirSync(dirname(target), { recursive: true });
       // A private file must not be readable even while it is written.
-      fs.writeFileSync(file.path, content, { flush: true, mode: permissionsOf(path) });
+      fs.writeFileSync(file.path, content, { flush: true, mode: permissionsOf(target) });
       into.put([file]);
     } catch (error) {
       attempt(() => fs.rmSync(file.path));
@@ -334,15 +365,11 @@ export function saveFile(
   }
 }
 
-/** Returns the path that a link leads to. */
-const followed = (path: string): string =>
-  attempt(() => fs.lstatSync(path).isSymbolicLink() && fs.realpathSync(path)) || path;
-
-/** Returns the checksum that `saveDocument` needs. Call it before reading the file. */
+/** Returns the checksum of a file, or of the target of a link. `saveDocument` needs the one from before the file was read. */
 export const checksumBeforeReading = (path: string): string | null => checksumOf(followed(path)) ?? null;
 
 /**
- * Writes a file that belongs to the user, such as a notebook. A link stays, and its target gets the content.
+ * Writes a file that belongs to the user, such as a notebook.
  *
  * @param read the file's checksum when Protolab read it, or null if it has not read it
  * @returns the path of the copy, if the file had changed since then
@@ -353,7 +380,7 @@ export function saveDocument(
   read: string | null,
   warn: (line: string) => void = console.error,
 ): string | undefined {
-  const copy = new FileSaver().write(followed(path), content, read);
+  const copy = new FileSaver().write(path, content, read);
   const name = basename(path);
   const earlier =
     read === null ? `the previous ${name}` : `${name} changed after it was read, and that version`;

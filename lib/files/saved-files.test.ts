@@ -106,3 +106,18 @@ test("a failed write names the requested path, and leaves no temporary file", (t
   assert.throws(() => saveFile(join(folder, "sub"), "y"), { code: "EISDIR" });
   assert.deepEqual(readdirSync(folder, { recursive: true }), ["sub", join("sub", "file")]);
 });
+
+test("a saved file keeps its link, even if the target does not exist yet", (t) => {
+  const folder = scratchFolder(t);
+  writeFileSync(join(folder, "old.csv"), "mine");
+  for (const target of ["old.csv", "paper/new.csv"]) {
+    const link = join(folder, `to-${target.length}.csv`);
+    symlinkSync(target, link);
+    saveFile(link, "table", () => {});
+    assert.deepEqual(
+      [lstatSync(link).isSymbolicLink(), readFileSync(join(folder, target), "utf8")],
+      [true, "table"],
+    );
+  }
+  assert.equal(readFileSync(join(folder, BACKUPS, "1", "old.csv"), "utf8"), "mine");
+});

@@ -11,6 +11,8 @@ export const WRITTEN_FILES = ".protolab-files.json";
 export interface Contents {
   /** A checksum of the result that the files show. */
   readonly result?: string;
+  /** A checksum of the settings of that result, apart from its seed. */
+  readonly settings?: string;
   /** The kind of result, if the files come from a full export. The next such export removes them. */
   readonly fullExport?: string;
   /** A checksum of the values that a saved chart shows. */

@@ -1,12 +1,13 @@
 /**
  * Confines the workbench's file access to one folder. Symbolic links are resolved before paths are checked.
  */
+
 import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { DataError } from "../../core/errors.ts";
 import { isTaken } from "../../files/copy.ts";
-import { BACKUPS, saveDocument } from "../../files/output-folder.ts";
+import { BACKUPS, followed, saveDocument } from "../../files/output-folder.ts";
 import { attempt } from "../../files/written-files.ts";
 import { type Notebook, notebookText, readNotebook } from "../../notebook/notebook-file.ts";
 import { HttpError } from "./http-error.ts";
@@ -45,9 +46,10 @@ export class Folder {
       throw new HttpError(400, `path must name a file that ends in ${ending}`);
     const path = resolve(this.root, given);
     this.#checkInside(path, given);
-    let existingAncestor = path;
+    const target = followed(path);
+    let existingAncestor = target;
     while (!existsSync(existingAncestor)) existingAncestor = dirname(existingAncestor);
-    const real = join(realpathSync(existingAncestor), relative(existingAncestor, path));
+    const real = join(realpathSync(existingAncestor), relative(existingAncestor, target));
     this.#checkInside(real, given);
     return real;
   }

@@ -2,7 +2,7 @@
 import { readdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { isTaken } from "../../files/copy.ts";
-import { type Author, FIGURES, type OutputFolder } from "../../files/output-folder.ts";
+import { type Author, checksumBeforeReading, FIGURES, type OutputFolder } from "../../files/output-folder.ts";
 import { attempt, checksumOf, readWritten } from "../../files/written-files.ts";
 
 /** The file that records, among other things, whether a folder's result is complete. */
@@ -54,7 +54,7 @@ export class EarlierFiles {
     const records = readWritten(folder.path);
     const provenance = join(folder.path, PROVENANCE);
     this.#hasUnlistedExport =
-      isTaken(provenance) && checksumOf(provenance) !== records?.get(PROVENANCE)?.checksum;
+      isTaken(provenance) && checksumBeforeReading(provenance) !== records?.get(PROVENANCE)?.checksum;
     this.#isRepeated = [...(records?.values() ?? [])].some(({ result }) => result === author.result);
     this.hasOtherData =
       isTaken(provenance) &&

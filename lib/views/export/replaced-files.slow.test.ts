@@ -67,12 +67,15 @@ test("a full export removes the unedited files of an earlier full export, and na
     "mine.svg",
   ]);
   assert.ok(removed?.includes(join(folder, "figures", "clientLatency.caption.tex")));
-  assert.match(said, /^export: removed from .*figures\/clientLatency\.svg/);
+  assert.match(
+    said,
+    /^export: the previous result\.json is now .*\nexport: removed from .*figures\/clientLatency\.svg/,
+  );
   assert.deepEqual(stale, [
     join(folder, "figures", "clientLatency.pdf"),
     join(folder, "figures", "mine.svg"),
   ]);
-  assert.equal(backups, undefined);
+  assert.deepEqual(backups, [join(folder, BACKUPS, "1", "result.json")]);
   assert.equal(
     (await exported(raft, folder)).said,
     `export: still from another result in ${folder}: figures/clientLatency.pdf`,

@@ -84,7 +84,7 @@ test("files that fail are listed in the error, and the others are still written"
     at([{ rate: 1 }]).export(into, { ...told, figures, formats: ["csv", "parquet", "svg"] }),
     {
       name: "DataError",
-      message: /^\S*rows\.parquet: cannot be written \(E.*\); \S*bad: cannot be drawn \(.*\)$/,
+      message: /^\S*bad: cannot be drawn \(.*\); \S*rows\.parquet: cannot be written \(E.*\)$/,
     },
   );
   assert.deepEqual(

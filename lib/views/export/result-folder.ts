@@ -1,14 +1,15 @@
 /**
  * Writes a result's files into a folder.
  *
- * If one file fails, the others are still written, and all failures are reported at the end. If the folder
- * already holds a complete result, the new files wait in a hidden subfolder until all of them are ready. If they
- * are incomplete, they go to the subfolder `unfinished`, so that the complete result stays.
+ * The new files wait in a hidden subfolder until all of them are ready, and are then put in place under the folder's
+ * lock. If one file fails, the others are still written, and all failures are reported at the end. If the folder holds a
+ * complete result and the new one is incomplete, the new files go to the subfolder `unfinished`.
  */
 import { readFileSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { DataError, messageOf } from "../../core/errors.ts";
 import { listed } from "../../core/words.ts";
+import { FOLDER_LOCK, lockFolder } from "../../files/folder-lock.ts";
 import { type Author, OutputFolder, type StagedFile } from "../../files/output-folder.ts";
 import { createStaging, removeStaging } from "../../files/staging.ts";
 import { writeStaged } from "../../files/temporary-file.ts";
@@ -41,16 +42,28 @@ export interface FolderChanges {
 const holdsCompleteResult = (folder: string): boolean =>
   attempt(() => JSON.parse(readFileSync(asOutput(join(folder, PROVENANCE)), "utf8")).complete) === true;
 
+interface NewFile extends StagedFile {
+  /** Whether to drop it if the folder has the data files of another result. */
+  readonly yieldsToOtherData?: boolean;
+}
+
+/** What became of the new files. */
+interface Outcome {
+  readonly changes: FolderChanges;
+  /** Says where the new result is, unless it is in the folder itself. */
+  readonly whereabouts?: string | undefined;
+}
+
+const NOTHING_SAVED =
+  "nothing of the new result was saved; export it again, or repeat the command with its seed";
+
 /** The destination folder of one export. */
 export class ResultFolder {
-  readonly earlier: EarlierFiles;
   readonly #folder: OutputFolder;
   readonly #author: Author;
   readonly #options: FolderOptions;
-  /** Whether the new files must wait until all are ready. */
-  readonly #waits: boolean;
   #staging: string | undefined;
-  readonly #staged: StagedFile[] = [];
+  readonly #staged: NewFile[] = [];
   /** Names of the new files that are in place. */
   readonly #written: string[] = [];
   /** Names of the files that failed, grouped by reason. */
@@ -61,8 +74,6 @@ export class ResultFolder {
     this.#folder = new OutputFolder(folder, author);
     this.#author = author;
     this.#options = options;
-    this.#waits = holdsCompleteResult(folder);
-    this.earlier = new EarlierFiles(this.#folder, author);
   }
 
   /**
@@ -71,7 +82,11 @@ export class ResultFolder {
    *
    * @param name the file's path in the folder, with forward slashes
    */
-  async write(name: string, make: () => Content | Promise<Content>): Promise<void> {
+  async write(
+    name: string,
+    make: () => Content | Promise<Content>,
+    traits: Pick<NewFile, "yieldsToOtherData"> = {},
+  ): Promise<void> {
     this.#options.signal?.throwIfAborted();
     let content: Content;
     try {
@@ -87,9 +102,7 @@ export class ResultFolder {
       this.#notWritten(name, error);
       return;
     }
-    const file = { name, path: join(this.#staging, name) };
-    if (this.#waits) this.#staged.push(file);
-    else this.#putAlone(file);
+    this.#staged.push({ ...traits, name, path: join(this.#staging, name) });
   }
 
   /**
@@ -107,42 +120,96 @@ export class ResultFolder {
    * @throws DataError listing the files that failed; any error of `writeAll`, after keeping its files
    */
   async fill(complete: boolean, writeAll: () => Promise<void>): Promise<FolderChanges> {
-    const { warn = console.error } = this.#options;
-    const { path, unrestored } = this.#folder;
     const stopped = await writeAll().then(
       () => undefined,
       (error: unknown) => ({ error }),
     );
-    let keeps = false;
+    let outcome: Outcome;
     try {
-      keeps =
-        this.#waits && !(stopped === undefined && complete && this.#allWritten && this.#put(this.#staged));
-      if (keeps)
-        for (const file of this.#staged.filter(({ name }) => !this.#written.includes(name)))
-          this.#putAlone({ name: `${UNFINISHED}/${file.name}`, path: file.path });
+      outcome = await this.#publish(complete, stopped === undefined);
     } finally {
       if (this.#staging !== undefined) removeStaging(this.#staging);
     }
-    const isWhole = !keeps && stopped === undefined && this.#missing.size === 0;
-    const changes = this.#settle(isWhole && this.#author.fullExport !== undefined, keeps, warn);
+    const { changes, whereabouts } = outcome;
+    for (const file of changes.files) this.#options.onFile?.(file);
     if (stopped !== undefined) throw stopped.error;
-    const except = unrestored.length === 0 ? "" : `, except for ${listed(unrestored)}`;
-    const kept = `${path} keeps its previous complete result${except}; the new, partial result is in ${join(path, UNFINISHED)}`;
     if (this.#missing.size > 0) {
       const lines = [...this.#missing].map(
-        ([why, names]) => `${join(path, names[0])}${others(names)}: ${why}`,
+        ([why, names]) => `${join(this.#folder.path, names[0])}${others(names)}: ${why}`,
       );
-      throw new DataError([...lines, ...(keeps ? [kept] : [])].join("; "));
+      throw new DataError([...lines, ...(whereabouts ? [whereabouts] : [])].join("; "));
     }
-    if (keeps) warn(kept);
+    if (whereabouts !== undefined) this.#warn(whereabouts);
     return changes;
   }
 
+  #warn(line: string): void {
+    (this.#options.warn ?? console.error)(line);
+  }
+
+  /** @param hasEnded whether every file was attempted */
+  async #publish(complete: boolean, hasEnded: boolean): Promise<Outcome> {
+    const { path } = this.#folder;
+    const nothing = (): Outcome => ({
+      changes: { files: [] },
+      whereabouts: this.#whereabouts(holdsCompleteResult(path)),
+    });
+    if (this.#staged.length === 0) return this.#missing.size > 0 ? nothing() : { changes: { files: [] } };
+    let release: () => Promise<void>;
+    try {
+      release = await lockFolder(path);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "ELOCKED") throw this.#setAside();
+      for (const { name } of this.#staged) this.#notWritten(name, error);
+      return nothing();
+    }
+    try {
+      return this.#place(complete, hasEnded);
+    } finally {
+      await release();
+    }
+  }
+
+  /** Saves the new files outside the locked folder's result, and returns the error that says so. */
+  #setAside(): DataError {
+    const { path } = this.#folder;
+    const aside = new OutputFolder(this.#folder.backupsFolder(), this.#author);
+    aside.put(this.#staged);
+    return new DataError(
+      `${path}: another export is writing to this folder, so the new result is in ${aside.path}; if none is running, delete ${join(path, FOLDER_LOCK)}`,
+    );
+  }
+
+  /** Puts the new files in place. Everything that depends on the folder's contents is decided here, under its lock. */
+  #place(complete: boolean, hasEnded: boolean): Outcome {
+    const earlier = new EarlierFiles(this.#folder, this.#author);
+    const files = this.#staged.filter(
+      ({ yieldsToOtherData }) => !(yieldsToOtherData && earlier.hasOtherData),
+    );
+    const isProtected = holdsCompleteResult(this.#folder.path);
+    const keeps = isProtected && !(hasEnded && complete && this.#allWritten && this.#put(files));
+    for (const { name, path } of files.filter(({ isPlaced }) => !isPlaced))
+      this.#putAlone({ name: keeps ? `${UNFINISHED}/${name}` : name, path });
+    const isWhole = !keeps && hasEnded && this.#missing.size === 0;
+    const changes = this.#settle(earlier, isWhole && this.#author.fullExport !== undefined, keeps);
+    return { changes, whereabouts: this.#whereabouts(keeps) };
+  }
+
+  /** @param keeps whether the folder keeps its previous result */
+  #whereabouts(keeps: boolean): string | undefined {
+    const { path, unrestored } = this.#folder;
+    if (!keeps) return this.#written.length === 0 && this.#missing.size > 0 ? NOTHING_SAVED : undefined;
+    const except = unrestored.length === 0 ? "" : `, except for ${listed(unrestored)}`;
+    const isSaved = this.#written.some((name) => name.startsWith(`${UNFINISHED}/`));
+    const rest = isSaved ? `the new, partial result is in ${join(path, UNFINISHED)}` : NOTHING_SAVED;
+    return `${path} keeps its previous complete result${except}; ${rest}`;
+  }
+
   /** Removes or names the earlier files. Those of a result that is kept on purpose are not stale. */
-  #settle(replaces: boolean, keeps: boolean, warn: (line: string) => void): FolderChanges {
+  #settle(earlier: EarlierFiles, replaces: boolean, keeps: boolean): FolderChanges {
     const { path, copies } = this.#folder;
     const none: Leftovers = { removed: [], stale: [], doubtful: [] };
-    const found = this.#written.length === 0 ? none : this.earlier.settle(this.#written, replaces);
+    const found = this.#written.length === 0 ? none : earlier.settle(this.#written, replaces);
     const isConcerned = (name: string): boolean => !keeps || name.startsWith(`${UNFINISHED}/`);
     const stale = found.stale.filter(isConcerned);
     const doubtful = found.doubtful.filter(isConcerned);
@@ -152,7 +219,7 @@ export class ResultFolder {
       stale.length > 0 && `still from another result in ${path}: ${listed(stale)}`,
       doubtful.length > 0 && `not updated in ${path}, and possibly stale: ${listed(doubtful)}`,
     ];
-    for (const line of lines) if (line) warn(`export: ${line}`);
+    for (const line of lines) if (line) this.#warn(`export: ${line}`);
     const paths = (names: readonly string[]): string[] => names.map((name) => join(path, name));
     return {
       files: paths(this.#written),
@@ -170,9 +237,8 @@ export class ResultFolder {
     } catch (error) {
       this.#notWritten(relative(path, (error as NodeJS.ErrnoException).path ?? path), error);
     }
-    const placed = files.filter((file) => file.path === join(path, file.name));
+    const placed = files.filter(({ isPlaced }) => isPlaced);
     this.#written.push(...placed.map(({ name }) => name));
-    for (const file of placed) this.#options.onFile?.(file.path);
     return placed.length === files.length;
   }
 

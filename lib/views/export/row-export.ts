@@ -15,6 +15,7 @@ import { provenanceOf } from "./result-provenance.ts";
 import { csvParts, jsonParts, jsonText, parquetBytes } from "./table-files.ts";
 
 const ROW_FORMATS = ["csv", "parquet", "json", "tex", "svg"] as const;
+const ROWS_FILE = "rows.json";
 
 /** Options of `export` for every result other than a `StudyResult`. */
 export interface RowExportOptions extends Pick<ExportOptions, "warn" | "signal" | "onFile"> {
@@ -43,7 +44,7 @@ export async function writeProvenance(
   provenance: () => object,
 ): Promise<void> {
   const hasData = formats.some((format) => !["svg", "png", "pdf"].includes(format));
-  if (hasData || !into.earlier.hasOtherData) await into.write(PROVENANCE, () => jsonText(provenance()));
+  await into.write(PROVENANCE, () => jsonText(provenance()), { yieldsToOtherData: !hasData });
 }
 
 /** Prints a one-line summary of an export. Notebooks skip it, because they display the return value. */
@@ -86,13 +87,19 @@ export async function exportRows(
   const { rows, warnings, assumptions } = result;
   const { name, facts, cases, inputs = cases[0], columns } = resultOriginOf(result);
   const identity = checksum([name, ...[inputs, ...rows].map((part) => JSON.stringify(part) ?? "")]);
-  const author = { result: identity, ...(options.formats === undefined && { fullExport: name }) };
+  const settings = checksum([name, JSON.stringify([inputs, cases])]);
+  const author = {
+    result: identity,
+    settings,
+    resultFile: ROWS_FILE,
+    ...(options.formats === undefined && { fullExport: name }),
+  };
   const into = new ResultFolder(folder, author, options);
   const changes = await into.fill(true, async () => {
     await writeTables(into, () => columnsOf(rows, columns), formats);
     const head = { measured: name, seed: facts.seed, ...inputs, warnings, assumptions };
     if (formats.includes("json"))
-      await into.write("rows.json", () => jsonParts(head, "rows", rows.map(withoutNaN)));
+      await into.write(ROWS_FILE, () => jsonParts(head, "rows", rows.map(withoutNaN)));
     if (formats.includes("tex")) await into.write("table.tex", () => `${result.table().latex()}\n`);
     if (formats.includes("tex") && equations) await into.write("equations.tex", () => equations);
     const chart = formats.includes("svg") ? chartOf(result) : null;
