@@ -4,6 +4,7 @@ import { Derivation, type DerivationParts, type OperatingPoint } from "../analys
 import { deriveForecast } from "../analyses/derive/derive-forecast.ts";
 import { type PerRequest, perRequestOf } from "../analyses/derive/per-request.ts";
 import { withProbeBackend } from "../analyses/derive/probe-backend.ts";
+import { screenedOf } from "../analyses/derive/screen-job.ts";
 import { largestMiss, siteLatencies, siteRuns } from "../analyses/derive/sites.ts";
 import { percent, type Validation, validationOf } from "../analyses/derive/summary.ts";
 import { distributionFrom } from "../core/distributions.ts";
@@ -24,7 +25,6 @@ import { valuesAt } from "../derive/evaluation.ts";
 import { allEquations, anywhere, inFlightLimit } from "../derive/fitting.ts";
 import { withOwnFraming } from "../derive/items/framing.ts";
 import type { JobBackend } from "../derive/jobs.ts";
-import { screenedOf } from "../derive/screen-job.ts";
 import { type Structure, structureOf } from "../derive/structure.ts";
 import { type Subject, subjectOf } from "../derive/subject.ts";
 import { LATENCY_TOLERANCE, validate } from "../derive/validation.ts";

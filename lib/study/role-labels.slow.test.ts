@@ -5,7 +5,7 @@ import { viewOf } from "../charts/svg/view.ts";
 import { type Chart, defineProtocol, formula, type Operation, scenario, study } from "../index.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
 
-type Message = { kind: "work" | "done"; operation: Operation };
+type Message = { kind: "work"; operation: Operation } | { kind: "done"; operation: Operation };
 
 /** A front end passes each request to a second node, which computes for `work`. */
 const tiers = (front: string, back: string) =>

@@ -2,13 +2,13 @@
 import { TAIL_JOB } from "../../derive/closed/tail-probes.ts";
 import { type Job, type JobResult, type PackedJob, runJob } from "../../derive/jobs.ts";
 import { SATURATED_JOB } from "../../derive/load.ts";
-import { SCREEN_JOB } from "../../derive/screen-job.ts";
 import { CYCLE_JOB, LATENCY_JOB, USERS_JOB } from "../../derive/under-load.ts";
 import { outcomeOfTask, protocolOf, type SystemTask } from "../../measure/estimation/protocol-run.ts";
 import { withProtocols } from "../../protocols/registry.ts";
 import { loadProtocol } from "../../runs/code/load-protocol.ts";
 import { raiseUsualBudget } from "../../runs/long-runs.ts";
 import type { Outcomes } from "../../runs/task.ts";
+import { SCREEN_JOB } from "./screen-job.ts";
 
 export interface ProbeTask extends SystemTask {
   readonly job: PackedJob;

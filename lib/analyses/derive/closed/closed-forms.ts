@@ -14,7 +14,6 @@ import type { ShortForms } from "../../../derive/closed/short-forms.ts";
 import { LATENCIES, shortForms } from "../../../derive/closed/short-forms.ts";
 import { neededFor } from "../../../derive/closed/shorten.ts";
 import { type Covered, isClosed } from "../../../derive/closed/situation.ts";
-import { screenedOf } from "../../../derive/screen-job.ts";
 import type { Screened } from "../../../derive/screening.ts";
 import { structureOf } from "../../../derive/structure.ts";
 import { type Point, type Subject, subjectOf } from "../../../derive/subject.ts";
@@ -26,6 +25,7 @@ import { unsampledDemands, unsampledUse } from "../../../measure/planning/offere
 import { ownProtocol } from "../../../protocols/registry.ts";
 import { currentCode } from "../../../runs/code/protocol-code.ts";
 import { reused } from "../../../runs/reuse.ts";
+import { screenedOf } from "../screen-job.ts";
 import { gapsOf } from "./gaps.ts";
 import { itemsInSettings } from "./items-in-settings.ts";
 import { tracerOf } from "./traced-check.ts";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { scenario, study } from "../index.ts";
-import { slow } from "../slow.fixture.ts";
-import { type PackedJob, plainSubject, runJob } from "./jobs.ts";
+import { type PackedJob, plainSubject, runJob } from "../../derive/jobs.ts";
+import { screen } from "../../derive/screening.ts";
+import { type Subject, subjectOf } from "../../derive/subject.ts";
+import { scenario, study } from "../../index.ts";
+import { slow } from "../../slow.fixture.ts";
 import { SCREEN_JOB, screenedOf } from "./screen-job.ts";
-import { screen } from "./screening.ts";
-import { type Subject, subjectOf } from "./subject.ts";
 
 /** Returns a subject whose backend copies each job and its result, as a worker does. */
 function subjectWith(name: string, nodes: number, jobs: string[] = []): Subject {
