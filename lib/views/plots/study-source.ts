@@ -42,11 +42,11 @@ import { simulatedAt } from "../../results/row-estimates.ts";
 import { mergeSetups, setupNotes } from "../../results/setup.ts";
 import { ignoredAt, isHiddenAt, withShownModels } from "../../results/shown-models.ts";
 import { caseAt } from "../../results/unsimulated.ts";
+import { shownMetric } from "../highest-load.ts";
 import { simulatedOrTransient } from "../tables/estimate-tables.ts";
 import { failureNotes, runNotes } from "../tables/table-notes.ts";
 import { unsteadyNotes } from "./figure-notes.ts";
 import { downsamplingNotes, parameterTitle, pointLabel, statedNotes, subjectOf } from "./figure-text.ts";
-import { shownMetric } from "./highest-load.ts";
 import { evaluatorOf } from "./model-curve.ts";
 import {
   type ModelValue,

@@ -1,8 +1,8 @@
 /** Chooses the load that a figure shows if a study has measured it for several roles or nodes. */
-import { referenceText } from "../../measure/metrics/metrics.ts";
-import { readNodeSet } from "../../measure/metrics/node-sets.ts";
-import type { ResultData } from "../../results/result-data.ts";
-import type { StudyRow } from "../../results/row.ts";
+import { referenceText } from "../measure/metrics/metrics.ts";
+import { readNodeSet } from "../measure/metrics/node-sets.ts";
+import type { ResultData } from "../results/result-data.ts";
+import type { StudyRow } from "../results/row.ts";
 
 const meanOf = ({ measures }: StudyRow, metric: string): number => measures[metric]?.mean || 0;
 
