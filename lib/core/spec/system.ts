@@ -281,6 +281,8 @@ export interface WorkloadSpec {
   readonly clients: readonly ClientSpec[];
   /** Present if the values that clients at a node read cross that node's outgoing link, without a delay after it. */
   readonly readsCrossLink?: true;
+  /** Present if the values that they write cross that node's incoming link, and cost CPU time per byte, as those of remote clients do. */
+  readonly writesCrossLink?: true;
   /** Present if clients at a node turn to the next one when their requests time out, as remote clients do. */
   readonly failsOver?: true;
   /** Client timeout in seconds, after which the outcome is unknown. If null, clients wait forever. */

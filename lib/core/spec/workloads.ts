@@ -159,7 +159,10 @@ export const withUnstated = (
 /** Returns a field in which two workloads differ. Each system's default place for its clients is no difference. */
 export function differingField(a: WorkloadSpec, b: WorkloadSpec): keyof WorkloadSpec | undefined {
   const areUsual = [a, b].every((one) => originOf(one, "clients").isUsual);
-  const ignored = ["origin", ...(areUsual ? ["clients", "readsCrossLink", "failsOver"] : [])];
+  const ignored = [
+    "origin",
+    ...(areUsual ? ["clients", "readsCrossLink", "writesCrossLink", "failsOver"] : []),
+  ];
   return (Object.keys({ ...a, ...b }) as (keyof WorkloadSpec)[]).find(
     (key) => !ignored.includes(key) && canonicalJson(a[key] ?? null) !== canonicalJson(b[key] ?? null),
   );

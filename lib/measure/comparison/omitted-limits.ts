@@ -29,15 +29,18 @@ function costsMore({ cpu }: SystemSpec, rate: number, latency: number): boolean 
   return seconds > NOTABLE * latency || (seconds * rate) / cpu.cores > QUEUES_FORM;
 }
 
-/** Whether the values that clients read add much to a latency, or to the load of the links that they cross. */
-function readsFillLink(
+/** Whether the values that clients read or write add much to a latency, or to the load of the links that they cross. */
+function valuesFillLink(
+  kind: "read" | "write",
   { network }: SystemSpec,
   workload: WorkloadSpec,
   rate: number,
   latency: number,
 ): boolean {
-  const { readsCrossLink, reads, payload, clients } = workload;
-  const seconds = readsCrossLink && network.egress ? (8 * reads * meanOf(payload)) / network.egress : 0;
+  const { readsCrossLink, writesCrossLink, reads, payload, clients } = workload;
+  const bandwidth = kind === "read" ? readsCrossLink && network.egress : writesCrossLink && network.ingress;
+  const values = kind === "read" ? reads : 1 - reads;
+  const seconds = bandwidth ? (8 * values * meanOf(payload)) / bandwidth : 0;
   return seconds > NOTABLE * latency || (seconds * rate) / clients.length > QUEUES_FORM;
 }
 
@@ -125,8 +128,11 @@ export function omittedLimit(
   if (omits("cost of execution") && protocolNamed(system.protocol).executes) return "the cost of execution";
   if (omits("cost of requests", "cpu") && costsMore(system, rate, commitLatency || clientLatency))
     return "the cost of requests";
-  if (!("valuesOnLink" in inputs) && readsFillLink(system, workload, rate, clientLatency || commitLatency))
+  const latency = clientLatency || commitLatency;
+  if (!("valuesOnLink" in inputs) && valuesFillLink("read", system, workload, rate, latency))
     return "the time of read values on the link";
+  if (omits("ingress bandwidth") && valuesFillLink("write", system, workload, rate, latency))
+    return "the time of written values on the link";
   if ("writeShare" in inputs && "shards" in inputs && transactionsCrowdLink(system, workload, rate))
     return "how the values of transactions share a busy link";
   const splitsByMean = "splitBytes" in inputs || id === "batchedCommitLatency";

@@ -3,6 +3,7 @@ import { distributionFrom } from "../../core/distributions.ts";
 import { DomainError, show } from "../../core/errors.ts";
 import { serviceOf } from "../../core/spec/service-distribution.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { remoteShareOf } from "../flow/flow-inputs.ts";
 import { dataOf, numbersOf } from "../readers/settings.ts";
 import { clientDelayOf, clusterOf, firstNodes, Traffic } from "../readers/traffic.ts";
 import { isBlind } from "./balanced-pool.ts";
@@ -45,21 +46,28 @@ function meanOverhead(
   return roundTrip + work + transmission + others + 2 * perMessage;
 }
 
-/** Returns the time per request at the CPU or link of the busiest load balancer. */
-function dispatchTime(system: SystemSpec, workload: WorkloadSpec, servers: number, fanOut: number): number {
+/** Returns the messages of a request at the load balancers and the servers. */
+function trafficOf(system: SystemSpec, workload: WorkloadSpec, servers: number, fanOut: number): Traffic {
   const traffic = new Traffic(clusterOf("balancedLatency", system, workload));
   const { dispatchers } = numbersOf(system, "dispatchers");
   const { reads } = workload;
-  traffic.serve((node, share) =>
+  const dispatch = (node: number, share: number): number =>
     firstNodes(servers).reduce(
       (sum, i) =>
         sum +
         traffic.send(node, dispatchers + i, (share * fanOut) / servers, 1 - reads) +
         traffic.send(dispatchers + i, node, (share * fanOut) / servers, reads),
       0,
-    ),
-  );
-  return traffic.messageTime;
+    );
+  traffic.serve(dispatch, 1 - reads);
+  return traffic;
+}
+
+/** Returns the mean time that a client's value takes on the incoming link and the CPU of its load balancer. */
+function entryTime({ cluster }: Traffic, { reads }: WorkloadSpec): number {
+  const { clients, writesOnLink, headerBytes, payload, ingressPerByte, cpuPerByte } = cluster;
+  const onLink = Math.max(remoteShareOf(clients), writesOnLink);
+  return onLink * (headerBytes + (1 - reads) * payload) * (ingressPerByte + cpuPerByte);
 }
 
 /**
@@ -104,15 +112,17 @@ export function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
   const policy = POLICY_CLASS[String(settings.policy)] ?? "shortest";
   const pool = readServers(system, policy);
   const overhead = meanOverhead(system, workload, pool.fanOut);
+  const traffic = trafficOf(system, workload, pool.servers, pool.fanOut);
   return {
     ...pool,
     arrivalRate: "rate" in arrivals ? arrivals.rate : 0,
     service: serviceOf(settings),
     policy,
     choices: Number(settings.choices),
-    messageTime: dispatchTime(system, workload, pool.servers, pool.fanOut),
+    messageTime: traffic.messageTime,
+    requestTime: traffic.requestTime,
     feedbackDelay: settings.information === "own" ? overhead : 0,
-    overhead,
+    overhead: overhead + entryTime(traffic, workload),
     clientDelay: clientDelayOf("balancedLatency", system, workload),
   };
 }

@@ -10,7 +10,14 @@ import { type Distribution, type DistributionInput, toDistribution } from "../..
 import { DomainError } from "../../core/errors.ts";
 import { defineModel, type StructuredInput } from "../../formula/model.ts";
 import { ARRIVAL_RATE, PROBABILITY, readNumbers, SERVERS, UTILISATION } from "../queueing/queue-symbols.ts";
-import { duration, LOAD_INPUTS, MESSAGE_LOAD, MESSAGE_WAIT } from "../readers/traffic.ts";
+import {
+  duration,
+  LOAD_INPUTS,
+  MESSAGE_LOAD,
+  MESSAGE_WAIT,
+  REPLY_WAIT,
+  REQUEST_TIME,
+} from "../readers/traffic.ts";
 import { fromSystem } from "./balanced-inputs.ts";
 import {
   classesOf,
@@ -168,6 +175,7 @@ export const balancedLatency = defineModel({
       meaning: "round-trip delay between the client and the load balancer",
     },
     messageTime: LOAD_INPUTS.messageTime,
+    requestTime: REQUEST_TIME,
     feedbackDelay: {
       ...duration("\\tau", "delay with which the load balancer learns of completions"),
       default: 0,
@@ -360,7 +368,7 @@ export const balancedLatency = defineModel({
     "routed = follow(classes, policy, choices, slots, load)",
     "firstUtilization = load / slots * servers * busiest(routed)",
     "messageLoad = arrivalRate * messageTime",
-    `transit = overhead + ${MESSAGE_WAIT}`,
+    `transit = overhead + ${MESSAGE_WAIT} + ${REPLY_WAIT}`,
     "gapScv = limited > 0 ? 1 : gaps(policy, fanOut / servers)",
     "variability = (gapScv + scv(service) * (mean(service) / holdTime)^2) / (gapScv + 1) * (limited + fastServers * abs(fastSpeed - 1) > 0 ? 1 : few(policy, servers, workers, load, choices, feedbackDelay / mean(service)))",
     "unit = variability * holdTime / slots",
@@ -376,7 +384,7 @@ export const balancedLatency = defineModel({
     "clientLatency = commitLatency + clientDelay",
     "clientLatencyQuantile = commitLatencyQuantile + clientDelay",
   ],
-  requires: ["fanOut <= servers"],
+  requires: ["fanOut <= servers", "requestTime <= messageTime"],
   stable: ["utilisation < 1", "messageLoad < 1"],
   loads: ["utilisation", "messageLoad"],
   reads: ["balancer"],

@@ -192,6 +192,7 @@ export function readMachines(system: SystemSpec, workload: WorkloadSpec) {
     payloadScv: carried.scv,
     replyPayload: replyPayload + framed(replyPayload + headerBytes) - framed(headerBytes),
     ...(workload.readsCrossLink && { valuesOnLink: 1 }),
+    ...(workload.writesCrossLink && carried.mean > 0 && { writesOnLink: 1 }),
     headerBytes: headerBytes + framed(headerBytes),
     egressPerByte: egress === null ? 0 : 8 / egress,
     ingressPerByte: ingress === null ? 0 : 8 / ingress,
@@ -218,9 +219,9 @@ function requestMore({ cpu: { receive, send, request = receive, reply = send } }
 /** Returns the mean CPU time for the bytes of a request from a colocated client, which are free without `loopback`. */
 export const loopbackTime = (
   { cpu }: SystemSpec,
-  { headerBytes, payload, cpuPerByte }: ReturnType<typeof readMachines>,
+  { headerBytes, payload, cpuPerByte, writesOnLink }: ReturnType<typeof readMachines>,
   remoteShare: number,
-): number => (cpu.loopback ? (1 - remoteShare) * (headerBytes + payload) * cpuPerByte : 0);
+): number => (cpu.loopback && !writesOnLink ? (1 - remoteShare) * (headerBytes + payload) * cpuPerByte : 0);
 
 /** Reads the inputs of `leaderCommitLatency`. */
 export function readCommitInputs(system: SystemSpec, workload: WorkloadSpec) {

@@ -197,6 +197,15 @@ export const COMMIT_INPUTS = {
     default: 0,
     meaning: "1 if the values that colocated clients read cross the outgoing link, and 0 otherwise",
   },
+  writesOnLink: {
+    tex: "v_w",
+    dimension: "one",
+    integer: true,
+    min: 0,
+    max: 1,
+    default: 0,
+    meaning: "1 if the writes of colocated clients cross the incoming link, and 0 otherwise",
+  },
   headerBytes: { tex: "h", dimension: "size", min: 0, default: 0, meaning: "header size of every message" },
   egressPerByte: perByte(
     "\\beta",
@@ -311,6 +320,7 @@ export const COMMIT_SYMBOLS = {
   headerTransmission: span("x_h", "transmission time of a vote"),
   replyTransmission: span("x_r", "transmission time of a client reply"),
   replyShare: one("r_a", "fraction of the replies that use the leader's link"),
+  requestShare: one("r_q", "fraction of the requests that use the leader's link"),
   valueWork: span("x_v", "transmission time of the values that the operations of one message read"),
   valueQueue: span("W_v", "further wait at the leader's link behind values that clients read"),
   sendCopy: span("o", "CPU time to send an append"),

@@ -60,10 +60,11 @@ export const leaderCommitLatency = defineModel({
     "headerTransmission = headerBytes * egressPerByte",
     "replyTransmission = (headerBytes + replyPayload) * egressPerByte",
     "replyShare = max(remoteShare, valuesOnLink)",
+    "requestShare = max(remoteShare, writesOnLink)",
     "sendCopy = cpuSend + copyBytes * cpuPerByte",
     "sendHeader = cpuSend + headerBytes * cpuPerByte",
     "sendReply = cpuSend + (headerBytes + replyPayload) * cpuPerByte",
-    "takeInRequest = cpuReceive + requestMore + remoteShare * requestBytes * cpuPerByte",
+    "takeInRequest = cpuReceive + requestMore + requestShare * requestBytes * cpuPerByte",
     "takeInCopy = cpuReceive + copyBytes * cpuPerByte",
     "takeInVote = cpuReceive + headerBytes * cpuPerByte",
     // Utilization of each resource.
@@ -73,7 +74,7 @@ export const leaderCommitLatency = defineModel({
     "copiesWork = followers * transmission",
     "egressUtilisation = messageRate * copiesWork + arrivalRate * replyShare * replyTransmission",
     "requestIngress = requestBytes * ingressPerByte",
-    "ingressUtilisation = arrivalRate * remoteShare * requestIngress + messageRate * followers * headerBytes * ingressPerByte",
+    "ingressUtilisation = arrivalRate * requestShare * requestIngress + messageRate * followers * headerBytes * ingressPerByte",
     "windowUtilization = tcpWindow > 0 ? messageRate * copyBytes * longestTrip(links) / tcpWindow : 0",
     "leaderUtilisation = max(cpuUtilisation, egressUtilisation, ingressUtilisation, windowUtilization)",
     "followerCpu = takeInCopy + sendHeader",
@@ -84,7 +85,7 @@ export const leaderCommitLatency = defineModel({
     "egressAlone = stationWait(waiting, messageRate, copiesWork, copiesWork^2 * (1 + sizeScv), arrivalScv, 1, arrivalPeak)",
     "requestCpuAlone = stationWait(waiting, messageRate, requestWork, requestWork^2 + requestVariance, arrivalScv, cores, arrivalPeak)",
     "requestScv = requestBytes > 0 ? payloadScv * (payload / requestBytes)^2 : 0",
-    "ingressAlone = stationWait(waiting, arrivalRate * remoteShare, requestIngress, requestIngress^2 * (1 + requestScv), arrivalScv, 1, arrivalPeak)",
+    "ingressAlone = stationWait(waiting, arrivalRate * requestShare, requestIngress, requestIngress^2 * (1 + requestScv), arrivalScv, 1, arrivalPeak)",
     "egressQueue = max(0, egressAlone - max(ingressAlone, requestCpuAlone))",
     // The quorum round, from receiving the request until the deciding vote reaches the leader's CPU.
     "followerSquare = followerCpu^2 + cpuReceiveScv * cpuReceive^2 + cpuSendScv * cpuSend^2 + sizeScv * (copyBytes * cpuPerByte)^2",
@@ -113,7 +114,7 @@ export const leaderCommitLatency = defineModel({
     "cpuQueue = cpuWaitOfOthers(cpuWaits) + pile",
     // Components of the client latency.
     "clientPropagation = clientRoundTrip",
-    "ingress = remoteShare * (requestIngress + ingressAlone) + byFollower * (followerIngress + ingressAlone)",
+    "ingress = requestShare * (requestIngress + ingressAlone) + byFollower * (followerIngress + ingressAlone)",
     "cpuWait = (1 + decisions(round)) * cpuQueue + byFollower * (followerQueue + burst) + (1 - byFollower) * burstOwn + cpuWaitOwn(cpuWaits)",
     "cpu = takeInRequest + copies * sendCopy + ownSends(round) + byFollower * (followerCpu + takeInVote) + sendReply * (1 + batch) / 2",
     "replyQueue = copyBytes > splitBytes ? (headerBytes + replyPayload < splitBytes ? 0 : egressQueue) : egressQueue",
@@ -133,7 +134,7 @@ export const leaderCommitLatency = defineModel({
     "commitLatency = clientLatency - clientPropagation - replyEgress",
     // The wait behind bursts of votes varies little, so it only shifts the mean of the latency distribution
     // and does not change its shape.
-    "law = commitLaw(round, commitLatency, cpuWaitOfOthers(cpuWaits), cpuUtilisation, cpuWork / (1 + followers), egressQueue, egressUtilisation, copiesWork, gatherWait, gatherLongest)",
+    "law = commitLaw(round, commitLatency, cpuWaitOfOthers(cpuWaits), cpuUtilisation, cpuWork / (1 + followers), egressQueue + requestShare * ingressAlone, egressUtilisation, copiesWork, gatherWait, gatherLongest)",
     "commitLatencyP50 = quantile(law, 0.5)",
     "commitLatencyP99 = quantile(law, 0.99)",
     "clientLatencyP50 = spreadQuantile(law, clientTrips, clientRoundTrip, 0.5) + clientPropagation + replyEgress",

@@ -48,6 +48,7 @@ export const leaderServiceTime = defineModel({
     payload: COMMIT_INPUTS.payload,
     replyPayload: COMMIT_INPUTS.replyPayload,
     valuesOnLink: COMMIT_INPUTS.valuesOnLink,
+    writesOnLink: COMMIT_INPUTS.writesOnLink,
     headerBytes: COMMIT_INPUTS.headerBytes,
     egressPerByte: COMMIT_INPUTS.egressPerByte,
     ingressPerByte: COMMIT_INPUTS.ingressPerByte,
@@ -83,9 +84,9 @@ export const leaderServiceTime = defineModel({
   equations: [
     "copyBytes = payload + headerBytes",
     "replyBytes = headerBytes + replyPayload",
-    "cpuTime = (requestMore + cpuReceive * (1 + followers) + cpuSend * (followers + 1) + cpuPerByte * (remoteShare * copyBytes + followers * (copyBytes + headerBytes) + replyBytes)) / cores",
+    "cpuTime = (requestMore + cpuReceive * (1 + followers) + cpuSend * (followers + 1) + cpuPerByte * (max(remoteShare, writesOnLink) * copyBytes + followers * (copyBytes + headerBytes) + replyBytes)) / cores",
     "egressTime = egressPerByte * (followers * copyBytes + max(remoteShare, valuesOnLink) * replyBytes)",
-    "ingressTime = ingressPerByte * (remoteShare * copyBytes + followers * headerBytes)",
+    "ingressTime = ingressPerByte * (max(remoteShare, writesOnLink) * copyBytes + followers * headerBytes)",
     // Every follower's ingress link carries a copy.
     "serviceTime = max(cpuTime, egressTime, ingressTime, min(followers, 1) * ingressPerByte * copyBytes, windowPerByte * copyBytes)",
     "maxThroughput = 1 / serviceTime",
@@ -100,6 +101,7 @@ export const leaderServiceTime = defineModel({
       payload: inputs.payload,
       replyPayload: inputs.replyPayload,
       valuesOnLink: inputs.valuesOnLink ?? 0,
+      writesOnLink: inputs.writesOnLink ?? 0,
       headerBytes: inputs.headerBytes,
       egressPerByte: inputs.egressPerByte,
       ingressPerByte: inputs.ingressPerByte,

@@ -111,6 +111,7 @@ export const FLOW_INPUTS = {
   payloadScv,
   replyPayload,
   valuesOnLink: COMMIT_INPUTS.valuesOnLink,
+  writesOnLink: COMMIT_INPUTS.writesOnLink,
   headerBytes,
   egressPerByte,
   ingressPerByte,

@@ -17,6 +17,7 @@ export interface FlowCosts {
   readonly ingressPerByte: number;
   /** See the inputs of the same names. All default to 0. */
   readonly valuesOnLink?: number;
+  readonly writesOnLink?: number;
   readonly requestMore?: number;
   readonly replyMore?: number;
   readonly splitBytes?: number;
@@ -114,6 +115,10 @@ export const linkShare = ({ valuesOnLink, replyPayload }: FlowCosts, remoteShare
 export const replyLinkShare = (costs: FlowCosts, flow: Flow, node: number, remoteShare: number): number =>
   (flow.replies ?? 1) > 1 && node !== flow.at ? 1 : linkShare(costs, remoteShare);
 
+/** Returns the fraction of a flow's requests that use the link. Those of colocated clients do only if they carry a value. */
+export const requestShare = ({ writesOnLink }: FlowCosts, remoteShare: number, flow?: Flow): number =>
+  writesOnLink && (flow?.request ?? OPERATION).operations > 0 ? 1 : remoteShare;
+
 /** Returns the costs with the size of one flow's reply. */
 export function costsOfFlow(costs: FlowCosts, { replyFactor = 1, replySaves = 0 }: Flow): FlowCosts {
   if (replyFactor === 1 && replySaves === 0) return costs;
@@ -153,10 +158,11 @@ class LoadWalk {
     this.costs = costsOfFlow(this.meanCosts, flow);
     const { costs } = this;
     const load = this.nodes[flow.at];
-    const meanRequestBytes = remoteShare * requestBytes(costs, flow);
+    const onLink = requestShare(costs, remoteShare, flow);
+    const meanRequestBytes = onLink * requestBytes(costs, flow);
     load.cpu += rate * (receiveTime(meanRequestBytes, costs) + (costs.requestMore ?? 0));
     load.ingress += rate * meanRequestBytes * costs.ingressPerByte;
-    load.received.push({ sender: -1, rate: rate * remoteShare, bytes: requestBytes(costs, flow) });
+    load.received.push({ sender: -1, rate: rate * onLink, bytes: requestBytes(costs, flow) });
     const written = new Map<string, boolean>();
     this.act(flow.does, flow.at, rate, remoteShare, false, written);
     for (const { name, at, chance = 1, does, verifies } of flow.quorums) {

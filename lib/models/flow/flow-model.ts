@@ -133,6 +133,7 @@ export const COSTS = [
   ["payloadScv", "one"],
   ["replyPayload", "size"],
   ["valuesOnLink", "one"],
+  ["writesOnLink", "one"],
   ["egressPerByte", "timePerByte"],
   ["ingressPerByte", "timePerByte"],
   ["cpuReceive", "time"],

@@ -38,6 +38,7 @@ const STATIONS: Stations = {
   egress: none,
   egressBusy: none,
   window: none,
+  entry: () => 0,
   ingress: none,
   burst: none,
   egressBurst: none,

@@ -20,6 +20,7 @@ import {
   replyLinkShare,
   replyTime,
   requestBytes,
+  requestShare,
   sendTime,
 } from "./flow-load.ts";
 import type { Delay, Passed } from "./link-distribution.ts";
@@ -140,6 +141,8 @@ export interface Stations {
   /** Time that a message waits for the TCP window of its connection. */
   window(from: number, to: number, bytes: number): number;
   ingress(node: number, from: number): number;
+  /** Wait of a request behind other requests at a node's incoming link, beyond its wait at the CPU. */
+  entry(node: number): number;
   /**
    * Time that a message waits behind the rest of its burst. A burst consists of the messages that node `from`
    * sends when one disk write completes.
@@ -233,6 +236,12 @@ const withVisit = (visits: readonly number[], node: number): number[] =>
 const partOf = (turn: Turn, branch: Branch | null): number =>
   turn.branch === branch ? 1 : (branch?.chance ?? 1);
 
+/** Whether a reply passes the copies that wait at a link. TCP sends a large value in pieces, between other messages. */
+function passesCopies(costs: FlowCosts): boolean {
+  const { splitBytes = 0 } = costs;
+  return splitBytes > 0 && requestBytes(costs) > splitBytes && replyBytes(costs) < splitBytes;
+}
+
 /** Traces one operation through a message flow, using the current estimates of the delay at each resource. */
 export class FlowPath {
   readonly turns: Turn[] = [];
@@ -252,15 +261,18 @@ export class FlowPath {
     this.flow = flow;
     this.stations = stations;
     this.remoteShare = remoteShare;
-    const meanRequestBytes = remoteShare * requestBytes(costs, flow);
-    const start = afterWork(
+    const onLink = requestShare(costs, remoteShare, flow);
+    const meanRequestBytes = onLink * requestBytes(costs, flow);
+    const entered = afterWork(
       startOfPath(meanRequestBytes * costs.ingressPerByte, 2 * nodes),
       0,
-      remoteShare * stations.ingress(flow.at, CLIENT),
+      onLink * stations.ingress(flow.at, CLIENT),
     );
+    // Requests that wait at the incoming link wait that much less at the outgoing one, so both count as one queue.
+    const start = queuedAt(entered, portQueue(flow.at), onLink * stations.entry(flow.at));
     const visits = new Array<number>(nodes).fill(NEVER);
     const request = { sender: CLIENT, bytes: meanRequestBytes, spacing: 0, sendingJob: 0, commands: 0 };
-    this.receive(flow.does, flow.at, start, request, remoteShare, visits, null, false);
+    this.receive(flow.does, flow.at, start, request, onLink, visits, null, false);
     for (const quorum of flow.quorums) this.decide(quorum);
   }
 
@@ -385,7 +397,8 @@ export class FlowPath {
         spend(replyTime(costs), 0);
         transmit(replyBytes(costs), 0, replyLinkShare(costs, this.flow, node, this.remoteShare));
         const queue = stations.egress(node, this.turns[turn].trigger.sender);
-        this.addAnswer({ node, moment: afterWork(at, cpu, 0), egress: port - cpu + queue });
+        const egress = passesCopies(costs) ? replyBytes(costs) * costs.egressPerByte : port - cpu + queue;
+        this.addAnswer({ node, moment: afterWork(at, cpu, 0), egress });
       } else if ("compute" in action) spend(action.compute, 0, 0);
       else if ("execute" in action) {
         at = this.afterCommands(at, turn, action.execute, held);

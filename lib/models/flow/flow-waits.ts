@@ -75,6 +75,13 @@ interface Waits {
   readonly jobs: readonly (readonly number[])[];
 }
 
+/** The mean wait at a link, its utilization, and the typical transmission time of the message in progress. */
+interface LinkQueue {
+  readonly wait: number;
+  readonly busy: number;
+  readonly typical: number;
+}
+
 export class FlowWaits {
   readonly paths: readonly (FlowPath | null)[];
   readonly load: FlowLoad;
@@ -159,6 +166,10 @@ export class FlowWaits {
     const { waits, load, costs } = this;
     let law = distributionOfDelays(moment);
     for (const [node, { cpu, egress }] of load.nodes.entries()) {
+      const entry = this.entryOf(node);
+      const outgoing = { wait: waits.egress[node], busy: egress, typical: waits.typicalEgress[node] };
+      const isEntryAlone = moment.queued[portQueue(node)] <= entry.wait;
+      const link = isEntryAlone || entry.wait > outgoing.wait ? entry : outgoing;
       // An operation's waits at one CPU fall in the same busy period, so treat them as perfectly correlated.
       // Waits behind bursts vary little and count as constant.
       const queues = [
@@ -168,7 +179,7 @@ export class FlowWaits {
           cpu / costs.cores,
           waits.typicalCpu[node],
         ],
-        [moment.queued[portQueue(node)], waits.egress[node], egress, waits.typicalEgress[node]],
+        [moment.queued[portQueue(node)], link.wait, link.busy, link.typical],
       ];
       for (const [wait, once, busy, typical] of queues)
         if (wait > 0) law = addDelays(law, queueWaitAtoms(wait, busy, (typical * wait) / once));
@@ -215,8 +226,11 @@ export class FlowWaits {
         return ((waits.cpu[from] - (waits.saved[from]?.get(node)?.cpu ?? 0)) * commands) / cpu;
       },
       own: (turn) => waits.own[c][turn] ?? 0,
-      egress: (node, sender) =>
-        Math.max(0, waits.egress[node] - (waits.saved[node]?.get(sender)?.egress ?? 0)),
+      egress: (node, sender) => {
+        const saved = sender < 0 ? this.entryOf(node).wait : (waits.saved[node]?.get(sender)?.egress ?? 0);
+        return Math.max(0, waits.egress[node] - saved);
+      },
+      entry: (node) => this.entryOf(node).wait,
       egressBusy: (node) => this.load.nodes[node].egress,
       window: (from, to, bytes) => this.waitForWindow(from, to, bytes),
       ingress: (node, from) => this.ingressWait(node, from),
@@ -331,6 +345,24 @@ export class FlowWaits {
       );
     const saved = egressPerByte < ingressPerByte ? (this.waits.saved[node]?.get(from)?.ingress ?? 0) : 0;
     return Math.max(0, square / (2 * (1 - busy)) - saved);
+  }
+
+  /**
+   * Returns the queue of clients' requests at a node's incoming link. Its `wait` is the part that the CPU's wait does not
+   * include, because only the slower of two queues in series adds delay.
+   */
+  private entryOf(node: number): LinkQueue {
+    const { ingressPerByte, payloadScv } = this.costs;
+    const { received, ingress } = this.load.nodes[node];
+    let busy = 0;
+    let square = 0;
+    for (const { rate, bytes } of received.filter(({ sender }) => sender < 0)) {
+      busy += rate * bytes * ingressPerByte;
+      square += rate * (bytes * ingressPerByte) ** 2 * (1 + payloadScv);
+    }
+    if (busy === 0) return { wait: 0, busy, typical: 0 };
+    const wait = Math.max(0, square / (2 * (1 - ingress)) - this.waits.fifo[node]);
+    return { wait, busy: ingress, typical: square / busy };
   }
 
   /** @param cpuWait the wait at the node's CPU if all jobs arrived at random */

@@ -45,6 +45,7 @@ test("a request's traffic shares packets on each of its node's connections", () 
   const traffic = new Traffic({
     oneWay: Array(3).fill(Array(3).fill(deterministic(0))),
     clients: [],
+    writesOnLink: 0,
     payload: 0,
     headerBytes: 200,
     egressPerByte: 1e-3,

@@ -34,7 +34,8 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
   const { hold, writeDelay } = numbersOf(system, "hold", "writeDelay");
   const servers = firstNodes(Number(system.settings[isRedlock ? "masters" : "replicas"]));
   let acquireTime = 0;
-  const holdTime = traffic.serve((entry, share) => {
+  let holdTime = 0;
+  const entryTime = traffic.serve((entry, share) => {
     const node = entry % resource;
     const trips = servers.map((server) => traffic.call(node, server, share));
     acquireTime +=
@@ -43,12 +44,9 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
         ? trips.sort((a, b) => a - b)[majority(servers.length) - 1]
         : trips[0] + traffic.replicate(servers, share));
     // A Redlock client also reads the resource before it works.
-    return (
-      hold +
-      writeDelay +
-      (isRedlock ? 2 : 1) * traffic.call(node, resource, share) +
-      traffic.persist(resource, share)
-    );
+    const access = (isRedlock ? 2 : 1) * traffic.call(node, resource, share);
+    holdTime += share * (hold + writeDelay + access + traffic.persist(resource, share));
+    return 0;
   });
   const lease = Number(system.settings[isRedlock ? "ttl" : "lease"]);
   requireThat(
@@ -59,7 +57,7 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
   return {
     arrivalRate: rateOf(where, workload),
     clientDelay: clientDelayOf(where, system, workload),
-    acquireTime,
+    acquireTime: entryTime + acquireTime,
     holdTime,
     // A client of the lock service waits for its release to commit before it requests the lock again.
     handoffTime: isRedlock || holders.size > 1 ? acquireTime : 2 * acquireTime,

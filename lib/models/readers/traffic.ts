@@ -14,7 +14,7 @@ import { stationWait } from "../queueing/station-wait.ts";
 import { requireThat } from "./settings.ts";
 
 const { oneWay, clients, payload, headerBytes, egressPerByte, ingressPerByte } = FLOW_INPUTS;
-const { cpuReceive, cpuSend, cpuPerByte, cores, packetBytes, packetHeader } = FLOW_INPUTS;
+const { cpuReceive, cpuSend, cpuPerByte, cores, packetBytes, packetHeader, writesOnLink } = FLOW_INPUTS;
 
 /** Declares a model's input or output that is a duration. */
 export const duration = (tex: string, meaning: string) =>
@@ -24,6 +24,7 @@ export const duration = (tex: string, meaning: string) =>
 export const CLUSTER_INPUTS = {
   oneWay,
   clients,
+  writesOnLink,
   payload,
   headerBytes,
   egressPerByte,
@@ -51,6 +52,13 @@ export const MESSAGE_LOAD = {
 } as const;
 /** The M/D/1 wait at that bottleneck, as equation text. */
 export const MESSAGE_WAIT = "messageLoad * messageTime / (2 * (1 - messageLoad))";
+/** The input of a model whose entry node forwards each request to a server, and then receives the server's reply. */
+export const REQUEST_TIME = {
+  ...duration("D_q", "time per request that clients' bytes take on the busiest incoming link"),
+  default: 0,
+} as const;
+/** The M/D/1 wait of that reply behind later requests, as equation text. */
+export const REPLY_WAIT = "arrivalRate * requestTime^2 / (2 * (1 - arrivalRate * requestTime))";
 export const CLIENT_LATENCY = duration("T_{\\mathrm{client}}", "mean latency seen by the client");
 
 /** Returns the mean latency that clients see in addition to the response time at their node. */
@@ -79,6 +87,7 @@ export function clusterOf(
   const { placement, sites } = system.network;
   const rows = sites.map((_, from) => placement.map((to) => messageDelay(system, from, to)));
   const all: Record<string, unknown> = {
+    writesOnLink: 0,
     ...readMachines(system, { ...workload, reads: 0 }),
     packetBytes: 0,
     packetHeader: 0,
@@ -139,6 +148,8 @@ class Resource {
 
 /** An incoming link. Messages of one sender have queued at its outgoing link, and so do not wait for each other again. */
 class Ingress extends Resource {
+  /** The part of `time` that carries clients' requests. */
+  ofClients = 0;
   private times: number[] = [];
   /** Each sender's fraction of the work behind `wait`. */
   private shares: number[] = [];
@@ -156,6 +167,7 @@ class Ingress extends Resource {
   override settle(rate: number, servers: number, sharing = 0): void {
     this.shares = this.times.map((time) => time / this.time || 0);
     this.times = [];
+    this.ofClients = 0;
     super.settle(rate, servers, sharing);
   }
 }
@@ -234,16 +246,23 @@ export class Traffic {
     return acks.sort((a, b) => a - b)[majority(members.length) - 1];
   }
 
-  /** Receives the clients' requests and replies to them. `handle` returns the time in between. */
-  serve(handle: (node: number, share: number) => number): number {
+  /**
+   * Receives the clients' requests and replies to them. `handle` returns the time in between.
+   *
+   * @param writes the fraction of requests that carry a value
+   */
+  serve(handle: (node: number, share: number) => number, writes = 1): number {
     const { cluster, nodes } = this;
     return cluster.clients.reduce((sum, { replica, share, roundTrip }) => {
       const { cpu, egress, ingress } = nodes[replica];
       let time = cpu.use(share, cluster.cpuReceive + cluster.cpuSend);
-      if (roundTrip !== null) {
-        time += ingress.use(share, (cluster.headerBytes + cluster.payload) * cluster.ingressPerByte);
-        egress.use(share, cluster.headerBytes * cluster.egressPerByte);
+      if (roundTrip !== null || cluster.writesOnLink === 1) {
+        const bytes = cluster.headerBytes + writes * cluster.payload;
+        cpu.time += share * bytes * cluster.cpuPerByte;
+        ingress.ofClients += share * bytes * cluster.ingressPerByte;
+        time += ingress.use(share, bytes * cluster.ingressPerByte) + bytes * cluster.cpuPerByte;
       }
+      if (roundTrip !== null) egress.use(share, cluster.headerBytes * cluster.egressPerByte);
       return sum + share * (time + handle(replica, share));
     }, 0);
   }
@@ -283,6 +302,11 @@ export class Traffic {
         Math.max(most, cpu.time / this.cluster.cores, egress.time, ingress.time),
       0,
     );
+  }
+
+  /** The time per request that clients' bytes take on the busiest incoming link. */
+  get requestTime(): number {
+    return this.nodes.reduce((most, { ingress }) => Math.max(most, ingress.ofClients), 0);
   }
 
   /** Computes the waits that the recorded events cause at `rate` requests per second, and clears the record. */

@@ -16,6 +16,8 @@ import {
   loadOf,
   MESSAGE_LOAD,
   MESSAGE_WAIT,
+  REPLY_WAIT,
+  REQUEST_TIME,
   Traffic,
 } from "../readers/traffic.ts";
 
@@ -42,17 +44,18 @@ function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
     hottestShare(popularity, Math.min(keys, Math.floor((server * keySpace) / servers)));
   const shares = firstNodes(servers).map((server) => below(server + 1) - below(server));
   const traffic = new Traffic(clusterOf(where, system, workload));
-  const overhead = traffic.serve((node, share) =>
+  const route = (node: number, share: number): number =>
     shares.reduce((sum, part, i) => {
       const server = routers + i;
       const count = share * part;
       const trip = traffic.send(node, server, count, 1 - reads) + traffic.send(server, node, count, reads);
       return sum + part * trip;
-    }, 0),
-  );
+    }, 0);
+  const overhead = traffic.serve(route, 1 - reads);
   const { mean, scv } = serviceOf(system.settings);
   return {
     ...loadOf(where, system, workload, traffic),
+    requestTime: traffic.requestTime,
     shares,
     overhead,
     serviceTime: mean,
@@ -77,6 +80,7 @@ export const shardedLatency = defineModel({
   covers: [...TRAFFIC_FEATURES, "reads", "uneven keys", "requests timed by replies"],
   inputs: {
     ...LOAD_INPUTS,
+    requestTime: REQUEST_TIME,
     shares: listInput("shares", "p_{1 \\dots n}", "1", {
       dimension: "one",
       min: 0,
@@ -119,9 +123,10 @@ export const shardedLatency = defineModel({
   equations: [
     "utilization = largest(shares) * arrivalRate * serviceTime",
     "messageLoad = arrivalRate * messageTime",
-    `commitLatency = overhead + serviceTime * (1 + queued(shares, arrivalRate * serviceTime) * (1 + serviceScv) / 2) + ${MESSAGE_WAIT}`,
+    `commitLatency = overhead + serviceTime * (1 + queued(shares, arrivalRate * serviceTime) * (1 + serviceScv) / 2) + ${MESSAGE_WAIT} + ${REPLY_WAIT}`,
     "clientLatency = commitLatency + clientDelay",
   ],
+  requires: ["requestTime <= messageTime"],
   stable: ["utilization < 1", "messageLoad < 1"],
   loads: ["utilization", "messageLoad"],
   reads: ["sharded-store"],

@@ -34,6 +34,7 @@ import {
   replyBytes,
   replyTime,
   requestBytes,
+  requestShare,
   sendTime,
 } from "../../flow/flow-load.ts";
 import { one, span } from "../../flow/flow-model.ts";
@@ -70,7 +71,8 @@ function workOf(cluster: Cluster, { leader, commitMessages }: Own, batch: number
   const direct = shareAt(cluster, leader);
   const remote = remoteShareOf(clients);
   const bytes = bytesOf({ operations: batch }, costs);
-  const fromClient = receiveTime(remote * requestBytes(costs), costs) + (costs.requestMore ?? 0);
+  const fromClient =
+    receiveTime(requestShare(costs, remote) * requestBytes(costs), costs) + (costs.requestMore ?? 0);
   const request = direct * fromClient + (1 - direct) * receiveTime(requestBytes(costs), costs);
   const reply = direct * replyTime(costs) + (1 - direct) * sendTime(replyBytes(costs), costs);
   const append = sendTime(bytes, costs);
@@ -165,7 +167,9 @@ function forwardingTime({ clients, costs, delays }: Cluster, leader: number, wor
   const hop = requestBytes(costs) * costs.egressPerByte;
   return overClients(clients, ({ replica, roundTrip }) => {
     const trip = delays[replica][leader].mean + delays[leader][replica].mean;
-    return (roundTrip === null ? 0 : hop) + (replica === leader ? 0 : trip + hop + work);
+    return (
+      requestShare(costs, Number(roundTrip !== null)) * hop + (replica === leader ? 0 : trip + hop + work)
+    );
   });
 }
 
