@@ -194,6 +194,7 @@ const OPTIONAL_FUNCTIONS = [
     "nodeClass",
     "beatsServiceTime",
     "noticesCrash",
+    "failoverTime",
     "hardware",
     "stay",
     "cycle",

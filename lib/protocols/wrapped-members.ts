@@ -102,6 +102,7 @@ const MEMBERS = {
   cycle: { parts: "forwarded", variant: "forwarded" },
   startsInCycle: { parts: "forwarded", variant: "forwarded" },
   fills: { parts: "forwarded", variant: "forwarded" },
+  failoverTime: { parts: "forwarded", variant: "forwarded" },
   noticesCrash: { parts: "forwarded", variant: "forwarded" },
   adapts: { parts: "forwarded", variant: "forwarded" },
   bugs: { parts: "forwarded", variant: "dropped" },

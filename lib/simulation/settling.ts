@@ -53,6 +53,8 @@ export interface Settling<Settings> {
    * the protocol's settings.
    */
   readonly noticesCrash?: (settings: Settings) => number;
+  /** Seconds within which a failed leader is replaced, if that takes longer than a client waits. Default runs outlast them. */
+  readonly failoverTime?: (settings: Settings) => number;
   /** Describes how the system adapts to its load, as an autoscaler does. */
   readonly adapts?: {
     /** Returns the time needed to adapt, or 0 if these settings disable adaptation. */

@@ -30,7 +30,8 @@ export class RecordAudit {
   private readonly unread = new Map<number, Tracked>();
   private readonly lost = new Map<number, Tracked>();
   private readonly holders: Holder[] = [];
-  private searchedAt = 0;
+  /** The time of the last search, in seconds. */
+  searchedAt = 0;
   private readonly oracle: Oracle;
   private readonly leaderships: readonly Leadership[];
   private readonly hasConsumers: boolean;

@@ -20,9 +20,16 @@
  */
 
 import { DomainError } from "../../../core/errors.ts";
-import { type Counts, counted, type OwnMeasure, observed } from "../../../simulation/custom-metrics.ts";
+import {
+  type CountedAt,
+  type Counts,
+  counted,
+  type OwnMeasure,
+  observed,
+} from "../../../simulation/custom-metrics.ts";
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import type { UsualSettings } from "../../../simulation/shared-settings.ts";
+import { lostInFailover, SILENT_INTERVALS } from "../../replication/lost-writes.ts";
 import { RecordAudit } from "./audit.ts";
 import {
   advanceHighWatermark,
@@ -140,11 +147,21 @@ function boot(ctx: Ctx, disk: Disk | null): LogNode {
   return node;
 }
 
+/** Whether a partition's leader still runs, but has lost contact with the controller. The audit covers one that is down. */
+function awaitsFailover({ controller, audit }: LogNode, { settings, upFor }: CountedAt<Settings>): boolean {
+  const silentSince = audit.searchedAt - SILENT_INTERVALS * settings.heartbeatInterval;
+  return controller.leaderships.some(
+    ({ leader }) => leader >= 0 && upFor(leader) > 0 && controller.sessions[leader].heardAt < silentSince,
+  );
+}
+
 /** Returns a node's counters. Node 0 also reports the lost records for the whole log. */
-function countsOf({ id, counts, audit, lostAtStart }: LogNode): Counts {
+function countsOf(node: LogNode, at?: CountedAt<Settings>): Counts {
+  const { id, counts, audit, lostAtStart } = node;
   if (id > 0) return { ...counts };
   audit.search();
-  return { lost: audit.lostRecords - lostAtStart, ...counts };
+  const pendingFailover = Number(at !== undefined && awaitsFailover(node, at));
+  return { lost: audit.lostRecords - lostAtStart, pendingFailover, ...counts };
 }
 
 const timers: Handlers["timers"] = {
@@ -291,7 +308,7 @@ const measures: Readonly<Record<string, OwnMeasure>> = {
     better: "lower",
     isLoss: true,
     meaning: "fraction of the records acknowledged to clients that no consumer can ever read",
-    of: counted.part("lost", "confirmed"),
+    of: lostInFailover("confirmed"),
   },
   repeatedRecords: {
     dimension: "one",
@@ -348,6 +365,7 @@ export const log: Handlers = {
     ...producerDemand(settings, load, system),
   ],
   outage: consumerOutage,
+  failoverTime: ({ brokerSession, heartbeatInterval }) => brokerSession + heartbeatInterval,
   resources: (node) => [producerSlots(node), { name: "worker", waiting: 0 }],
   durable: {
     empty: () => new Map(),

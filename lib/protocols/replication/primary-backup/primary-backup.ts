@@ -24,7 +24,7 @@
 import { IdSet } from "../../../core/collections/id-set.ts";
 import { DomainError } from "../../../core/errors.ts";
 import { adaptiveTimeout } from "../../../simulation/adaptive-timeout.ts";
-import type { OwnMeasure } from "../../../simulation/custom-metrics.ts";
+import type { CountedAt, OwnMeasure } from "../../../simulation/custom-metrics.ts";
 import type { NodeId, Operation, Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { batcherFor, newBatching, noteOrigin, replyHandlers } from "../../consensus/batching.ts";
 import { operationsOf } from "../../consensus/commands.ts";
@@ -32,7 +32,7 @@ import { leaderIn } from "../../consensus/final-state.ts";
 import { checkGroup, deriveCommon } from "../../consensus/settings.ts";
 import { leaderMeasures, stalenessMeasures } from "../../measure-shapes.ts";
 import { deriveDetector, hear, newWatch } from "../../membership/heartbeat-watch.ts";
-import { lostWrites, withMissingWrites } from "../lost-writes.ts";
+import { lostWrites, SILENT_INTERVALS, withMissingWrites } from "../lost-writes.ts";
 import { deriveBackups } from "./backup-names.ts";
 import {
   accept,
@@ -150,6 +150,13 @@ const missingWrites = (node: PrimaryBackupNode, next: History["machine"]): numbe
   }
   return missing;
 };
+
+/** Returns 1 for a primary that is down, and one vote of the quorum for a backup that has lost contact with it. */
+function pendingFailover(node: PrimaryBackupNode, { now, settings, upFor }: CountedAt<Settings>): number {
+  if (node.lead !== null) return Number(upFor(node.id) === 0);
+  const isSilent = now - node.heardAt > SILENT_INTERVALS * settings.heartbeatInterval;
+  return settings.failover && isSilent ? 1 / settings.quorum : 0;
+}
 
 const batcher = batcherFor((node: PrimaryBackupNode, operations, ctx: Ctx) => {
   if (node.lead !== null) accept(node, node.lead, operations, ctx);
@@ -449,13 +456,18 @@ export const primaryBackup: Protocol<
   },
   describe: ({ lead, epoch, end, applied }) =>
     `${lead === null ? "backup" : "primary"} of epoch ${epoch}, ${end} writes, ${applied} applied`,
-  counts: ({ timesLed, acknowledged, lost }) => ({ timesLed, acknowledged, lost }),
+  failoverTime: ({ failover, failoverTimeout }) => (failover ? 2 * failoverTimeout : 0),
+  counts(node, at) {
+    const { timesLed, acknowledged, lost } = node;
+    return { timesLed, acknowledged, lost, pendingFailover: at ? pendingFailover(node, at) : 0 };
+  },
   countOn: (node, { answered }) => {
     node.answered = answered;
   },
   finalCounts(counts, node, nodes) {
     const [latest] = [...nodes].sort((a, b) => b.epoch - a.epoch || b.end - a.end);
-    return withMissingWrites(counts, node.epoch < latest.epoch ? missingWrites(node, latest.machine) : 0);
+    if (node.epoch < latest.epoch) return withMissingWrites(counts, missingWrites(node, latest.machine));
+    return { ...counts, lost: Math.min(counts["acknowledged"], counts["lost"]) };
   },
   measures,
   outcome: (nodes, end) => ({

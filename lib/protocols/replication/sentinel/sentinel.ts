@@ -19,10 +19,11 @@
  */
 import { DomainError } from "../../../core/errors.ts";
 import { majority } from "../../../core/spec/system.ts";
+import type { CountedAt } from "../../../simulation/custom-metrics.ts";
 import type { Protocol, SystemFacts } from "../../../simulation/protocol.ts";
 import { leaderIn } from "../../consensus/final-state.ts";
 import { leaderMeasures, stalenessMeasures } from "../../measure-shapes.ts";
-import { lostWrites, withMissingWrites } from "../lost-writes.ts";
+import { lostWrites, SILENT_INTERVALS, withMissingWrites } from "../lost-writes.ts";
 import {
   copy,
   emptyDisk,
@@ -56,6 +57,7 @@ import {
   handleHello,
   handleInfoReply,
   newWatcher,
+  PING,
   pong,
   round,
 } from "./watch.ts";
@@ -72,6 +74,13 @@ const serversOf = (nodes: readonly SentinelNode[]): ServerNode[] =>
 function derive(settings: Settings, { nodes }: SystemFacts): Settings {
   const servers = settings.servers || Math.ceil(nodes / 2);
   return { ...settings, servers, quorum: settings.quorum || majority(nodes - servers) };
+}
+
+/** Returns 1 for a primary that is down, and one vote of the quorum for a sentinel that has lost contact with it. */
+function pendingFailover(node: SentinelNode, { now, settings, upFor }: CountedAt<Settings>): number {
+  if (node.kind === "server") return Number(isPrimary(node) && upFor(node.id) === 0);
+  const isSilent = now - node.servers[node.primary].pongAt > SILENT_INTERVALS * PING;
+  return isSilent ? 1 / settings.quorum : 0;
 }
 
 function check({ servers, quorum, minReplicas, downAfter }: Settings, nodes: number): void {
@@ -220,10 +229,12 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
     node.kind === "server"
       ? `${isPrimary(node) ? "primary" : `replica of ${node.primary}`} in epoch ${node.epoch}, ${node.offset} writes`
       : `sentinel, primary ${node.primary}${node.isDown ? " (down)" : ""}, ${node.stage === "none" ? "monitoring" : node.stage}`,
-  counts: (node) =>
-    node.kind === "server"
-      ? { timesLed: node.timesLed, acknowledged: node.acknowledged, lost: node.lost }
-      : { timesLed: 0, acknowledged: 0, lost: 0 },
+  // The sentinels then agree, elect one of them, and promote a replica.
+  failoverTime: ({ downAfter }) => downAfter + 3 * PING,
+  counts(node, at) {
+    const { timesLed = 0, acknowledged = 0, lost = 0 } = node.kind === "server" ? node : {};
+    return { timesLed, acknowledged, lost, pendingFailover: at ? pendingFailover(node, at) : 0 };
+  },
   countOn(node, before) {
     if (node.kind === "server" && before.kind === "server") node.answered = before.answered;
   },
@@ -231,8 +242,10 @@ export const sentinel: Protocol<typeof parameters, SentinelNode, SentinelMessage
     const [latest] = serversOf(nodes)
       .filter(isPrimary)
       .sort((a, b) => b.epoch - a.epoch);
-    if (node.kind !== "server" || latest === undefined) return counts;
-    return withMissingWrites(counts, latest === node ? 0 : missingWrites(node, latest.machine));
+    if (latest === undefined) return counts;
+    if (node.kind !== "server") return node.primary === latest.id ? counts : withMissingWrites(counts, 0);
+    if (node !== latest) return withMissingWrites(counts, missingWrites(node, latest.machine));
+    return { ...counts, lost: Math.min(counts["acknowledged"], counts["lost"]) };
   },
   measures: {
     ...stalenessMeasures,

@@ -12,7 +12,7 @@ import type { Ctx, Durable, MonitoredServer, Opinion, SentinelMessage, WatcherNo
  * Three intervals, in seconds. `PING` is the maximum time between pings, `DOWN_QUERY_INTERVAL` is the time
  * between is-master-down queries, and `HELLO` is the time between hello messages.
  */
-const PING = 1;
+export const PING = 1;
 const DOWN_QUERY_INTERVAL = 1;
 const HELLO = 2;
 /** Seconds between INFO requests, normally and during a failover. */
