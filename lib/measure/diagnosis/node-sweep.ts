@@ -81,6 +81,8 @@ function movedClients(small: Size, large: Size): Warning | undefined {
 /** @param isExplained true if only the clients' location remains to be checked */
 function unusedNodes(small: Size, large: Size, isExplained: boolean): Warning | undefined {
   const { name, system, workload } = large;
+  // A single decision has no load to spread.
+  if (protocolNamed(system.protocol).answers === "decision") return undefined;
   const { copies } = traitsOf(system);
   const asksThroughput = workload.load !== undefined || workload.arrivals.process === "closed";
   // Added nodes that keep a copy get every write, so probes could show nothing else.

@@ -17,8 +17,10 @@
  */
 
 import { DomainError } from "../../../core/errors.ts";
+import { NEAR_EVERY_NODE, NEAR_LEADER } from "../../../core/settings/shared/load.ts";
 import { majority } from "../../../core/spec/system.ts";
 import type { Context, Operation, Protocol } from "../../../simulation/protocol.ts";
+import type { UsualSettings } from "../../../simulation/shared-settings.ts";
 import { flagged } from "../../setting-shapes.ts";
 import { headerBytesSetting, quorumSetting } from "../settings.ts";
 import { countVotes, includes, including, type NodeSet } from "../vote-sets.ts";
@@ -175,16 +177,16 @@ function learn(node: PaxosNode, value: Value, ctx: Ctx): void {
 }
 
 /**
- * Default workload. A run decides only one value, so every node proposes at the same time, and statistics
- * come from many independent runs.
+ * Returns the default workload: one proposer, or one for each stated user. A run decides only one value, so all
+ * propose at the same time, and statistics come from many independent runs.
  */
-const defaults = {
+const defaults = ({ users, arrivals }: Readonly<Record<string, unknown>>): UsualSettings => ({
   arrivals: "closed",
-  clients: "every node",
+  clients: users !== undefined || String(arrivals).includes(":") ? NEAR_EVERY_NODE : NEAR_LEADER,
   think: "1 min",
   warmUp: 0,
   runs: 1000,
-};
+});
 
 /**
  * Starts phase 1a (§2.2). The proposer first persists its own promise, so that it never reuses a ballot after
@@ -198,7 +200,7 @@ function startBallot(node: PaxosNode, ctx: Ctx): void {
   node.phase = "prepare";
   node.proposal = { id: own.id, bytes: own.bytes, proposer: ctx.self };
   node.attempts++;
-  ctx.setTimer("retry", ctx.settings.retryDelay + ctx.settings.backOff * ctx.random.uniform());
+  ctx.setTimer("retry", ctx.settings.retryDelay + ctx.settings.backOff * ctx.random.uniform(), "adaptive");
   const { acceptedBallot, accepted: value } = node;
   ctx.rules.notePromise(node, node.ballot);
   ctx.rules.savePromise(node, ctx);
