@@ -40,9 +40,19 @@ const size = (...given: Parameters<typeof plain>): ProductSetting => ({
 });
 
 const brokerSettings: Product["settings"] = {
-  "num.partitions": plain("partitions", "1", LOG, "number of partitions of the topic"),
+  "num.partitions": plain(
+    "partitions",
+    "1",
+    LOG,
+    "number of partitions of the topic; one for each broker in a scenario without a configuration file",
+  ),
   "default.replication.factor": {
-    ...plain("replicas", "1", REPLICATION, "number of brokers that store each partition"),
+    ...plain(
+      "replicas",
+      "1",
+      REPLICATION,
+      "number of brokers that store each partition; up to 3 in a scenario without a configuration file",
+    ),
     aliases: ["replication.factor"],
   },
   "min.insync.replicas": plain("minInSync", "1", LOG, "in-sync replicas that a write with acks=all needs"),
@@ -234,6 +244,11 @@ export const kafka: Product = {
     "failover of partition leaders, and eager or cooperative rebalances",
   ],
   notSimulated,
+  // The protocol keeps up to three replicas, and has three brokers by default.
+  deployed: ({ brokers }) => ({
+    "num.partitions": String(Number(brokers) || 3),
+    "default.replication.factor": undefined,
+  }),
   behavior(setting) {
     // Records go to partitions by key, so a single key would leave all other partitions idle.
     const partitions = Number(setting("partitions") || setting("num.partitions"));

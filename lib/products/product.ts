@@ -97,6 +97,11 @@ export interface Product {
   readonly builderFsync?: string;
   /** Simulation settings for behavior that the product does not let users configure. */
   readonly behavior?: Assignments | ((setting: SettingLookup) => Assignments);
+  /**
+   * The defaults of its settings as people run it, which replace the product's own in a scenario without a configuration
+   * file. Undefined leaves the value to the protocol. In a scenario of such a product, `nodes` counts its servers.
+   */
+  readonly deployed?: (given: Assignments) => Readonly<Record<string, string | undefined>>;
   /** Simulation settings for the product's software overhead. */
   readonly costs: Assignments;
   /**
@@ -119,6 +124,16 @@ export const currentName = ({ settings }: Product, name: string): string =>
 /** Returns a copy of the settings under their current names. */
 export const withCurrentNames = (product: Product, given: Assignments): Assignments =>
   Object.fromEntries(Object.entries(given).map(([name, value]) => [currentName(product, name), value]));
+
+/** Returns the product with the defaults of `deployed`. */
+export function asDeployed(product: Product, given: Assignments): Product {
+  const defaults = product.deployed?.(given) ?? {};
+  const changed = Object.entries(defaults).map(([name, value]) => {
+    const { default: _, ...setting } = product.settings[name];
+    return [name, { ...setting, ...(value !== undefined && { default: value }) }];
+  });
+  return { ...product, settings: { ...product.settings, ...Object.fromEntries(changed) } };
+}
 
 /** Lists the product's settings that are accepted but not simulated. */
 export const omittedSettings = ({ notSimulated = [] }: Product): string[] =>

@@ -38,6 +38,7 @@ const INFERRED: Readonly<Record<keyof SettingFlags, (table: ParameterTable, key:
     /\b0 (uses|derives|selects|means(?! instant| none| no (?!limit|timeout)))\b/.test(table[key].meaning),
   countsNodes: (_, key) => COUNT_KEYS.includes(key),
   isTimeout: (_, key) => /timeout|^lease$|suspectAfter|recoverAfter/i.test(key),
+  isCost: () => false,
 };
 
 /** Returns whether the setting with this stored key has a flag. Returns false if the protocol has no such setting. */

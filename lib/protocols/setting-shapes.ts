@@ -43,6 +43,9 @@ export const timeSetting = (meaning: string, fallback: Fallback, source?: string
 /** Declares a timeout or a lease. */
 export const timeoutSetting: typeof timeSetting = (...given) => flagged(["isTimeout"], timeSetting(...given));
 
+/** Declares a time for which each request occupies a resource. */
+export const costSetting: typeof timeSetting = (...given) => flagged(["isCost"], timeSetting(...given));
+
 /**
  * The variability of a service time around its mean. It has no effect if the time is given as a distribution.
  */

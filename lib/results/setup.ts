@@ -1,4 +1,5 @@
 /** The settings that do not vary in a scenario's result, and the line that states them. */
+import { NEAR_EVERY_NODE, NEAR_LEADER } from "../core/settings/shared/load.ts";
 
 /** A setting that has one value at all points, or at all points of one system. */
 export interface FixedSetting {
@@ -20,15 +21,19 @@ export interface FixedSetting {
   readonly isStated?: true;
 }
 
+/** Returns the words in parentheses after a setting, if it has any. */
+function remarkOn({ name, text, isFitted, isStated }: FixedSetting): string {
+  if (isFitted) return " (fitted)";
+  const isNear = name === "clients" && [NEAR_LEADER, NEAR_EVERY_NODE].includes(text);
+  return isNear && !isStated ? " (no distance)" : "";
+}
+
 /** Returns the setup line, or nothing for a result that has no setup. */
 export function setupNotes(setup: readonly FixedSetting[] = []): string[] {
   const parts = [...new Set(setup.map(({ system }) => system))].map((system) => {
     const pairs = setup
       .filter((one) => one.system === system)
-      .map(
-        ({ name, text, isFitted }) =>
-          `${name}=${/[,;]/.test(text) ? `"${text}"` : text}${isFitted ? " (fitted)" : ""}`,
-      );
+      .map((one) => `${one.name}=${/[,;]/.test(one.text) ? `"${one.text}"` : one.text}${remarkOn(one)}`);
     return `${system === undefined ? "" : `${system}: `}${pairs.join(", ")}`;
   });
   return parts.length === 0 ? [] : [`Setup: ${parts.join("; ")}`];

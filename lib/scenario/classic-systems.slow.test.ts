@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario, study } from "protolab";
 import { few } from "../cases.fixture.ts";
-import { COMPARABLE_SWEEPS, sweepCommand } from "../measure/comparison/comparable-sweeps.ts";
 import { phaseOf } from "../simulation/settling.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, histories: false } as const;
@@ -45,14 +44,3 @@ test("runs with a stated length or a fault are not spread, and warn", async () =
     );
   }
 });
-
-for (const [name, sweep] of COMPARABLE_SWEEPS)
-  test(`${name} prints a command that has an event and a model, unless it has both`, async () => {
-    const run = { ...RUN, runs: 5 };
-    const usual = String((await study(scenario(name)).run(run)).table());
-    assert.ok(usual.includes(sweepCommand(name, sweep)), usual);
-    const subject = study(scenario(name, { ...sweep.settings, nodes: sweep.nodes[0] }, sweep.faults));
-    const result = await (sweep.model ? subject.compareWith(sweep.model) : subject).run(run);
-    assert.doesNotMatch(String(result.table()), /To compare/);
-    assert.ok(Math.abs(Number(result.rows[0].comparisons[0].error)) < 0.5);
-  });

@@ -1,12 +1,15 @@
 /** Chooses the settings that a result's setup line states. */
 
 import type { Settings } from "../core/settings/setting-texts.ts";
+import { NEAR_LEADER } from "../core/settings/shared/load.ts";
 import { RUN_SETTINGS, sharedRow } from "../core/settings/shared-settings.ts";
 import { calibrationOf } from "../core/spec/calibration.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
 import { originOf } from "../core/spec/origin.ts";
 import { realSites } from "../core/spec/real-sites.ts";
+import type { SystemSpec } from "../core/spec/system.ts";
 import { type Dimension, formatTyped, parseQuantity, SI_UNIT } from "../core/units.ts";
+import { productIndex } from "../products/index.ts";
 import { hasFlag } from "../protocols/declarations.ts";
 import type { FixedSetting } from "../results/setup.ts";
 import { profileOf } from "../simulation/profile.ts";
@@ -23,12 +26,16 @@ function isNotable({ key, name, text }: UsedSetting): boolean {
 }
 
 /** The settings whose usual defaults describe the plainest workload. */
-const PLAIN_LOAD = ["readShare", "keys", "clients"];
+const PLAIN_LOAD = ["readShare", "keys"];
+
+const hasNoDelays = ({ network }: SystemSpec): boolean => longestRtt(network, "sites") === 0;
 
 /** Whether a default is the plainest one, or follows from the name of the testbed or the product. */
-function goesWithoutSaying(name: string, text: string, stated: Settings, { system }: SimulateInput): boolean {
+function goesWithoutSaying(name: string, text: string, stated: Settings, input: SimulateInput): boolean {
+  const { protocol, system } = input;
   const row = sharedRow(name);
   if (row === undefined || name === "nodes") return false;
+  if (name === "clients" && text === NEAR_LEADER) return !profileOf(protocol).hasNodes || hasNoDelays(system);
   const isOfProduct = originOf(system, "settings").product?.preset.includes(name) === true;
   return "testbed" in stated || isOfProduct || (PLAIN_LOAD.includes(name) && text === row.default);
 }
@@ -44,6 +51,16 @@ const isDecisiveOwn = ({ key, name, text }: UsedSetting, inputs: readonly Simula
         hasFlag(protocol, key, "isTimeout") &&
         Number.parseFloat(text) > 0,
   );
+
+/** Whether an own setting is a cost of each request, and is not 0. */
+const isCost = ({ key, name, text }: UsedSetting, { protocol }: SimulateInput): boolean =>
+  name !== undefined && hasFlag(protocol, key, "isCost") && Number.parseFloat(text) !== 0;
+
+/** Whether an own setting has the value with which people run a product, which differs from the product's default. */
+function isDeployed({ name }: UsedSetting, { system }: SimulateInput): boolean {
+  const product = productIndex.get(originOf(system, "settings").product?.name ?? "");
+  return Object.keys(product?.deployed?.({}) ?? {}).some((key) => product?.settings[key].as === name);
+}
 
 /** Whether a system's profile asks for a setting to be stated. A warm-up time of 0 is none. */
 const isDeclared = ({ key, name, text }: UsedSetting, { protocol }: SimulateInput): boolean =>
@@ -126,11 +143,12 @@ export function fixedSettings(
     inputs.every(({ used }) => used.some(({ key, text }) => key === one.key && text === one.text));
   const isOccupied = (site: string): boolean =>
     inputs.some(({ system }) => system.network.sites.includes(site));
+  const isShown = (one: UsedSetting): boolean =>
+    isNotable(one) ||
+    isDecisiveOwn(one, inputs) ||
+    [isCost, isDeployed, isDeclared].some((is) => is(one, inputs[0]));
   const defaults = inputs[0].used
-    .filter(
-      (one) =>
-        (isNotable(one) || isDecisiveOwn(one, inputs) || isDeclared(one, inputs[0])) && isConstant(one),
-    )
+    .filter((one) => isShown(one) && isConstant(one))
     .filter(({ key, name = key }) => !(key in stated || name in stated || varied.includes(key)))
     .map(({ key, name = key, text }) => [
       name,

@@ -13,6 +13,7 @@ import { buildSystem } from "../protocols/system.ts";
 import { profileOf } from "../simulation/profile.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { withNodeNumbers, withReplicas, withStatedPaths } from "./deployment.ts";
+import { usualFaults } from "./fault-defaults.ts";
 import { readFaults } from "./fault-text.ts";
 import { readLoad } from "./load.ts";
 import { readCpu, readDisk, readMachineOverrides, readNetwork, withJitterMode } from "./machines.ts";
@@ -20,7 +21,7 @@ import { masterNotes, nodesFor, withMasters } from "./nodes.ts";
 import { readPrices } from "./prices.ts";
 import { withProcessFacts } from "./processes/input.ts";
 import type { UsedSetting } from "./setting-reader.ts";
-import { mergeSettings } from "./settings/merge.ts";
+import { countedByNodes, mergeSettings } from "./settings/merge.ts";
 import type { TableFile } from "./settings/own-files.ts";
 import { type Run, readRun } from "./settings/run-settings.ts";
 import { withNumericSettings } from "./settings/stated-values.ts";
@@ -81,15 +82,16 @@ export function readSimulateInput(
   const others = readMachineOverrides(reader);
   const leaderIn = reader.text("leaderIn");
   const ownSettingTexts = { ...merged.ownDefaults, ...own };
+  const allFaults = [...usualFaults(reader), ...faults];
   const built = buildSystem(
     protocol,
     {
       ...machines,
       machines: others,
       faults:
-        faults.length === 0
+        allFaults.length === 0
           ? []
-          : readFaults(faults.map((fault) => withNodeNumbers(protocol, own, network, fault))),
+          : readFaults(allFaults.map((fault) => withNodeNumbers(protocol, own, network, fault))),
       ...(leaderIn === undefined ? {} : { leaderIn }),
     },
     true,
@@ -106,6 +108,8 @@ export function readSimulateInput(
   // default for measure=capacity, which uses separate runs.
   const isOwnLength = !reader.has("operations") && usual.measure?.join() !== "capacity";
   const run = isOwnLength && protocol.cycle?.(system.settings) ? { ...usual, operations: null } : usual;
+  const counted = countedByNodes(protocol, stated, product);
+  if (counted !== undefined) reader.setDefault("nodes", String(system.settings[counted]));
   const position = ({ key }: UsedSetting): number => (SHARED_KEYS as readonly string[]).indexOf(key);
   const shared = reader.used.filter(({ key }) => run === usual || key !== "operations");
   const used = [...withStatedPaths(ownSettings(protocol, system, own), given, paths), ...shared].sort(

@@ -19,6 +19,7 @@ import type { ParsedTimes } from "../input/load/arrival-file.ts";
 import { loadAt, saturationOf } from "../measure/execution/capacities.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { serversOf } from "../protocols/usual-load.ts";
+import { withClientFailover } from "./fault-defaults.ts";
 import { replayedLoad, scheduledLoad } from "./files.ts";
 import type { SettingReader } from "./setting-reader.ts";
 import { YCSB } from "./settings/presets.ts";
@@ -73,11 +74,15 @@ export function readLoad(reader: SettingReader, system: SystemSpec, paired?: Par
   reader.text("ycsb");
   const isDefault = (key: LoadKey, text: string): boolean =>
     !reader.has(key) && reader.defaultFor(key) === text;
-  const requests = readRequests(reader, system, paired);
-  const readsCrossLink =
-    requests.reads > 0 && [NEAR_LEADER, NEAR_EVERY_NODE].includes(reader.text("clients") ?? "");
+  const requests = withClientFailover(reader, system, readRequests(reader, system, paired));
+  const isNear = [NEAR_LEADER, NEAR_EVERY_NODE].includes(reader.text("clients") ?? "");
+  const readsCrossLink = isNear && requests.reads > 0;
   const failsOver = reader.text("clients") === NEAR_EVERY_NODE && (system.faults ?? []).length > 0;
-  const near = { ...(readsCrossLink && { readsCrossLink }), ...(failsOver && { failsOver }) };
+  const near = {
+    ...(readsCrossLink && { readsCrossLink }),
+    ...(isNear && { writesCrossLink: true as const }),
+    ...(failsOver && { failsOver }),
+  };
   const load = atLoad(reader, system, { ...requests, ...near });
   const usual = withOrigin(load, "keys", {
     isUsual: !reader.has("keys") && !reader.has("testbed") && requests.popularity === undefined,

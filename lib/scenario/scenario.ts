@@ -14,12 +14,14 @@ import { registerProtocol } from "../protocols/registry.ts";
 import type { OtherSettingNames, SharedSettings, SystemSettings } from "../protocols/settings/names.ts";
 import type { Source } from "../results/origin.ts";
 import { type FixedSetting, mergeSetups } from "../results/setup.ts";
+import { sharedSettingsOf } from "../simulation/shared-settings.ts";
 import type { StudyPresets, StudyQuestion } from "../study/presets.ts";
 import type { ScenarioDefinition } from "../study/scenario-study.ts";
 import { setupLines } from "../study/study-grid.ts";
 import type { AnyPoint } from "../views/plots/sweep-options.ts";
 import { choosingDefaults, whyNoModel } from "./default-models.ts";
 import { splitDesign, systemsOf } from "./designs.ts";
+import { needsCrash } from "./fault-defaults.ts";
 import { fixedSettings, implementationNotes } from "./fixed-settings.ts";
 import { defaultParts } from "./idle-defaults.ts";
 import type { SimulateInput } from "./input.ts";
@@ -162,6 +164,10 @@ export function scenario<Name extends string = string, Only extends string = str
       isCount: (key) => register().some((name) => isCountSetting(name, key)),
       systems: register,
       with: (added, fits) => scenario(systems as never, withAdded(settings, added, fits) as never, faults),
+      hasNeedlessCrash(point, metrics) {
+        register();
+        return hasNeedlessCrash(resolvedAt(described, point)[0], point, metrics);
+      },
       stated: (point) => statedAt(described, point),
       needsCapacities(point) {
         register();
@@ -280,6 +286,14 @@ const needsCapacities = ({ settings, designs = {} }: Described, point: PointShap
   [settings, point, ...Object.values(designs)].some(
     (one) => "load" in one || /\bcapacity\b/.test(String(one.measure)),
   );
+
+function hasNeedlessCrash(described: Described, point: PointShape, metrics: readonly string[]): boolean {
+  const { systems, settings, faults, designs = {} } = described;
+  const isStated = [settings, point, ...Object.values(designs)].some((one) => "crashAt" in one);
+  const protocols = systems.map(protocolOf);
+  const hasCrash = protocols.some((protocol) => "crashAt" in sharedSettingsOf(protocol));
+  return hasCrash && !isStated && faults.length === 0 && !protocols.some((one) => needsCrash(one, metrics));
+}
 
 /** Returns a function that builds the system at a point. The point's values replace the scenario's settings. */
 function readerOf(described: Described): (point: PointShape) => SimulateInput {

@@ -88,6 +88,12 @@ export class SettingReader {
     return text === NONE ? undefined : text;
   }
 
+  /** Replaces the recorded value of a setting that was read, by a default that follows from other settings. */
+  setDefault(key: SharedKey, text: string): void {
+    const index = this.used.findIndex((setting) => setting.key === key);
+    if (index >= 0) this.used[index] = { key, text, default: true };
+  }
+
   /** Returns one of the choices in the setting's row. */
   choice(key: SharedKey): string | undefined {
     const text = this.text(key);

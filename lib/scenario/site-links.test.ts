@@ -77,8 +77,9 @@ for (const [transport, once] of Object.entries(TRANSMISSION)) {
   });
 
   test(`the slower of the node's and the site's link decides with transport=${transport}`, () => {
-    assertTakes("raft", { transport, place: "A=1,B=1", bandwidth: "20Mbit/s" }, once + 20);
-    assertTakes("raft", { transport, place: "A=1,B=1", bandwidth: "5Mbit/s" }, 2 * once + 20, 2);
+    const pair = { transport, place: "A=1,B=1", clients: "leader" };
+    assertTakes("raft", { ...pair, bandwidth: "20Mbit/s" }, once + 20);
+    assertTakes("raft", { ...pair, bandwidth: "5Mbit/s" }, 2 * once + 20, 2);
   });
 
   test(`two followers at one site share its link, unless each connection has one, with transport=${transport}`, () => {

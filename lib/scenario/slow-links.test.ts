@@ -10,6 +10,7 @@ import { specsOf } from "./specs.fixture.ts";
 const PAIR = {
   transport: "ideal",
   nodes: 2,
+  clients: "leader",
   rtt: "2ms",
   bandwidth: "800Mbit/s",
   payload: "100kB",

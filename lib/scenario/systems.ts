@@ -14,6 +14,7 @@ import { productIndex } from "../products/index.ts";
 import { fromProduct } from "../products/origin.ts";
 import {
   type Assignments,
+  asDeployed,
   currentName,
   isNative,
   omittedSettings,
@@ -132,15 +133,16 @@ function readStated(
     if ("services" in stated) throw new UsageError(`${where}: services must be set once, got it twice`);
     return readSimulateInput(protocol, { services: name, ...stated }, faults, where, undefined, common);
   }
-  const product = productIndex.get(name);
-  if (product === undefined) return readSimulateInput(protocol, stated, faults, where, undefined, common);
-  const { given, config } = productSettings(product, stated);
+  const shipped = productIndex.get(name);
+  if (shipped === undefined) return readSimulateInput(protocol, stated, faults, where, undefined, common);
+  const { given, config } = productSettings(shipped, stated);
   checkSettingNames(where, name, Object.keys(given));
+  const product = config ? shipped : asDeployed(shipped, withServerCount(where, protocol, given, shipped));
   const input = readSimulateInput(protocol, given, faults, where, product, common);
   const preset = fromProduct(
     input.system,
     product,
-    describing(withServerCount(where, protocol, input.stated)),
+    describing(withServerCount(where, protocol, input.stated, product)),
     true,
     config,
   );
@@ -179,7 +181,9 @@ function productSettings(
   const source =
     config === undefined ? { files: [{ path: "configText", text: configText }] } : configFiles(config);
   const sections = configSection?.split("#") ?? [];
-  const overridden = Object.keys(withServerCount(product.name, protocolNamed(product.protocol), stated));
+  const overridden = Object.keys(
+    withServerCount(product.name, protocolNamed(product.protocol), stated, product),
+  );
   const { settings: read, account } = readConfiguration(product, source, sections, overridden);
   return { given: { ...without(read, overridden), ...stated }, config: account };
 }

@@ -67,7 +67,7 @@ test("packet headers lower the capacity, once for each full packet", () => {
 });
 
 test("a connection carries one window per round trip, which makes it the busiest resource", () => {
-  const long = { nodes: 2, rtt: "150ms", payload: "1MiB" };
+  const long = { nodes: 2, clients: "leader", rtt: "150ms", payload: "1MiB" };
   const { throughput, result } = run({ ...long, rate: 35 });
   near(throughput, 3 / 0.15, 0.02);
   assert.equal(result.load?.resources[0].name, "TCP window");

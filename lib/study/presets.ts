@@ -77,6 +77,8 @@ export interface StudyPresets {
   stated?(point: PointShape): PointShape;
   /** Returns the same scenario with further fixed settings and fitted costs, which replace its own. */
   with?(settings: PointShape, fits?: readonly Calibration[]): StudyDefinition<PointShape>;
+  /** Whether a point has a crash by default, which these metrics do not need. */
+  hasNeedlessCrash?(point: PointShape, metrics: readonly string[]): boolean;
   /** Whether trial runs show that a setting takes only whole numbers. */
   isCount?(name: string): boolean;
   /** Whether building a point's workload measures the system's capacity. */

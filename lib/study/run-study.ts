@@ -96,6 +96,18 @@ function withChoice<P extends PointShape>(open: OpenStudy<P>, options: RunOption
   return { open: open.copy({ skipsSimulation: !simulate }), options: others };
 }
 
+/** Removes a scenario's default crash if the options or the user's models ask for metrics that do not need it. */
+function withoutNeedlessCrash<P extends PointShape>(open: OpenStudy<P>, options: RunOptions): OpenStudy<P> {
+  const { definition, parts } = open;
+  const predicted = parts.compared.flatMap(({ map }) => map.map(({ reference }) => reference.measure));
+  const metrics = [options?.measure ?? predicted].flat();
+  const first = Object.fromEntries(
+    parts.factors.flatMap(({ names, values }) => names.map((name, i) => [name, values[i][0]])),
+  );
+  const isNeedless = metrics.length > 0 && definition.presets?.hasNeedlessCrash?.(first, metrics);
+  return isNeedless ? variantOf(open, { crashAt: "none" }, []) : open;
+}
+
 /** Returns no models if the signal aborts. The run then ends as it does after any other interruption. */
 async function unlessAborted<T>(
   choice: Generator<void, readonly T[]>,
@@ -199,7 +211,7 @@ export async function runStudy<P extends PointShape>(
   const loaded = open.parts.modelFiles?.length ? await withModelFiles(open) : open;
   const chosen = withChoice(loaded, options);
   const fitted = open.parts.toFit?.length ? await calibrated(chosen.open, chosen.options) : chosen.open;
-  const preset = await withDefaults(fitted, chosen.options);
+  const preset = await withDefaults(withoutNeedlessCrash(fitted, chosen.options), chosen.options);
   const named = withEachRole(preset);
   const result = open.parts.toDerive
     ? await (await import("./closed-study.ts")).runWithClosedForms(runSweep, named, execution)

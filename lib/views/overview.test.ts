@@ -8,6 +8,7 @@ import { slow } from "../slow.fixture.ts";
 const RUN = { seed: 1, runs: 5, operations: 100, warmUp: 20, workers: 1, progress: false };
 const LINKS = {
   hardware: "ideal",
+  clients: "leader",
   transport: "ideal",
   rtt: "2 ms",
   bandwidth: "100 Mbit/s",

@@ -13,8 +13,8 @@ import { formatQuantity } from "../../core/units.ts";
 import { defaultLengths } from "../../measure/planning/run-lengths.ts";
 import { givenOf } from "../../protocols/given-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { forbidsWriteRetry } from "../../simulation/protocol.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
+import { clientWait, mayRetry, RETRIES_PER_TIMEOUT } from "../../simulation/timed/clients/failover-times.ts";
 import { scaled } from "./loads.ts";
 import type { Scenario } from "./scenarios.ts";
 
@@ -79,7 +79,8 @@ export function stage(
   const at =
     within === null ? 0 : defaultLengths({ ...stated, settings }, workload).warmUp / rateOf(workload);
   const system = crashedAt({ ...stated, settings }, at);
-  const clients = withClientFailover(system, workload, down, timeoutFor(system, longestLimit));
+  const wait = clientWait(protocolNamed(system.protocol), system, longestLimit);
+  const clients = withClientFailover(system, workload, down, wait);
   const measureFrom = within === null ? recoveryTime(system, clients.workload) : at + within;
   return { system, workload: clients.workload, measureFrom, added: [...added, ...clients.added] };
 }
@@ -94,12 +95,6 @@ function worstCrash(node: NodeId, at: number): FaultSpec {
 function fastCheckInterval({ network }: SystemSpec, workload: WorkloadSpec): number {
   const requests = Math.max(REQUESTS_PER_CHECK, REQUESTS_PER_CHECK_AND_SERVER * network.placement.length);
   return Math.max(requests / rateOf(workload), 4 * longestRtt(network, "nodes"));
-}
-
-/** Returns a client timeout that ends requests to a dead node, but is too long to affect healthy requests. */
-function timeoutFor({ protocol, settings, network }: SystemSpec, longestLimit: number): number {
-  const stay = protocolNamed(protocol).stay?.(settings) ?? 0;
-  return Math.max(1, 10 * longestLimit, 10 * stay, 10 * longestRtt(network, "sites"));
 }
 
 /**
@@ -120,13 +115,11 @@ function withClientFailover(
     protocol.entry === "leader"
       ? stated.timeout === null || stranded.length > 0
       : stranded.some(({ colocated, target }) => colocated < 0 && peerOf(system, target, down) !== null);
-  if (mustRetry && (stated.reads === 1 || !forbidsWriteRetry(protocol, system.settings))) {
-    const retry = Math.min(seconds, (stated.timeout ?? Number.POSITIVE_INFINITY) / 2);
+  if (mustRetry && mayRetry(protocol, system, stated)) {
+    const retry = Math.min(seconds, (stated.timeout ?? Number.POSITIVE_INFINITY) / RETRIES_PER_TIMEOUT);
     const retries = `client retries after ${timeText(retry)}`;
     if (stated.timeout !== null) return { workload: { ...stated, retry }, added: [retries] };
-    // Add a timeout too. With unlimited retries, the failover backlog could become a retry storm that the
-    // user's real clients would not cause.
-    const timeout = 2 * retry;
+    const timeout = RETRIES_PER_TIMEOUT * retry;
     const workload = {
       ...inEveryRole(stated, (one) => ({ ...one, timeout: one.timeout ?? timeout })),
       retry,

@@ -1,7 +1,6 @@
 /** Completes the comparison of a finished sweep: fits constants, prints equations, and explains missing models. */
 
 import type { Note } from "../../core/warning.ts";
-import { comparableLines } from "../../measure/comparison/comparable-sweeps.ts";
 import {
   type CompareSpec,
   type Comparison,
@@ -13,12 +12,7 @@ import { nearestModel } from "../../measure/comparison/model-choice.ts";
 import { modelLabel } from "../../measure/comparison/model-names.ts";
 import { compare, withDoubts } from "../../measure/comparison/verdicts.ts";
 import { unservedShare } from "../../measure/estimation/requests.ts";
-import {
-  type MeasureReference,
-  protocolsOf,
-  referenceText,
-  shownReference,
-} from "../../measure/metrics/metrics.ts";
+import { type MeasureReference, referenceText, shownReference } from "../../measure/metrics/metrics.ts";
 import type { StudyRow } from "../../results/row.ts";
 import { estimatesOf } from "../../results/row-estimates.ts";
 import { type Compared, requirePointsToFit, withFit } from "./fitted-constants.ts";
@@ -92,16 +86,6 @@ function missingNotes(
   });
 }
 
-/** Points to a sweep with a comparison, for each protocol whose rows have nothing to compare. */
-const comparableNotes = (rows: readonly StudyRow[], measures: readonly MeasureReference[]): Note[] =>
-  protocolsOf(rows).flatMap((protocol) => {
-    const made = rows.flatMap(({ system, comparisons }) => (system.protocol === protocol ? comparisons : []));
-    return comparableLines(protocol, measures.map(referenceText), made).map((text) => ({
-      code: "comparable-sweep",
-      text,
-    }));
-  });
-
 /** Names each of the user's models that predicts none of the main metrics. */
 function unusedNotes(compared: readonly CompareSpec[], measures: readonly MeasureReference[]): Note[] {
   const wanted = measures.map(referenceText);
@@ -122,9 +106,7 @@ export function finishComparison(
 ): Compared {
   const notes = [
     ...compared.flatMap((spec) => [...equationNotes(spec), ...bitNotes(spec, rows)]),
-    ...(why
-      ? [...missingNotes(rows, measures, why), ...comparableNotes(rows, measures)]
-      : unusedNotes(compared, measures)),
+    ...(why ? missingNotes(rows, measures, why) : unusedNotes(compared, measures)),
   ];
   return compared.reduce<Compared>(
     (soFar, { model }, index) => (model.unknowns?.length ? withFit(soFar, index) : soFar),

@@ -11,9 +11,16 @@ export interface SettingFlags {
   readonly countsNodes?: boolean;
   /** True for a timeout or a lease. Under faults, the result of a protocol with `traits` states its default. */
   readonly isTimeout?: boolean;
+  /** True for a time that each request occupies a resource. Every result states its default. */
+  readonly isCost?: boolean;
 }
 
 /** Declares a numeric setting of a protocol. The inputs of a model have no flags. */
 export interface FlaggedParameter extends NumberParameter, SettingFlags {}
 
-export const SETTING_FLAGS: readonly (keyof SettingFlags)[] = ["zeroIsAutomatic", "countsNodes", "isTimeout"];
+export const SETTING_FLAGS: readonly (keyof SettingFlags)[] = [
+  "zeroIsAutomatic",
+  "countsNodes",
+  "isTimeout",
+  "isCost",
+];

@@ -71,11 +71,13 @@ export function costsOf(
   const machines = machinesOf(system);
   const { egress, ingress, framing } = system.network;
   const header = Number(system.settings["headerBytes"] ?? 0);
+  const usesLink =
+    isRemote || (request === "write" && workload.writesCrossLink === true && meanOf(workload.payload) > 0);
   return ({ kind, from, at, size, cpu }) => {
     const source = machines[from];
     const target = machines[at];
     const hasValue = (kind === "request") === (request === "write");
-    const isFree = kind === "request" && !isRemote && !system.cpu.loopback;
+    const isFree = kind === "request" && !usesLink && !system.cpu.loopback;
     const bytes = kind === "send" ? size : isFree ? 0 : header + (hasValue ? meanOf(workload.payload) : 0);
     const framed = bytes + (framing ? Math.ceil(bytes / framing.payload) * framing.overhead : 0);
     const wire =
@@ -85,7 +87,7 @@ export function costsOf(
     const receiving =
       meanOf((kind === "request" && target.cpu.request) || target.cpu.receive) + bytes * target.cpu.perByte;
     const [before, transfer, after] = {
-      request: [0, isRemote ? wire : 0, receiving],
+      request: [0, usesLink ? wire : 0, receiving],
       send: [sending, wire, receiving],
       reply: [sending, wire, 0],
       disk: [0, (8 * size) / (source.disk?.bandwidth ?? Infinity), 0],

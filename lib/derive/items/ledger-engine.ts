@@ -128,7 +128,7 @@ const withFlights = (Base: Books) =>
         add("out", from, bytes * this.network.secondsPerByte(from), offered, left);
       add("delay", from, propagation, left, arrived);
       const { ingress } = this.system.network;
-      if (to < this.nodes && ingress !== null && propagation > 0)
+      if (to < this.nodes && ingress !== null && (propagation > 0 || passed > arrived))
         add("in", to, (8 * bytes) / ingress, arrived, passed);
       return cause;
     }

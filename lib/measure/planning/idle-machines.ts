@@ -65,7 +65,7 @@ export class IdleMachines {
     const idle: Resource[] = [];
     for (const part of ["disk", "egress", "ingress"] as const) {
       const isConfigured = part === "disk" ? disk !== null : network[part] !== null;
-      if (!isConfigured || summaries.some(({ used }) => used[part])) continue;
+      if (!isConfigured || summaries.some((usage) => uses(usage, part, plan))) continue;
       const elsewhere = this.usedAt.get(part) ?? this.isUsed(part, plan, probe);
       this.usedAt.set(part, elsewhere);
       if (!(await elsewhere)) idle.push(part);
@@ -82,9 +82,16 @@ export class IdleMachines {
     const others = this.plans.filter(({ index }) => index !== plan.index);
     const stride = Math.max(1, Math.ceil(others.length / MAX_PROBED_POINTS));
     for (let i = others.length - 1; i >= 0; i -= stride)
-      if ((await probe(others[i]))?.used[part]) return true;
+      if (uses(await probe(others[i]), part, others[i])) return true;
     return false;
   }
+}
+
+/** Whether a run used a resource. One bandwidth for both directions has an effect if either direction was used. */
+function uses(usage: Usage | null, part: Resource, { system: { network } }: PointPlan): boolean {
+  if (usage === null) return false;
+  const { used } = usage;
+  return part !== "disk" && network.egress === network.ingress ? used.egress || used.ingress : used[part];
 }
 
 function unusedResourceMessage(part: Resource, { system, nodes, point }: PointPlan): string {

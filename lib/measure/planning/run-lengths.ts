@@ -103,15 +103,20 @@ function beforeFaults(lengths: RunLengths, system: SystemSpec, rate: number): Ru
     : lengths;
 }
 
-/** Extends a run to two timeouts after its last crash or other lasting fault, because clients move only after one. */
+/**
+ * Extends a run to two timeouts after its last crash or other lasting fault, because clients move only after one. If
+ * the failover outlasts a timeout, they count from its end.
+ */
 function pastTimeouts(lengths: RunLengths, { system, workload }: Planned, rate: number | null): RunLengths {
   const { timeout } = workload;
   if (!rate || !timeout || lengths.duration || changes(workload)) return lengths;
+  const failover = protocolNamed(system.protocol).failoverTime?.(system.settings) ?? 0;
+  const seconds = 2 * timeout + (failover > timeout ? failover : 0);
   const needed = (system.faults ?? [])
     .filter((fault) => neverEnds(fault) && !isPermanent(fault))
     .map((fault) => rate * startOf(fault) - lengths.warmUp)
     .filter((before) => before < lengths.operations)
-    .map((before) => before + 2 * rate * timeout)
+    .map((before) => before + rate * seconds)
     .filter((operations) => operations <= CHEAP_REQUESTS);
   return longer(lengths, { warmUp: 0, operations: Math.max(...needed) });
 }

@@ -31,6 +31,7 @@ export const balancerParameters = {
     1,
   ),
   serviceTime: {
+    isCost: true,
     varies: true,
     dimension: "time",
     above: 0,

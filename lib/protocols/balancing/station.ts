@@ -46,6 +46,7 @@ const parameters = {
     "automatic",
   ),
   serviceTime: {
+    isCost: true,
     ...timeSetting(
       "service time, as a mean or a distribution; 0 uses the CPU time to receive a request",
       "automatic",

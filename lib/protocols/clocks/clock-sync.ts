@@ -136,6 +136,8 @@ export const clockSync: Protocol<typeof parameters, ClockNode, ClockMessage, obj
   parameters,
   nodeLimit: "fleetNodes",
   rules: clockRules,
+  // A request only reads the clock.
+  defaults: { payload: "0 B" },
   entry: "any",
   answers: "none",
   commits: false,

@@ -90,6 +90,10 @@ export const semantics = (name: string): Requirement<unknown> => ({
 const hasSiteClients = ({ clients: all }: WorkloadSpec): boolean =>
   all.some(({ at }) => !/^(?:leader|node \d+)$/.test(at));
 
+/** Returns whether the values of any client cross a node's link. */
+const usesClientLinks = (workload: WorkloadSpec): boolean =>
+  hasSiteClients(workload) || workload.writesCrossLink === true || workload.readsCrossLink === true;
+
 const costsPerByte = ({ system }: Setup<unknown>): boolean =>
   system.cpu.perByte > 0 || system.machines !== undefined;
 
@@ -100,7 +104,7 @@ export const bytesCost: Requirement<unknown> = {
     const isCharged =
       (network.egress ?? network.ingress ?? slowestSiteLink(network)) !== null ||
       prices?.perByte !== undefined;
-    const hasLinks = setup.nodes > 1 || hasSiteClients(setup.workload);
+    const hasLinks = setup.nodes > 1 || usesClientLinks(setup.workload);
     const isHeld = (network.pacing === "bbr" || network.transport === "tcp") && setup.nodes > 1;
     return (isCharged && hasLinks) || isHeld || costsPerByte(setup) || (drive?.bandwidth ?? null) !== null;
   },
@@ -138,7 +142,13 @@ export const CONNECTION_CONDITIONS: Conditions<object> = {
   jitterMode: [randomDelays],
   jitterPeriod: [randomDelays],
   readDelay: [reads],
-  loopback: [{ unless: "bytes cost CPU time (cpuPerByte)", holds: costsPerByte }],
+  loopback: [
+    { unless: "bytes cost CPU time (cpuPerByte)", holds: costsPerByte },
+    {
+      unless: "clients are on a node, as with clients=leader",
+      holds: ({ workload }) => workload.writesCrossLink !== true || workload.reads > 0,
+    },
+  ],
 };
 
 /** Returns whether any client may send a request to a node other than node 0. */
@@ -157,7 +167,7 @@ export const clientLinks = (serves: "any node" | "node 0"): Requirement<unknown>
   unless: "clients reach the system over the network, because messages between its nodes carry no payload",
   holds: (setup) =>
     (costsPerByte(setup) && reads.holds(setup)) ||
-    hasSiteClients(setup.workload) ||
+    usesClientLinks(setup.workload) ||
     setup.workload.retry !== undefined ||
     (serves === "node 0" ? hasClientsElsewhere(setup) : faults.holds(setup)),
 });

@@ -9,6 +9,7 @@ import { IdMap } from "../../core/collections/id-map.ts";
 import type { ParameterTable } from "../../core/settings/parameters.ts";
 import { StateMachine } from "../../semantics/state-machine.ts";
 import type { Context, MessageShape, Operation } from "../../simulation/protocol.ts";
+import { flagged } from "../setting-shapes.ts";
 import { LEADERLESS } from "../usual-load.ts";
 import { BlockUse } from "./block-use.ts";
 
@@ -38,20 +39,20 @@ export const bftSettings = {
     meaning:
       "the replies that a client waits for: f + 1 from any replicas, which all reply (quorum), or only that of the replica that received its request, which it trusts (contact)",
   },
-  signTime: {
+  signTime: flagged(["isCost"], {
     dimension: "time",
     min: 0,
     default: 15.6e-6,
     meaning: "CPU time to sign a message",
     source: DALEK,
-  },
-  verifyTime: {
+  }),
+  verifyTime: flagged(["isCost"], {
     dimension: "time",
     min: 0,
     default: 46e-6,
     meaning: "CPU time to verify one signature; a certificate has one signature per voter",
     source: DALEK,
-  },
+  }),
 } as const satisfies ParameterTable;
 
 /** Protocol fields shared by all BFT protocols. */

@@ -12,6 +12,7 @@
  * suspected node. Nodes can therefore count mistakes locally, and a real crash never counts as one. Counting
  * starts once the sample window is full.
  */
+
 import { DomainError } from "../../core/errors.ts";
 import type { ValuesOf } from "../../core/settings/parameters.ts";
 import {
@@ -28,6 +29,7 @@ import { messageRateMeasure, mistakeRateMeasure } from "../measure-shapes.ts";
 import { timeoutSetting } from "../setting-shapes.ts";
 import { downNodesFinder, untilAllKnow } from "./detection-conditions.ts";
 import { deriveDetector, detectorSettings, hear, newWatch, type Watch } from "./heartbeat-watch.ts";
+import { detectorDefaults } from "./usual-crash.ts";
 
 const parameters = {
   ...detectorSettings,
@@ -292,7 +294,7 @@ export const failureDetector: Protocol<
   leavesOut: "sharing suspicions with other nodes",
   parameters,
   nodeLimit: "groupNodes",
-  defaults: { clients: "none", horizon: "10 min" },
+  defaults: detectorDefaults("failure-detector", "heartbeatInterval", parameters.heartbeatInterval),
   rules: { isNewer: (sequence, newest) => sequence > newest },
   entry: "any",
   answers: "none",

@@ -49,6 +49,7 @@ import {
   type SwimRules,
   stateOf,
 } from "./swim-state.ts";
+import { detectorDefaults } from "./usual-crash.ts";
 
 type Handlers = Protocol<typeof parameters, SwimNode, SwimMessage, object, SwimRules>;
 
@@ -230,7 +231,7 @@ export const swim: Protocol<typeof parameters, SwimNode, SwimMessage, object, Sw
   leavesOut: "joins; full state synchronization",
   parameters,
   nodeLimit: "fleetNodes",
-  defaults: { clients: "none", horizon: "10 min" },
+  defaults: detectorDefaults("swim", "period", parameters.period),
   rules: { isNews: (key, known) => key > known, mayRefute: () => true, expires: () => true },
   entry: "any",
   answers: "none",

@@ -98,7 +98,7 @@ test("a variant pays for a payload that it adds to a message of its base", () =>
       },
     },
   });
-  assertTakes(runOwn(echo, ["nodes=2", "rtt=10ms", "payload=1MB"]), 10 + 8 + 8);
+  assertTakes(runOwn(echo, ["nodes=2", "rtt=10ms", "payload=1MB", "clients=leader"]), 10 + 8 + 8);
 });
 
 test("a variant pays for its own records, which leave the base's disk intact", () => {

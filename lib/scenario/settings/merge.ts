@@ -21,6 +21,7 @@ import { profileOf } from "../../simulation/profile.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { sharedSettingsOf } from "../../simulation/shared-settings.ts";
 import { faultDefaults, splitPaths, withDescription } from "../deployment.ts";
+import { crashDefaults } from "../fault-defaults.ts";
 import { impliedLoad } from "../load.ts";
 import { impliedHardware } from "../machines.ts";
 import { SettingReader } from "../setting-reader.ts";
@@ -63,7 +64,7 @@ export function mergeSettings(
   const { testbed, file } = testbedOf(where, user);
   const inFile = fileSettings(protocol, user, file);
   const stated = { ...inFile, ...user };
-  const counted = testbed ? withServerCount(where, protocol, stated) : stated;
+  const counted = withServerCount(where, protocol, stated, product);
   const translated = product ? simulationSettings(product, counted) : counted;
   const { settings: shared, paths } = splitPaths(where, protocol, translated);
   const ownStated = { ...without(shared, SHARED_KEYS), ...only(given, shadowed) };
@@ -77,10 +78,11 @@ export function mergeSettings(
     ...impliedHardware(where, shared),
     ...impliedLoad(where, shared),
   };
+  const ofProtocol = defaultsOf(protocol, implied, { ...shared, ...ownStated, ...own });
   const defaults = {
-    ...defaultsOf(protocol, implied, { ...shared, ...ownStated, ...own }),
+    ...ofProtocol,
     ...faultDefaults(protocol, faults),
-    ...detectionDefaults(protocol, faults, shared),
+    ...crashDefaults(protocol, ofProtocol, faults, shared),
   };
   const usual = { ...without(defaults, shadowed), ...only(defaults, foreign) };
   const reader = new SettingReader(where, without(usual, replacedBy(shared)), shared, {
@@ -141,11 +143,27 @@ function fileSettings(protocol: AnyProtocol, user: Settings, file?: TestbedFile)
   return without(file.settings, isClosed ? [...replaced, "arrivals"] : replaced);
 }
 
-/** On a testbed, `nodes` stands for the protocol's count of servers, if it has one. */
-export function withServerCount(where: string, protocol: AnyProtocol, stated: Settings): Settings {
+/** Returns the protocol's count of servers if `nodes` stands for it, as it does on a testbed and in some products. */
+export function countedByNodes(
+  protocol: AnyProtocol,
+  stated: Settings,
+  product?: Product,
+): string | undefined {
   const name = serverSetting(protocol);
+  const isOfProduct = product?.deployed !== undefined && !(String(name) in stated);
+  return isOfProduct || (stated.testbed ?? "none") !== "none" ? name : undefined;
+}
+
+/** Replaces `nodes` by the count of servers that it stands for. */
+export function withServerCount(
+  where: string,
+  protocol: AnyProtocol,
+  stated: Settings,
+  product?: Product,
+): Settings {
+  const name = countedByNodes(protocol, stated, product);
   const { nodes, ...others } = stated;
-  if (name === undefined || nodes === undefined || (stated.testbed ?? "none") === "none") return stated;
+  if (name === undefined || nodes === undefined) return stated;
   if (name in stated)
     throw new UsageError(`${where}: with a testbed, nodes counts the ${name}, so set only one of them`);
   return { ...others, [name]: nodes };
@@ -173,18 +191,6 @@ function defaultsOf(protocol: AnyProtocol, implied: Settings, stated: Settings):
     ]),
   };
 }
-
-/** Makes the detection time the main metric if a node crashes, unless the user has fixed the length of the runs. */
-const detectionDefaults = (
-  { recoveryConditions }: AnyProtocol,
-  faults: readonly string[],
-  stated: Settings,
-): Settings =>
-  recoveryConditions?.failureDetected &&
-  !("horizon" in stated) &&
-  faults.some((fault) => /^\s*crash\b/.test(fault))
-    ? { measure: "failureDetectedAfterCrash" }
-    : {};
 
 function checkSettingNames(where: string, protocol: AnyProtocol, settings: Settings): void {
   const { name, parameters } = protocol;

@@ -9,7 +9,6 @@ import { originOf } from "../../core/spec/origin.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { columns, significant } from "../../core/terminal-text.ts";
 import { type Dimension, formatQuantity, SI_UNIT } from "../../core/units.ts";
-import { comparableLines } from "../../measure/comparison/comparable-sweeps.ts";
 import { billingSentence } from "../../measure/costs/run-cost.ts";
 import { repeatsOutcome } from "../../measure/diagnosis/caveats.ts";
 import { freeResources } from "../../measure/diagnosis/free-resources.ts";
@@ -221,7 +220,6 @@ function answerLines(
     ...unadjustedLines(outcome),
     ...(billed === null ? [] : [billed]),
     ...modelLines(outcome),
-    ...comparableLines(protocol.name, [outcome.measure ?? "commitLatency"], outcome.comparisons),
     ...capacityLines(input, outcome),
     ...offeredRateNotes(outcome.measure, [[input.workload, outcome.state, throughput]]).map(
       ({ text }) => text,

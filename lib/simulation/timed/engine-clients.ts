@@ -1,7 +1,8 @@
 /**
  * Client layer of the timed engine: sends requests and handles replies, rejections, think time, and timeouts.
  *
- * A client that is colocated with a node reaches it without using the network.
+ * A client that is colocated with a node reaches it without a delay. Only the values that it writes or reads can use
+ * that node's link (see `WorkloadSpec.writesCrossLink`).
  */
 
 import { LimitError, orElse } from "../../core/errors.ts";
@@ -115,15 +116,16 @@ export abstract class EngineClients extends EngineContext {
     const place = clients.placeOf(operation);
     const { colocated, target: usual } = clients.places[place];
     const target = node < 0 ? usual : node;
-    const isColocated = target === colocated;
-    const isFree = isColocated && this.loopback === false;
-    const bytes = isFree ? 0 : this.headerBytes + (operation.kind === "write" ? operation.bytes : 0);
-    if (isColocated && this.sized === true)
-      this.network.bypassIngress(
-        target,
-        this.headerBytes + (operation.kind === "write" ? operation.bytes : 0),
-      );
-    let at = isColocated ? time : this.network.send(this.nodes + place, target, bytes, time);
+    const isWrite = operation.kind === "write";
+    const isNear = target === colocated;
+    const isWriteSent =
+      isWrite && operation.bytes > 0 && clients.writesCrossLink === true && this.sized === true;
+    const isColocated = isNear && !(isWriteSent && target < this.nodes && this.network.hasLimit(target));
+    const isFree = isColocated && this.loopback === false && !isWriteSent;
+    const size = this.headerBytes + (isWrite ? operation.bytes : 0);
+    const bytes = isFree ? 0 : size;
+    if (isColocated && this.sized === true) this.network.bypassIngress(target, size);
+    let at = isColocated ? time : this.network.send(this.nodes + place, target, bytes, time, 0, 0, isNear);
     // `readDelay` defaults to `requestDelay`, so it is null only if both are.
     if (this.readDelay !== null)
       at += (operation.kind === "read" ? this.readDelay : this.requestDelay)?.sample(this.cpu) ?? 0;

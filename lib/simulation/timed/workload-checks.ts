@@ -1,5 +1,6 @@
 /** Rejects a workload that a protocol cannot serve, or whose clients could wait forever. */
 import { UsageError } from "../../core/errors.ts";
+import type { FaultSpec } from "../../core/spec/fault-types.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { type AnyProtocol, forbidsWriteRetry } from "../protocol.ts";
 import { checkCalls } from "../supported-calls.ts";
@@ -34,10 +35,14 @@ const LOSSY_FAULTS: readonly string[] = [
   "lying",
 ];
 
+/** Returns the first fault that can lose a request or its reply. */
+export const lossyFault = ({ faults }: SystemSpec): FaultSpec | undefined =>
+  faults?.find((spec) => LOSSY_FAULTS.includes(spec.fault));
+
 /** Requires a timeout or retries if requests can be lost. Otherwise, a client could wait forever. */
 export function requireTimeout(where: string, system: SystemSpec, workload: WorkloadSpec | null): void {
   if (workload === null || workload.timeout !== null || workload.retry !== undefined) return;
-  const fault = system.faults?.find((spec) => LOSSY_FAULTS.includes(spec.fault));
+  const fault = lossyFault(system);
   if (fault !== undefined)
     throw new UsageError(
       `${where}: workload must have a timeout or retry, because a ${fault.fault} fault can lose requests`,

@@ -68,14 +68,9 @@ export function screenNotes(
     ),
     ...notes.flatMap((one) => (one.code === "equation" && isNamed(one.model) ? one.text : [])),
   ];
-  const equations = about(
-    "calibration",
-    "equation",
-    "fit",
-    "comparable-sweep",
-    "hidden-verdict",
-    "unjudged-load",
-  ).filter((text) => rest.includes(text) && !routine.includes(text));
+  const equations = about("calibration", "equation", "fit", "hidden-verdict", "unjudged-load").filter(
+    (text) => rest.includes(text) && !routine.includes(text),
+  );
   const placed = [...models, ...equations, ...full, ...routine];
   const brief = briefSetupNotes(setup);
   return {

@@ -1,10 +1,5 @@
 /** The grid on which every system's default model is judged, and the table of its results in the manual. */
 import { hasClients } from "../../../lib/core/spec/no-clients.ts";
-import {
-  COMPARABLE_SWEEPS,
-  type ComparableSweep,
-  sweepCommand,
-} from "../../../lib/measure/comparison/comparable-sweeps.ts";
 import { DEFAULT_TOLERANCE, predict } from "../../../lib/measure/comparison/comparison.ts";
 import { referenceText } from "../../../lib/measure/metrics/metrics.ts";
 import { defaultModels } from "../../../lib/scenario/default-models.ts";
@@ -76,23 +71,10 @@ const pointsWithExecution = (): Cells[] =>
     ),
   );
 
-/** Stands in the column of the testbed for the points of the command that a result prints. */
-const PRINTED = "printed";
-
 /** Lists the points of the grid. A setting that does not apply is empty. */
 export const gridPoints = (): Cells[] => [
   ...pointsWithoutExecution().map((point) => ({ ...point, cpuExecute: "" })),
   ...pointsWithExecution(),
-  ...[...COMPARABLE_SWEEPS].flatMap(([system, { nodes }]) =>
-    nodes.map((count) => ({
-      system,
-      testbed: PRINTED,
-      size: `nodes=${count}`,
-      bandwidth: "",
-      load: "",
-      cpuExecute: "",
-    })),
-  ),
 ];
 
 function pointsWithoutExecution(): Cells[] {
@@ -121,7 +103,7 @@ const SHORT_CYCLE = { pollInterval: "1 s", maxDrift: 30 * 200e-6 };
 function settingsAt(cells: Cells): ScenarioSettings {
   const { system, testbed, size, bandwidth, load, cpuExecute, rate } = cells;
   return {
-    ...(testbed === PRINTED ? printedAt(cells)?.settings : testbed !== "none" && { testbed }),
+    ...(testbed !== "none" && { testbed }),
     ...(system === "station" && { serviceTime: "1 ms" }),
     // The model of Fast Paxos is for a single proposer.
     ...(system === "fast-paxos" && testbed === "none" && { clients: "near leader" }),
@@ -134,19 +116,14 @@ function settingsAt(cells: Cells): ScenarioSettings {
   };
 }
 
-const printedAt = ({ system, testbed }: Cells): ComparableSweep | undefined =>
-  testbed === PRINTED ? COMPARABLE_SWEEPS.get(system) : undefined;
-
-export const studyAt = (cells: Cells): Study =>
-  study(scenario(cells.system, settingsAt(cells), printedAt(cells)?.faults));
+export const studyAt = (cells: Cells): Study => study(scenario(cells.system, settingsAt(cells)));
 
 /** Returns the default model of a recorded point's metric and its prediction, which may be "unstable" or empty. */
 export function predictionAt(cells: Cells): { readonly model: string; readonly predicted: string } {
   if (cells.metric === "") return { model: "", predicted: "" };
   const subject = studyAt(cells);
-  const stated = printedAt(cells)?.model;
   const at = { point: {}, system: subject.systemAt({}), workload: subject.workloadAt({}) };
-  for (const spec of stated ? subject.compareWith(stated).compared : defaultModels([at], [cells.metric])) {
+  for (const spec of defaultModels([at], [cells.metric])) {
     const output = spec.map.find(({ reference }) => referenceText(reference) === cells.metric)?.output;
     if (output === undefined) continue;
     return {
@@ -181,22 +158,6 @@ function missText(cells: Cells): string {
           ? percentText(error)
           : zero;
   return `${[size.split("=")[1], bandwidth.replace(/ (.)bit\/s/, "$1"), cpuExecute, load].filter(Boolean).join("/")}: ${simulated === "" ? `simulation: ${state === "steady" ? "no event" : state}` : ofModel}`;
-}
-
-/** Tabulates the commands that results print, with the error at each of their points. */
-export function printedGrid(): string {
-  const points = readCells(GRID_FILE).filter(({ testbed }) => testbed === PRINTED);
-  const rows = [...COMPARABLE_SWEEPS].map(([name, sweep]) => {
-    const own = points.filter(({ system }) => system === name);
-    const errors = own.map((cells) => percentText(errorAt(cells))).join(", ");
-    return [
-      `\`${sweepCommand(name, sweep)}\``,
-      `\`${own[0].model}\``,
-      `${own.filter(agrees).length} of ${own.length}`,
-      errors,
-    ];
-  });
-  return table(["command", "model", ">agree", "errors"], rows);
 }
 
 /** Tabulates the recorded results on one testbed, with or without a cost of execution, and every miss. */

@@ -28,7 +28,7 @@ import { headlines } from "./headlines.ts";
 import { knownBugs } from "./known-bugs.ts";
 import { chartOptions, fieldsOf, membersOf, publicNames } from "./library.ts";
 import { measureTable } from "./measures.ts";
-import { modelGrid, printedGrid } from "./model-grid.ts";
+import { modelGrid } from "./model-grid.ts";
 import { formulaTopics, modelList, modelSections, questionTable } from "./models.ts";
 import { dataTypes, limitTable } from "./options.ts";
 import { productSections } from "./products.ts";
@@ -62,7 +62,6 @@ const GENERATORS: Readonly<Record<string, () => string>> = {
   "consensus accuracy": () => measuredTables(/^(bft_wan|pbft|tendermint)_/),
   "reproduced misses": reproducedMisses,
   "default models": () => modelGrid("none"),
-  "printed commands": printedGrid,
   "closed forms": closedFormsGrid,
   "default models on lan": () => modelGrid("lan"),
   "default models on regions": () => modelGrid("regions"),

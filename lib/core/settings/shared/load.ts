@@ -126,7 +126,7 @@ export const LOAD_SETTINGS = {
     decisive: true,
     default: NEAR_LEADER,
     meaning:
-      'client locations, which share the load equally or by weight (Tokyo=3,Dallas=1): a site, "every site", or on a node (leader, "node 2", "every node"); "near leader" and "near every node" add no delay either, but the values that they read cross the link; none means no clients',
+      'client locations, which share the load equally or by weight (Tokyo=3,Dallas=1): a site, "every site", or on a node (leader, "node 2", "every node"); "near leader" and "near every node" add no delay either, but the values that they write or read cross the link; none means no clients',
   },
   timeout: {
     ...PERIOD,

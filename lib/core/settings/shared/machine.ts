@@ -70,6 +70,12 @@ export const MACHINE_SETTINGS = {
     ...DURATION,
     meaning: "with rttMatrix: round-trip time within a site, as a duration or a file of availability zones",
   },
+  crashAt: {
+    ...PERIOD,
+    shadowable: true,
+    meaning:
+      "time at which node 1 crashes; the failure detectors and block-store have such a crash unless a fault or measure is stated; none removes it",
+  },
   leaderIn: { meaning: "site of the initial leader" },
   window: { meaning: "with rttMatrix: the measurement window (window_end) to read; defaults to the latest" },
   jitter: {

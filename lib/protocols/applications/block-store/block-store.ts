@@ -177,7 +177,7 @@ export const blockStore: Protocol<
     "partially filled blocks (repair always copies a full block), files and directories, checksums, rebalancing, moving replicas when a rack recovers, client access to erasure-coded blocks",
   parameters,
   nodeLimit: "fleetNodes",
-  defaults: { nodes: 31, clients: "none", horizon: "2 h", bandwidth: "1 Gbit/s" },
+  defaults: { nodes: 31, clients: "none", horizon: "2 h", bandwidth: "1 Gbit/s", crashAt: "10 s" },
   rules: blockStoreRules,
   entry: "any",
   answers: "none",

@@ -8,7 +8,7 @@ import type { Calls, Group } from "../../parts/calls.ts";
 import { LOGS, logOf, logSetting } from "../../parts/logs.ts";
 import type { PartReply } from "../../parts/part.ts";
 import type { Holder } from "../../parts/with-parts.ts";
-import { flagged, nodeCountSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
+import { costSetting, flagged, nodeCountSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
   fencing: {
@@ -51,7 +51,7 @@ export const parameters = {
     meaning:
       "maximum clock drift to allow for; a lock holder relies on its lease for only the fraction (1 − drift) / (1 + drift) of the lease duration",
   },
-  hold: timeSetting("time that a lock holder works before it writes", 0.01),
+  hold: costSetting("time that a lock holder works before it writes", 0.01),
   writeDelay: timeSetting("delay between a holder's last lease check and sending its write", 0.001),
   rpcTimeout: timeoutSetting(
     "timeout before a request is resent; 0 means a value derived from the longest round trip and the disk write time",

@@ -3,7 +3,7 @@ import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
-import { countSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
+import { costSetting, countSetting, timeoutSetting } from "../../setting-shapes.ts";
 import type { Link, Numbered } from "../ordered-links.ts";
 
 export const ALGORITHMS = [
@@ -24,7 +24,7 @@ export const parameters = {
     meaning:
       "mutual exclusion algorithm: node 0 as coordinator (central), a replicated request queue (lamport), permission from all nodes (ricart-agrawala) or from a quorum (maekawa), or a token that is requested by broadcast (suzuki-kasami), requested along a tree (raymond), or passed around a ring (token-ring)",
   },
-  hold: timeSetting("time that a client spends in the critical section", 0.01),
+  hold: costSetting("time that a client spends in the critical section", 0.01),
   branches: countSetting("number of children per node in Raymond's tree; 1 gives a chain", 2, 1),
   rpcTimeout: timeoutSetting(
     "how long a node waits to enter the critical section before it requests retransmission of lost messages; 0 means twice the time that all nodes need to enter once each",

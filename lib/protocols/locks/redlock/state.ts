@@ -4,7 +4,7 @@ import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
 import type { Calls, Group } from "../../parts/calls.ts";
-import { nodeCountSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
+import { costSetting, nodeCountSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
   fencing: {
@@ -40,7 +40,7 @@ export const parameters = {
     "mean delay before a client retries a failed attempt; the delay is uniform between 0 and twice this value",
     0.2,
   ),
-  hold: timeSetting("time that a lock holder works before it writes", 0.01),
+  hold: costSetting("time that a lock holder works before it writes", 0.01),
   writeDelay: timeSetting("delay between a holder's last validity check and sending its write", 0.001),
   rpcTimeout: timeoutSetting(
     "timeout before a request to the resource is resent; 0 derives it from the longest round trip and the disk write time",

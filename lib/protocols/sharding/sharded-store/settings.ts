@@ -49,6 +49,7 @@ export const shardedStoreParameters = {
     meaning: "size of a stored value, which determines the cost of a migration",
   },
   serviceTime: {
+    isCost: true,
     varies: true,
     dimension: "time",
     min: 0,

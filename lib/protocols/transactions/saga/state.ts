@@ -5,14 +5,14 @@ import { DomainError } from "../../../core/errors.ts";
 import type { ValuesOf } from "../../../core/settings/parameters.ts";
 import type { Context, NodeId, Operation, SystemFacts } from "../../../simulation/protocol.ts";
 import { headerBytesSetting } from "../../consensus/settings.ts";
-import { nodeCountSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
+import { costSetting, nodeCountSetting, timeoutSetting, timeSetting } from "../../setting-shapes.ts";
 
 export const parameters = {
   services: nodeCountSetting(
     "number of services, which run on the first nodes and execute one step each, in order; 0 means all nodes",
     "automatic",
   ),
-  stepTime: timeSetting("time that a service takes to execute its step", 0.1),
+  stepTime: costSetting("time that a service takes to execute its step", 0.1),
   compensationTime: timeSetting("time that a service takes to compensate (undo) its step", 0.1),
   failureShare: {
     dimension: "one",

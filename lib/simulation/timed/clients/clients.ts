@@ -46,8 +46,9 @@ const MIN_STARVED_SECONDS = 60;
 
 export class Clients extends Measuring {
   readonly places: readonly Place[];
-  /** See `WorkloadSpec.readsCrossLink`. */
+  /** See the fields of `WorkloadSpec` with these names. */
   readonly readsCrossLink: boolean;
+  readonly writesCrossLink: boolean;
   readonly failsOver: boolean;
   readonly path = new SamplePath();
   readonly marks = new SessionVersions();
@@ -120,6 +121,7 @@ export class Clients extends Measuring {
       return { ...place, colocated: address, target: address, home: -1, runsHandlers: true };
     });
     this.readsCrossLink = workload.readsCrossLink === true;
+    this.writesCrossLink = workload.writesCrossLink === true;
     this.failsOver = workload.failsOver === true;
     this.tagCount = workload.tags?.length ?? 1;
     this.grow();
