@@ -1,5 +1,6 @@
-/** Relates old calibrations to the presets that version 0.6.0 corrected, and to the defaults that 0.7.0 changed. */
+/** Relates old calibrations to the presets that version 0.6.0 corrected, and to the defaults that later ones changed. */
 import { type ParameterTable, readParameters, type ValuesOf } from "../core/settings/parameters.ts";
+import { NEAR_EVERY_NODE, NEAR_LEADER } from "../core/settings/shared/load.ts";
 import { CPU_SETTINGS } from "../core/settings/shared-settings.ts";
 import type { Calibration } from "../core/spec/calibration.ts";
 import { cpu } from "../core/spec/machines.ts";
@@ -9,8 +10,9 @@ import type { PointShape } from "../measure/planning/points.ts";
 import { productIndex } from "../products/index.ts";
 import type { Assignments, Product } from "../products/product.ts";
 import { givenOf } from "../protocols/given-settings.ts";
-import { protocolNamed } from "../protocols/index.ts";
+import { findProtocol, protocolNamed } from "../protocols/index.ts";
 import { derivedSettings } from "../protocols/system.ts";
+import { sharedSettingsOf } from "../simulation/shared-settings.ts";
 
 /** The values of each product's simulation settings before the correction. */
 const FORMER_PRESETS: Readonly<Record<string, Assignments>> = {
@@ -74,6 +76,28 @@ export function withFormerPreset(system: SystemSpec): SystemSpec | undefined {
 
 /** The first revision whose scenarios have TCP and a product's disk by default. */
 const WITH_REAL_DEFAULTS = 3;
+/** The first revision in which default writes cross a link, BFT clients wait for f + 1 replies, and Kafka replicates. */
+const WITH_WHOLE_PATHS = 4;
+
+/** Lists the settings that restore the defaults of version 0.7.0, apart from those that the user has stated. */
+function formerPaths(name: string, stated: PointShape): string[] {
+  const protocol = findProtocol(productIndex.get(name)?.protocol ?? name);
+  const { clients = NEAR_LEADER, payload } = sharedSettingsOf(protocol ?? {}, stated);
+  const onNodes = { [NEAR_LEADER]: "clients=leader", [NEAR_EVERY_NODE]: 'clients="every node"' }[clients];
+  const states = (...keys: string[]): boolean => keys.some((key) => key in stated);
+  const hasValues = payload !== "0 B" || states("payload");
+  // A testbed brings its own clients, unless the protocol has further roles.
+  const hasOwnClients = states("testbed") && (protocol?.role === undefined || protocol.masters !== undefined);
+  const isTopic = name === "kafka" && !states("config", "configText");
+  return [
+    ...(onNodes !== undefined && hasValues && !hasOwnClients && !states("clients") ? [onNodes] : []),
+    ...(protocol?.parameters["replies"] !== undefined && !states("replies") ? ["replies=contact"] : []),
+    ...(isTopic && !states("num.partitions", "partitions") ? ["num.partitions=1"] : []),
+    ...(isTopic && !states("default.replication.factor", "replication.factor", "replicas")
+      ? ["replication.factor=1"]
+      : []),
+  ];
+}
 
 /**
  * Returns a note if a fit may have been made for the former messages or defaults of the system `name`.
@@ -99,10 +123,14 @@ export function refitNotes(
     ...(states("testbed", "hardware", "transport") || isStillIdeal ? [] : ["transport=ideal"]),
     ...(states("testbed", "fsync") || product?.syncs === undefined ? [] : ["fsync=none"]),
   ];
-  const isOld = ({ experiment }: Calibration): boolean => (experiment?.revision ?? 0) < WITH_REAL_DEFAULTS;
-  return formerly.length > 0 && fits.some(isOld)
-    ? [
-        `This calibration is older than version 0.7.0, before which the default was ${formerly.join(" and ")}. If it was fitted under that default, fit it again`,
-      ]
-    : [];
+  const oldest = Math.min(...fits.map(({ experiment }) => experiment?.revision ?? 0));
+  const isBeforeTcp = oldest < WITH_REAL_DEFAULTS && formerly.length > 0;
+  const changed = [
+    ...(isBeforeTcp ? formerly : []),
+    ...(oldest < WITH_WHOLE_PATHS ? formerPaths(name, stated) : []),
+  ];
+  if (changed.length === 0) return [];
+  return [
+    `This calibration is older than version ${isBeforeTcp ? "0.7.0" : "0.8.0"}, before which the default was ${changed.join(" and ")}. If it was fitted under that default, fit it again`,
+  ];
 }

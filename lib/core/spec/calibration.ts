@@ -33,7 +33,7 @@ export interface Experiment {
 }
 
 /** Counts the changes to the names of settings, the product presets, and the defaults, which change digests. */
-const REVISION = 3;
+const REVISION = 4;
 
 /** Identifies the setup in which a metric is measured. A capacity does not depend on the load. */
 export function experimentOf(system: SystemSpec, workload: WorkloadSpec, metric: string): Experiment {

@@ -33,11 +33,26 @@ const RESTORED: readonly (readonly [systems: string, settings: object])[] = [
   ["chain craq commit-wait two-phase-commit spanner", { nodes: 2 }],
   ["etcd postgres rabbitmq zookeeper", { fsync: "none" }],
 ];
+/** The settings that restore the defaults of version 0.7.0, also on a testbed, besides the clients on the leader. */
+const RESTORED_ANYWHERE: typeof RESTORED = [
+  ["kafka", { "num.partitions": 1, "replication.factor": 1 }],
+  ["swim failure-detector block-store", { crashAt: "none" }],
+  ["pbft hotstuff tendermint narwhal mysticeti", { replies: "contact" }],
+  ["clock-sync", { payload: "1 KiB" }],
+];
+
+const settingsIn = (table: typeof RESTORED, name: string): object[] =>
+  table.flatMap(([systems, settings]) => (systems.split(" ").includes(name) ? [settings] : []));
+
+/** Returns a setup with the released defaults. Its clients' writes cross no link. */
+function restored(name: string, setup: object): object {
+  const settings = Object.assign({}, ...settingsIn(RESTORED_ANYWHERE, name), setup);
+  const { writesCrossLink } = study(scenario(name, settings)).workloadAt({});
+  return writesCrossLink ? { ...settings, clients: name === "paxos" ? "every node" : "leader" } : settings;
+}
+
 const released = (name: string): object =>
-  Object.assign(
-    { transport: "ideal" },
-    ...RESTORED.map(([systems, settings]) => systems.split(" ").includes(name) && settings),
-  );
+  restored(name, Object.assign({ transport: "ideal" }, ...settingsIn(RESTORED, name)));
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 50, warmUp: 5 };
 
 type Stored = number | NonNullable<Calibration["experiment"]>;
@@ -61,7 +76,7 @@ test("every released system is still recognized by the digest that its release s
     const lost = Object.entries(digestsOf(release)).filter(([name, digests]) =>
       digests.some(
         (digest, i) =>
-          isRecognized(name, i === 0 ? released(name) : SETUPS[i], digest) ===
+          isRecognized(name, i === 0 ? released(name) : restored(name, SETUPS[i]), digest) ===
           (i > 0 && release !== "7044cb0a" && CORRECTED.includes(name)),
       ),
     );
@@ -116,6 +131,29 @@ test("a fit from before a preset's messages were corrected keeps its costs and i
     ),
     [true, false],
   );
+});
+
+test("a fit of version 0.7.0 asks for a new one where a default has changed, and names the settings that restore it", () => {
+  const experiment = { protocol: "raft", nodes: 3, digest: 0, revision: 3 };
+  const fit = {
+    settings: { cpuSend: 12e-6 },
+    metric: "throughput",
+    target: 1,
+    simulated: 1,
+    points: [],
+    experiment,
+  };
+  const formerly = (name: string, stated: object = {}): string | undefined => {
+    const system = study(scenario(name, { ...stated, calibration: JSON.stringify([fit]) })).systemAt({});
+    return /0\.8\.0, before which the default was (.*)\. If/.exec(fittedNotes([{ system }]).join("\n"))?.[1];
+  };
+  assert.equal(formerly("raft"), "clients=leader");
+  assert.equal(formerly("hotstuff"), 'clients="every node" and replies=contact');
+  assert.equal(formerly("balancer", { testbed: "lan" }), "clients=leader");
+  assert.equal(formerly("kafka"), "num.partitions=1 and replication.factor=1");
+  for (const stated of [{ clients: "leader" }, { testbed: "lan" }])
+    assert.equal(formerly("raft", stated), undefined);
+  assert.equal(formerly("station"), undefined);
 });
 
 test("a later setting that the user changed makes another experiment", () => {

@@ -9,7 +9,8 @@
  * forms, and a recovery copy of the executed notebook. `7044cb0a` has a result with closed forms, its journal, an
  * executed notebook, and results and calibrations with keys that have since been renamed. The last four have
  * `experiments.json`, for `stored-calibrations.slow.test.ts`. `0.7.0` has a result with an equation, listed steps, and
- * a role's load, its journal, and an executed notebook.
+ * a role's load, its journal, and an executed notebook. `f5f6188b` has a result of reads and writes with listed items, its
+ * journal, and a derived model.
  */
 import assert from "node:assert/strict";
 import {
@@ -295,6 +296,36 @@ test("a result of version 0.7.0 keeps its equation, its steps, and a role's load
   const notebook = join(STORED, "0.7.0", "executed.ipynb");
   assert.equal(notebookText(readNotebook(notebook)), readFileSync(notebook, "utf8"));
   assert.match(notebookReport(readNotebook(notebook), { folder: STORED }), /<table[\s\S]*<svg/);
+});
+
+test("a result with listed items keeps them and its clients, whose writes crossed no link; its journal keeps its runs", () => {
+  const path = join(STORED, "f5f6188b", "result.json");
+  const result = readStoredResult(path);
+  holds(JSON.parse(JSON.stringify(result)), readJson(path), "result");
+  holds(result.closedForms, readJson(path)["closedForms"], "closedForms");
+  assert.match(String(result.closedForms), /Steps of a write[\s\S]*Work of the leader/);
+  const { readsCrossLink, writesCrossLink } = result.rows[0].workload;
+  assert.deepEqual([readsCrossLink, writesCrossLink], [true, undefined]);
+  // This chart simulates the runs again, and refuses any that differs.
+  assert.ok(result.breakdownPlot().data.length > 0);
+  const journal = join(STORED, "f5f6188b", "whole.journal");
+  const { places, damaged, isCut } = readJournal(journal, null);
+  const done = [...places.values()].filter((place) => storedRunAt(journal, place).is === "done");
+  assert.deepEqual([done.length >= 10, done.length, damaged, isCut], [true, places.size, 0, false]);
+});
+
+test("a derived model with items gives the released latencies, which hold for the clients of its release", async () => {
+  const chain = scenario("chain", { payload: "4 kB", nodes: 4, rate: 2000, clients: "leader" });
+  const { rows } = await study(chain)
+    .compareWith(join(STORED, "f5f6188b", "chain-model.ts"))
+    .run(SHORT);
+  assert.deepEqual(
+    rows[0].comparisons.map(({ prediction, verdict }) => [prediction?.toPrecision(12), verdict]),
+    [
+      ["0.000895738416558", "agrees"],
+      ["0.00114697041656", "agrees"],
+    ],
+  );
 });
 
 test("results and calibrations with former keys get the present names, and their runs repeat", async () => {
