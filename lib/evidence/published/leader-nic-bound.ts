@@ -34,7 +34,7 @@ export const leaderNicBound: Reproduction = {
       });
       const throughput = await saturate(
         system,
-        workload.closed(200, { payload: messageSize }),
+        workload.closed(200, { clients: "leader", payload: messageSize }),
         5000,
         context,
       );

@@ -49,7 +49,7 @@ function replay(row: Row): number {
   simulateRun(
     protocolNamed("raft"),
     system,
-    workload.replay(times, { payload: Number(row["payload_bytes"]) }),
+    workload.replay(times, { clients: "leader", payload: Number(row["payload_bytes"]) }),
     {
       seed: 1,
       warmUp,

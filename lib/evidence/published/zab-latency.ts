@@ -62,7 +62,7 @@ async function latency(
     network: network.lan({ nodes, rtt: "0.1 ms", bandwidth: "1 Gbit/s" }),
     cpu: cpu({ receive: "10 us", send: "10 us" }),
   });
-  const load = workload.poisson(10, { payload: 1024 });
+  const load = workload.poisson(10, { clients: "leader", payload: 1024 });
   const result = await study({ name: "zab", system, workload: load }).run({
     seed: context.seed,
     minRuns: 5,

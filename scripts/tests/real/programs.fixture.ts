@@ -113,14 +113,14 @@ export interface Reply {
 
 export const failures = (replies: readonly Reply[]): number => replies.filter(({ ok }) => !ok).length;
 
-/** Simulates `count` evenly spaced requests, 20 per second unless the settings say otherwise. */
+/** Simulates `count` evenly spaced requests from clients on the first node, 20 per second unless the settings say otherwise. */
 export function simulateRequests(
   name: string,
   settings: Readonly<Record<string, string>>,
   faults: readonly string[],
   count: number,
 ) {
-  const all = { arrivals: "deterministic", rate: "20/s", timeout: "30 s", ...settings };
+  const all = { clients: "leader", arrivals: "deterministic", rate: "20/s", timeout: "30 s", ...settings };
   const { protocol, system, workload } = readSystem(
     "test",
     name,
