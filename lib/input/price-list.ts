@@ -112,7 +112,7 @@ export function priceList(path: string, selectors: readonly string[] = []): Pric
   const title = header.cells[column];
   const numerals = columnNumerals(table, column, (text) => PRICE.exec(text)?.[1] ?? "");
   const filters = selectors.map(nameKey).filter((key) => key !== keys[column]);
-  // The comments of JSON are its fields named `unit`.
+  // The comments of JSON state its units.
   const units = sheet.separator === "json" ? sheet.comments.join(" ") : "";
   const perHour = (row: SheetRow): number => {
     const text = row.cells[column] ?? "";

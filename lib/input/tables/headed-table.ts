@@ -69,10 +69,10 @@ function namesIn(comment: string): string[] {
   return names.some((name) => /^(?:in|of|on|at|by|vs\.?|for|with|and)$|[:=]/.test(name)) ? [] : names;
 }
 
-/** Whether a row has names in place of all numbers of the row above it. */
+/** Whether a row has no number, and a name in place of a number of the row above it. */
 function isOtherHeader({ cells }: SheetRow, above: SheetRow): boolean {
   const replaced = cells.filter((_, i) => isAmount(above.cells[i] ?? ""));
-  return cells.length > 1 && replaced.length > 0 && replaced.every(isName) && !cells.some(isAmount);
+  return cells.length > 1 && replaced.some(isName) && !cells.some(isAmount);
 }
 
 /**

@@ -118,9 +118,15 @@ function isBetter(later: List, earlier: List): boolean {
   return (isShallower || parentOf(later) === parentOf(earlier)) && cellsIn(later) > cellsIn(earlier);
 }
 
-/** Returns the list to read, or undefined if the document has none. */
+/** Whether a list only labels the numbers beside it, as in `{"tags": ["a"], "throughput": 900}`. */
+const labelsNumbers = (document: unknown, { items, parts }: List): boolean =>
+  isNames(items) &&
+  !/\d/.test(String(items[0])) &&
+  unreadParts(document, parts).some(({ value }) => typeof value === "number");
+
+/** Returns the list to read, or undefined if the document has none that holds data. */
 export function chooseList(value: unknown): List | undefined {
-  const lists = listsIn(value, [], 0);
+  const lists = listsIn(value, [], 0).filter((list) => !labelsNumbers(value, list));
   return lists.length === 0 ? undefined : lists.reduce((best, one) => (isBetter(one, best) ? one : best));
 }
 

@@ -7,22 +7,25 @@ interface Keyed {
   readonly fields: Fields;
 }
 
-const isFilled = (value: unknown): value is Fields => isFields(value) && Object.keys(value).length > 0;
+const isFilled = ({ fields }: Keyed): boolean => Object.keys(fields).length > 0;
 const isInteger = (key: string): boolean => /^\d+$/.test(key);
 
 /** Returns the objects one level down, or undefined if that level has anything else. */
 function levelBelow(level: readonly Keyed[]): Keyed[] | undefined {
   const entries = level.flatMap(({ keys, fields }) =>
-    Object.entries(fields).map(([key, item]) => ({ keys: [...keys, key], fields: item })),
+    Object.entries(fields).map(([key, item]) => ({ keys: [...keys, key], fields: item ?? {} })),
   );
-  return entries.every((entry): entry is Keyed & typeof entry => isFilled(entry.fields))
-    ? entries
-    : undefined;
+  const areObjects = entries.every((entry): entry is Keyed & typeof entry => isFields(entry.fields));
+  return areObjects && entries.some(isFilled) ? entries : undefined;
 }
 
-/** Whether every object shares a field with the first. */
-const areAlike = (level: readonly Keyed[]): boolean =>
-  level.every(({ fields }) => Object.keys(fields).some((name) => Object.hasOwn(level[0].fields, name)));
+/** Whether every object shares a field with the first. An empty one is a record without values. */
+function areAlike(level: readonly Keyed[]): boolean {
+  const filled = level.filter(isFilled);
+  return filled.every(({ fields }) =>
+    Object.keys(fields).some((name) => Object.hasOwn(filled[0].fields, name)),
+  );
+}
 
 /** Returns the deepest level whose objects are alike. That may be the document itself. */
 function recordLevel(document: Fields): readonly Keyed[] {

@@ -30,6 +30,8 @@ export function* jsonRecords(path: string, pieces: Iterable<string>, isList: boo
     for (let i = 0; i < piece.length; i++) {
       const code = piece.charCodeAt(i);
       if (code === NEWLINE) line++;
+      if (isList && depth === 0 && !OPENING.includes(code) && /[^\s,;]/.test(piece[i]))
+        throw new DataError(`${path}:${line}: must be JSON (unexpected text after the list)`);
       let ends = false;
       if (isEscaped) isEscaped = false;
       else if (inString) {

@@ -9,6 +9,7 @@ import { choiceText, chooseList } from "./json-lists.ts";
 import { recordsInObject, UNIT_FIELD, unreadParts } from "./json-objects.ts";
 import { type JsonRecord, jsonRecords, parseJson } from "./json-records.ts";
 import { type Sheet, type SheetRow, sheetOf } from "./sheet.ts";
+import { splitHeading } from "./written-unit.ts";
 
 const MAX_SHARED_TEXTS = 100_000;
 
@@ -50,9 +51,9 @@ function documentSheet(path: string, document: unknown): Sheet {
   if (!isFields(document) || Object.keys(document).length === 0)
     throw new DataError(`${path}:1: JSON must be a list of records, got ${show(document)}`);
   const list = chooseList(document);
-  const comments = unitsBeside(document, list?.path).map((unit) => `in ${unit}`);
-  if (list === undefined) return { ...objectSheet(path, document), comments };
-  const sheet = listSheet(path, list.name, () => recordsOf(list.items));
+  const sheet = list ? listSheet(path, list.name, () => recordsOf(list.items)) : objectSheet(path, document);
+  const comments = [...sheet.comments, ...unitsBeside(document, list?.path).map((unit) => `in ${unit}`)];
+  if (list === undefined) return { ...sheet, comments };
   const choice = choiceText(document, list);
   const omissions = choice === undefined ? [] : [choice];
   const unread = unreadParts(document, list.parts);
@@ -142,11 +143,18 @@ function listSheet(path: string, name: string, records: () => Iterable<JsonRecor
     columns === undefined ? (isColumn ? [name] : undefined) : columns.map((column) => column.name);
   const top: SheetRow[] = header === undefined ? [] : [{ line: first[0].line, cells: header }];
   const rows = [...top, ...first.map(row)];
-  if (isWhole) return jsonSheet(path, rows);
-  return jsonSheet(path, rows, function* () {
+  function* all(): Generator<SheetRow> {
     yield* top;
     for (const record of records()) yield row(record);
-  });
+  }
+  const comments = columns?.flatMap(unitComment) ?? [];
+  return { ...jsonSheet(path, rows, isWhole ? () => rows : all), comments };
+}
+
+/** States the unit that a column's name has lost, as that of `p99` in `{"latency_us": {"p99": 900}}`. */
+function unitComment({ name, path }: Column): string[] {
+  const { unit } = splitHeading(path.at(-2) ?? "");
+  return unit?.dimension === "time" && name === path.at(-1) ? [`${name} in ${unit.text}`] : [];
 }
 
 const fieldOf = (value: unknown, key: string): unknown => (isFields(value) ? value[key] : undefined);

@@ -19,23 +19,27 @@ export const isName = (cell: string): boolean =>
  */
 function isText({ cells }: SheetRow, data: SheetRow, isApart: boolean): boolean {
   const [first] = cells;
-  if (cells.length === 1 && isComment(first)) return true;
-  if (cells.length > 1 && !isApart) return false;
   const hasWords = /\p{L}.* /u.test(first);
-  const endsSentence = /[.:!?]$/.test(cells[cells.length - 1]);
+  if (!hasWords && (cells.length > 1 || data.cells.length === 1)) return false;
+  const isSentence = hasWords && /[.:!?]$/.test(cells[cells.length - 1]) && cells.every(isName);
+  if (data.cells.length === 1) return isSentence;
+  const replacesNumber = hasWords && /^\d/.test(data.cells[0]);
   // A sentence may contain the separator.
-  if (cells.length > 1) return hasWords && endsSentence && cells.every(isName);
-  return isName(first) && (isApart || (hasWords && (endsSentence || isAmount(data.cells[0]))));
+  if (cells.length > 1) return isSentence && (isApart || replacesNumber);
+  const isLabeled = /^\p{L}+: /u.test(first);
+  return isComment(first) || isSentence || isLabeled || (isName(first) && (isApart || replacesNumber));
 }
 
-/** Marks the remarks below the first row that has several cells and a number. Each becomes a single cell. */
+/** Marks the remarks below the first row that has a number. Each becomes a single cell. */
 export function* withRemarks(rows: Iterable<SheetRow>): Generator<SheetRow, void, undefined> {
   let data: SheetRow | undefined;
   let previous: SheetRow | undefined;
   for (const row of rows) {
     const { line, cells } = row;
     const isRemark = data !== undefined && isText(row, data, isApart(row, previous));
-    if (data === undefined && cells.length > 1 && cells.some(isAmount)) data = row;
+    // A lone number may be a title above a wider table.
+    const isBetter = data === undefined || (data.cells.length === 1 && cells.length > 1);
+    if (isBetter && cells.some(isAmount)) data = row;
     previous = isRemark ? { line, cells: [cells.join(", ")], isRemark } : row;
     yield previous;
   }

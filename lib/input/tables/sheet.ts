@@ -15,7 +15,7 @@ import { tabsForSpaces } from "./space-columns.ts";
 export interface SheetRow {
   readonly line: number;
   readonly cells: readonly string[];
-  /** True for a comment or a sentence among or below the rows of a table with several columns. */
+  /** True for a comment or a sentence among or below the rows of a table. */
   readonly isRemark?: true;
 }
 
@@ -81,11 +81,13 @@ export function sheetOf(source: TextSource, keepsTotals = false): Sheet {
     skipped++;
   }
   const toTabs = declared === null ? tabsForSpaces(body, comments) : undefined;
-  const isMarkdown = MARKDOWN_RULE.test(startOfText(body));
+  const rule = MARKDOWN_RULE.exec(startOfText(body))?.[0];
   const stated = declared !== null && isSeparator(declared[1]) ? declared[1] : undefined;
-  const separator = isMarkdown ? "|" : (stated ?? (toTabs ? "\t" : separatorOf(body)));
+  const separator = rule !== undefined ? "|" : (stated ?? (toTabs ? "\t" : separatorOf(body)));
   const parsed = (text: string, line: number): SheetRow[] =>
-    isMarkdown ? markdownRows(text, line) : parseRows(path, toTabs?.(text) ?? text, separator, line);
+    rule !== undefined
+      ? markdownRows(text, rule, line)
+      : parseRows(path, toTabs?.(text) ?? text, separator, line);
   const all = parsed(body, skipped);
   const margin = marginOf(all);
   const rows = withoutMargin(all, margin);
@@ -93,12 +95,12 @@ export function sheetOf(source: TextSource, keepsTotals = false): Sheet {
   // Spreadsheets quote comments that contain commas, so these show up as rows.
   while (rows.length > 1 && /^#.{40}/.test(rows[0].cells[0]))
     comments.push(rows.shift()?.cells[0].slice(1).trim() ?? "");
-  const totals = isWhole && !keepsTotals ? takeTotals(rows) : [];
   const separatorName = toTabs !== undefined ? "spaces" : SEPARATORS[separator];
   const plain = separatorName === "commas" || rows.every(({ cells }) => cells.length === 1);
   const last = rows[rows.length - 1].line;
   const stating = takeUnits(rows, comments);
   const marked = [...withRemarks(rows)];
+  const totals = isWhole && !keepsTotals ? takeTotals(marked) : [];
   const omissions = [
     ...totals.map(({ cells }) => `row "${nameOfRow(cells)}" left out`),
     ...leftOutNotes(marked.filter(({ isRemark }) => isRemark)),
@@ -149,10 +151,11 @@ export const isTotal = ({ cells }: SheetRow): boolean => TOTAL.test(nameOfRow(ce
 
 /** Removes and returns trailing summary rows, such as spreadsheet totals or a database's row count. */
 function takeTotals(rows: SheetRow[]): SheetRow[] {
-  let end = rows.length;
+  const last = rows.findLastIndex((row) => !row.isRemark || isTotal(row)) + 1;
+  let end = last;
   while (end > 2 && isTotal(rows[end - 1])) end--;
   // If every row has such a name, it is the name of a series.
-  return end === 2 && isTotal(rows[1]) ? [] : rows.splice(end);
+  return end === 2 && isTotal(rows[1]) ? [] : rows.splice(end, last - end);
 }
 
 const timeUnit = (cell: string): string | undefined => {
@@ -264,14 +267,21 @@ function parseRows(path: string, given: string, separator: Separator, skipped: n
   return rows;
 }
 
-function markdownRows(text: string, skipped: number): SheetRow[] {
+/** @param rule the line below the header. If it starts with a bar, so does every row of the table. */
+function markdownRows(text: string, rule: string, skipped: number): SheetRow[] {
+  const tableLine = rule.trimStart().startsWith("|") ? /^\s*\|/ : /\|/;
   const rows: SheetRow[] = [];
   let line = skipped;
+  let isBelowHeader = false;
   for (const row of text.split(/\r\n|\r|\n/)) {
     line++;
-    const cells = markdownCells(row).map(tidy);
+    const isInTable = tableLine.test(row);
+    const cells = isInTable ? markdownCells(row).map(tidy) : [unformatted(tidy(row))];
     while (cells.at(-1) === "") cells.pop();
-    if (cells.length > 0 && !isRule(cells) && !MARKDOWN_RULE.test(row)) rows.push({ line, cells });
+    const isHeaderRule = MARKDOWN_RULE.test(row);
+    isBelowHeader ||= isHeaderRule;
+    if (cells.length === 0 || isHeaderRule || isRule(cells)) continue;
+    rows.push(isBelowHeader && !isInTable ? { line, cells, isRemark: true } : { line, cells });
   }
   return rows;
 }
@@ -287,7 +297,7 @@ function marginOf(rows: readonly SheetRow[]): number {
 const withoutMargin = (rows: SheetRow[], margin: number): SheetRow[] =>
   margin === 0
     ? rows
-    : rows.map((row) => ({ line: row.line, cells: row.cells.slice(Math.min(margin, firstFilled(row))) }));
+    : rows.map((row) => ({ ...row, cells: row.cells.slice(Math.min(margin, firstFilled(row))) }));
 
 /**
  * Returns true for a horizontal rule in Markdown or database output, such as `|---|---:|` or `+-----+----+`.

@@ -58,7 +58,18 @@ test("columns with numbered rows keep their numbers unless those only count from
   });
 });
 
+test("a missing record is a row of gaps, and a list of labels is a field", () => {
+  assert.deepEqual(columnsOf(json({ 2: null, 4: { ops: 50 } })), { key: [2, 4], ops: [Number.NaN, 50] });
+  assert.deepEqual(columnsOf(json({ tags: ["ssd", "lan"], ops: 70 })).ops, [70]);
+});
+
+test("a field has the unit of the record around it", () => {
+  const path = json([{ nodes: 3, latency_us: { avg: 700, max: 900 } }]);
+  assert.equal(measuredLatency(path, { column: "avg" }).distribution.mean, 0.0007);
+});
+
 test("JSON that is no table is refused", () => {
+  assert.throws(() => columnsOf(write('[{"ops": 1}]\n7 more\n')), /:2: must be JSON .unexpected text/);
   assert.throws(() => columnsOf(json([{ ops: 1 }, 7])), /:1: list must hold only records, got 7/);
   for (const value of [{}, 7]) assert.throws(() => columnsOf(json(value)), /JSON must be a list of records/);
 });
@@ -99,6 +110,8 @@ test("text below a table is left out, with a note", () => {
     `${markdown}\nWe used one disk.\n`,
     `${markdown}\nDone\n`,
     `${csv}Measured on Monday\n`,
+    `${csv}We used one disk, and no cache.\n`,
+    `${markdown}Disks: a | b\n`,
     `${csv}\nWe used one disk, one core, and no cache.\n`,
   ];
   for (const text of files) {
@@ -106,11 +119,15 @@ test("text below a table is left out, with a note", () => {
     assert.match(notesOf(write(text)), /^left out "line \d: [WDM]/);
     assert.match(measuredLatency(write(text), { column: "ms" }).notes.join(), /left out "line \d/);
   }
+  assert.deepEqual(columnsOf(write("ms\n2.5\n3.5\nWe used one disk.\n")), { ms: [2.5, 3.5] });
+  assert.equal(measuredLatency(write(`${csv}Total,6\n\nWe used one disk.\n`), { column: "ms" }).count, 2);
+  for (const text of ["day,ms\n2026-05-01,2\nFrom our lab\n", "system,ms\nzab,2\nSource: our lab\n"])
+    assert.deepEqual(columnsOf(write(text)).ms, [2]);
   assert.deepEqual(columnsOf(write("system,ms\nzab,2\nMulti Paxos,\n")).system, ["zab", "Multi Paxos"]);
 });
 
 test("a Markdown table is found below any amount of text", () => {
-  const text = `${'Start it with mode="quick", twice.\n'.repeat(150)}\n| rate | ms |\n|--|--:|\n| 10 | 2 |\n`;
+  const text = `${'Start it with mode="quick" | tee, twice.\n'.repeat(150)}\n| rate | ms |\n|--|--:|\n| 10 | 2 |\n`;
   assert.deepEqual(columnsOf(write(text)), { rate: [10], ms: [2] });
 });
 
