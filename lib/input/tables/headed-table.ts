@@ -75,6 +75,53 @@ function isOtherHeader({ cells }: SheetRow, above: SheetRow): boolean {
   return cells.length > 1 && replaced.some(isName) && !cells.some(isAmount);
 }
 
+/** Where a sheet's table starts, and how to tell its rows from other lines. */
+interface Layout {
+  /** Index of the header or, without one, of the first row. */
+  readonly start: number;
+  readonly names: readonly string[];
+  readonly hasHeaderRow: boolean;
+  readonly isNumbered: boolean;
+  readonly isRemark: (row: SheetRow) => boolean;
+}
+
+/** Yields the rows of data. An empty line or a repeated header starts a block, whose title is the last remark above it. */
+function* dataRows(sheet: Sheet, layout: Layout, onSkipped?: (row: SheetRow) => void): Generator<TitledRow> {
+  const { start, names, hasHeaderRow, isNumbered, isRemark } = layout;
+  const hasLines = sheet.separator !== "json";
+  let index = 0;
+  let previous: SheetRow | undefined;
+  let data: SheetRow | undefined;
+  let remark: string | undefined;
+  let startsBlock = false;
+  let section: string | undefined;
+  for (const row of sheet.every()) {
+    const at = index++;
+    const followsGap = hasLines && isApart(row, previous);
+    startsBlock ||= hasLines && row.line > (previous?.line ?? 0) + 1;
+    previous = row;
+    if (at === start && hasHeaderRow) continue;
+    // Concatenated files repeat their header.
+    const isRepeated = !isNumbered && names.every((name, i) => row.cells[i] === name);
+    if (at < start || isRepeated || isRemark(row)) {
+      startsBlock ||= isRepeated;
+      if (!isRepeated) remark = row.cells.join(", ").replace(/^#+ */, "");
+      onSkipped?.(row);
+      continue;
+    }
+    if (followsGap && data !== undefined && isOtherHeader(row, data))
+      throw new DataError(
+        `${sheet.path}:${row.line}: file must have one table, got a second header ${cellsText(row.cells)}; copy each table into its own file`,
+      );
+    if (row.cells.length > names.length) throw tooWide(sheet.path, row, names.length);
+    if (startsBlock && data !== undefined) section = remark ?? section;
+    startsBlock = false;
+    remark = undefined;
+    data = row;
+    yield section === undefined ? row : { ...row, section };
+  }
+}
+
 /**
  * Reads a table, or a load tester's report. Single-cell lines and a row of merged cells above the header are titles. If the first row is data, the header is a
  * comment with a name for each column, as in gnuplot's files. Without one, the columns are numbered.
@@ -127,40 +174,8 @@ export function readHeadedTable(
         : numbered;
   const isNumbered = header === numbered;
   const names = header.cells;
-  function* rows(): Generator<TitledRow> {
-    let index = 0;
-    let previous: SheetRow | undefined;
-    let data: SheetRow | undefined;
-    let remark: string | undefined;
-    let startsBlock = false;
-    let section: string | undefined;
-    for (const row of sheet.every()) {
-      const at = index++;
-      const followsGap = sheet.separator !== "json" && isApart(row, previous);
-      // A comment alone, such as one on a single run, starts no block.
-      startsBlock ||= followsGap && row.line > (previous?.line ?? 0) + 1;
-      previous = row;
-      if (at === start && header === top) continue;
-      // Concatenated files repeat their header.
-      const isRepeated = !isNumbered && names.every((name, i) => row.cells[i] === name);
-      if (at < start || isRepeated || isRemark(row)) {
-        startsBlock ||= isRepeated;
-        if (!isRepeated) remark = row.cells.join(", ").replace(/^#+ */, "");
-        onSkipped?.(row);
-        continue;
-      }
-      if (followsGap && data !== undefined && isOtherHeader(row, data))
-        throw new DataError(
-          `${path}:${row.line}: file must have one table, got a second header ${cellsText(row.cells)}; copy each table into its own file`,
-        );
-      if (row.cells.length > names.length) throw tooWide(path, row, names.length);
-      if (startsBlock && data !== undefined) section = remark ?? section;
-      startsBlock = false;
-      remark = undefined;
-      data = row;
-      yield section === undefined ? row : { ...row, section };
-    }
-  }
+  const layout = { start, names, hasHeaderRow: header === top, isNumbered, isRemark };
+  const rows = (): Iterable<TitledRow> => dataRows(sheet, layout, onSkipped);
   const [first] = rows();
   if (first === undefined)
     throw new DataError(
