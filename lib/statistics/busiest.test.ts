@@ -80,10 +80,12 @@ test("a run keeps only the rivals, busiest first", () => {
 });
 
 test("equal runs give a finite interval, however their sums are rounded", () => {
-  for (let step = 1; step < 100; step++) {
-    const load = step / 101;
-    const peers = peersAmong([load / 2, 0.499 * load], [load / 2, 0.499 * load], String);
-    const { interval } = busiestEstimate(Array(5).fill(0.999 * load), Array(5).fill(peers), 0.95);
+  for (let step = 1; step < 300; step++) {
+    const load = step / 301;
+    const runs = 5 + (step % 6);
+    const halves = [load / 2, 0.499 * load];
+    const peers: Peers = { keys: ["a", "b"], first: halves, second: halves };
+    const { interval } = busiestEstimate(Array(runs).fill(0.999 * load), Array(runs).fill(peers), 0.95);
     for (const end of [interval.mean, interval.high]) assert.ok(Math.abs(end / load - 1) < 1e-12);
     assert.ok(interval.low >= 0.998 * load && interval.low <= interval.mean * (1 + 1e-12));
   }
