@@ -39,6 +39,7 @@ before(async () => {
   writeFileSync(join(folder, "broken.ipynb"), "{ no");
   symlinkSync(outside, join(folder, "link"));
   symlinkSync(join(outside, "secret.ipynb"), join(folder, "alias.ipynb"));
+  symlinkSync(join(outside, "new.ipynb"), join(folder, "dangling.ipynb"));
 });
 after(async () => {
   await lab.close();
@@ -140,6 +141,7 @@ test("paths outside the folder are rejected", async () => {
     "../secret.ipynb": 403,
     "link/secret.ipynb": 403,
     "alias.ipynb": 403,
+    "dangling.ipynb": 403,
     "/etc/passwd": 400,
   };
   for (const [path, status] of Object.entries(refused)) {

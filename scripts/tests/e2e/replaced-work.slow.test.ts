@@ -50,17 +50,19 @@ test("a report is copied when another notebook of the same name replaces it", as
   assert.equal(readFileSync(join(folder, BACKUPS, "1", "untitled.html"), "utf8"), first);
 });
 
-test("a sweep replaces its own export, and keeps a copy of every file of another system's", async (t) => {
+test("a sweep keeps the result.json of its other settings, and a copy of every file of another system's", async (t) => {
   const folder = scratchFolder(t);
   const short = ["runs=5", "operations=50", "warmUp=5", "--seed", "1", "--workers", "1", "--out", folder];
   await succeeds("sweep", "raft", "--over", "nodes=3,5", ...short);
+  const first = readFileSync(join(folder, "result.json"), "utf8");
   await succeeds("sweep", ...short.slice(3), "raft", "--over", "nodes=3,7", ...short.slice(0, 3));
-  assert.equal(existsSync(join(folder, BACKUPS)), false);
+  assert.deepEqual(readdirSync(join(folder, BACKUPS, "1")), ["result.json"]);
+  assert.equal(readFileSync(join(folder, BACKUPS, "1", "result.json"), "utf8"), first);
   const result = readFileSync(join(folder, "result.json"), "utf8");
   const figures = readdirSync(join(folder, "figures"));
   await succeeds("sweep", ...short.slice(3), "chain", "--over", "nodes=3,4", ...short.slice(0, 3));
-  assert.equal(readFileSync(join(folder, BACKUPS, "1", "result.json"), "utf8"), result);
-  assert.deepEqual(readdirSync(join(folder, BACKUPS, "1", "figures")), figures);
+  assert.equal(readFileSync(join(folder, BACKUPS, "2", "result.json"), "utf8"), result);
+  assert.deepEqual(readdirSync(join(folder, BACKUPS, "2", "figures")), figures);
 });
 
 test("a script replaces its own file, and keeps a copy of another script's", (t) => {
