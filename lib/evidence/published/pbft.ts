@@ -21,6 +21,8 @@ function meanLatency(handling: number, payload: number, seed: number): number {
   const system = systemBuilder(pbft)({
     network: lan,
     cpu: cpu({ receive: handling, send: handling }),
+    // The measured replicas executed tentatively, and replied a delay early. Neither kind of client here matches that.
+    replies: "contact",
     signTime: 0,
     verifyTime: 0,
     viewTimeout: 10,

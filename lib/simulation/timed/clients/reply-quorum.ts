@@ -20,8 +20,9 @@ interface Tally {
   readonly contacts: NodeId[];
   /** The nodes whose reply has arrived. */
   readonly replied: Set<NodeId>;
-  /** When the first of the `contacts` replied, or Infinity. */
+  /** When the first of the `contacts` replied, or Infinity, and the commit latency that ended then. */
   committedAt: number;
+  commitLatency: number;
   /** The latest node that replied while it was the leader, or -1. */
   leader: NodeId;
 }
@@ -51,7 +52,13 @@ const withTallies = (Base: Engine): Engine =>
       this.placeOfClient[operation.client] = (this.clients as Clients).placeOf(operation);
       if (!this.tallies.has(operation.id)) {
         const committedAt = Number.POSITIVE_INFINITY;
-        this.tallies.set(operation.id, { contacts: [], replied: new Set(), committedAt, leader: -1 });
+        this.tallies.set(operation.id, {
+          contacts: [],
+          replied: new Set(),
+          committedAt,
+          commitLatency: Number.NaN,
+          leader: -1,
+        });
       }
       super.sendRequest(operation, time, node);
     }
@@ -66,7 +73,10 @@ const withTallies = (Base: Engine): Engine =>
       const bytes = this.replyBytes(operation);
       this.chargeReply(bytes);
       const tally = this.tallies.get(operation.id);
-      if (tally?.contacts.includes(self)) tally.committedAt = Math.min(tally.committedAt, this.clock);
+      if (tally?.contacts.includes(self) && this.clock < tally.committedAt) {
+        tally.committedAt = this.clock;
+        tally.commitLatency = this.clock - clients.reachedBy(operation, this.clock);
+      }
       if (tally && this.tracksLeader && this.protocol.leads?.(this.states[self])) tally.leader = self;
       const place = tally ? clients.placeOf(operation) : this.placeOfClient[operation.client];
       const { colocated } = clients.places[place];
@@ -89,8 +99,8 @@ const withTallies = (Base: Engine): Engine =>
           return;
         }
         const clients = this.clients as Clients;
-        const committedAt = Math.min(tally.committedAt, this.now);
-        slots.reals[slot * REALS + BYTES] = committedAt - clients.reachedBy(operation, committedAt);
+        const untilNow = this.now - clients.reachedBy(operation, this.now);
+        slots.reals[slot * REALS + BYTES] = tally.committedAt <= this.now ? tally.commitLatency : untilNow;
         if (tally.leader >= 0) clients.redirect(operation, tally.leader);
       }
       super.handleClientEvent(slot);
