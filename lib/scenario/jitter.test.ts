@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { empirical } from "../core/distributions.ts";
+import { measuredNotes } from "../core/spec/file-notes.ts";
 import { networks } from "../core/spec/networks.ts";
 import { settingWarnings } from "../measure/diagnosis/setup.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
@@ -54,4 +56,25 @@ slow("jitter gives Raft the same latency at any rate, as its model says", async 
     assert.notEqual(comparisons[0].verdict, "differs");
   }
   assert.deepEqual(warnings, []);
+});
+
+slow("no round trip takes longer than the two longest delays, and users keep the mean", async () => {
+  const oneWay = empirical({ values: [0.005, 0.015] });
+  const measure = ["commitLatency", "commitLatency.p99"];
+  const options = { seed: 1, workers: 1, progress: false, runs: 5, operations: 6000, measure };
+  for (const load of [{ rate: 200 }, { users: 4 }]) {
+    const result = await study(scenario("raft", { nodes: 2, oneWay, ...load })).run(options);
+    near(result.record({}, "commitLatency").estimate, 0.02, 0.05);
+    near(result.record({}, "commitLatency.p99").estimate, 0.03, 0.005);
+  }
+});
+
+test("a note says if no one-way delays add up to the stated round trips", () => {
+  const notesWith = (slowShare: number): string[] => {
+    const rtt = empirical({ values: [0.01, 0.03], weights: [1 - slowShare, slowShare] });
+    const system = study(scenario("raft", { rtt })).systemAt({});
+    return measuredNotes([{ system, workload: null }]).filter((note) => note.startsWith("rtt"));
+  };
+  assert.deepEqual(notesWith(0.1), []);
+  assert.match(notesWith(0.5).join(), /simulated p99 is 50 ms instead of 30 ms; set oneWay/);
 });

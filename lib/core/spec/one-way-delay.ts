@@ -7,7 +7,16 @@
  * and get the closest fit. For a sample of only a few values, that fit exceeds the largest of them.
  */
 
-import { type Distribution, distributionFrom, empirical, scaled } from "../distributions.ts";
+import {
+  type Distribution,
+  type DistributionSpec,
+  distributionFrom,
+  empirical,
+  scaled,
+} from "../distributions.ts";
+import { bisect } from "../math/bisect.ts";
+import { sum } from "../math/sum.ts";
+import { formatQuantity } from "../units.ts";
 import { notesWithin, withFileNotes } from "./file-notes.ts";
 import type { SystemSpec } from "./system.ts";
 
@@ -21,18 +30,43 @@ const ROUNDING = 1e-9;
 /** A single round-trip time with at least this probability is matched by itself. */
 const NOTABLE_ATOM = 0.01;
 
+/** Relative error of the p99 from which a note says that the fit is poor. */
+const POOR_FIT = 0.1;
+
 /** The last root, because a sweep builds the same network for many points. */
-let last: { readonly key: string; readonly root: Distribution } | undefined;
+let last:
+  | { readonly key: string; readonly root: Distribution; readonly misses: readonly string[] }
+  | undefined;
 
 /** Returns the distribution of which two independent draws add up to `roundTrip`. It has half the mean. */
 export function oneWayDelay(roundTrip: Distribution): Distribution {
   if (roundTrip.variance === 0 || !Number.isFinite(roundTrip.mean)) return scaled(roundTrip, 0.5);
   const key = JSON.stringify(roundTrip.spec);
-  if (last?.key !== key) last = { key, root: fittedRoot(roundTrip) };
+  if (last?.key !== key) {
+    const fitted = fittedRoot(roundTrip);
+    last = { key, root: fitted, misses: missesOf(fitted, roundTrip) };
+  }
   // Each network gets its own spec, because equal round trips may come from different files.
   const root = distributionFrom(last.root.spec);
-  withFileNotes(root.spec, notesWithin(roundTrip.spec));
+  withFileNotes(root.spec, [...notesWithin(roundTrip.spec), ...last.misses]);
   return root;
+}
+
+/** Returns a note if two draws from `root` miss the p99 of the round trip, as they do if a slow mode is frequent. */
+function missesOf(root: Distribution, roundTrip: Distribution): string[] {
+  const { values, weights = [] } = root.spec as Extract<DistributionSpec, { distribution: "empirical" }>;
+  const probabilityUpTo = (time: number): number =>
+    sum(values.map((value, i) => (weights[i] ?? 1) * root.cdf(time - value))) /
+    (sum(weights) || values.length);
+  const p99 = bisect(0, 2 * root.maximum, (time) => probabilityUpTo(time) < 0.99, { steps: 20 }).high;
+  // A p99 next to a gap between two modes may fall on either side.
+  const isClose =
+    p99 >= (1 - POOR_FIT) * roundTrip.quantile(0.985) && p99 <= (1 + POOR_FIT) * roundTrip.quantile(0.995);
+  if (isClose) return [];
+  const [found, stated] = [p99, roundTrip.quantile(0.99)].map((time) => formatQuantity(time, "time"));
+  return [
+    `rtt: no independent one-way delays add up to these round trips, so their simulated p99 is ${found} instead of ${stated}; set oneWay instead`,
+  ];
 }
 
 /** Whether the delay of any link is random. */

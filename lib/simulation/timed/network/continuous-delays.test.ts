@@ -49,6 +49,58 @@ slow("a link keeps the mean of a heavy tail, of outliers, and of a round trip th
     }
 });
 
+/** Returns measurements of which every `nth` is slow. */
+const twoModes = (fast: number, slowly: number, nth: number): Distribution =>
+  empirical({
+    values: Array.from({ length: 2000 }, (_, i) => (i % nth ? fast : slowly) + ((i * 7919) % 100) / 500),
+  });
+
+/** Checks the range, the mean, and some quantiles of a link's delays. */
+function assertFollows(all: number[], delays: Distribution, meanWithin: number): void {
+  near(Moments.of(all).mean, delays.mean, meanWithin);
+  all.sort((a, b) => a - b);
+  assert.ok(all[0] >= delays.minimum - 1e-9 && all[all.length - 1] <= delays.maximum + 1e-9);
+  for (const p of [0.1, 0.4, 0.75, 0.95, 0.99])
+    near(all[Math.floor(p * all.length)], delays.quantile(p), 0.1);
+}
+
+slow("delays with two modes keep their range, their mean, and their quantiles at any rate", () => {
+  for (const delays of [twoModes(5, 15, 2), twoModes(10, 30, 10), twoModes(50, 55, 5)])
+    for (const perMean of [0.1, 1, 10]) assertFollows(delaysAt(delays, perMean, 100_000), delays, 0.03);
+  const rare = twoModes(5, 195, 50);
+  assertFollows(delaysAt(rare, 1, 1_000_000), rare, 0.05);
+});
+
+slow("a heavy tail keeps its quantiles on a busy link", () => {
+  const delays = lognormal(4);
+  assertFollows(delaysAt(delays, 1, 200_000), delays, 0.03);
+});
+
+slow("users who wait for their replies see the slow mode as often as it was measured", () => {
+  const delays = twoModes(5, 15, 2);
+  const random = randomStreams(1).stream("links");
+  const link = new ContinuousDelays(random);
+  const users = { issued: 0 };
+  link.users = users;
+  const due = [0, 1, 2, 3];
+  const all = Array.from({ length: 100_000 }, () => {
+    due.sort((a, b) => a - b);
+    users.issued++;
+    const delay = link.delayAt(0, due[0], delays.sample(random), delays);
+    due[0] += delay + 5 + random.uniform();
+    return delay;
+  });
+  assertFollows(all, delays, 0.02);
+});
+
+test("a link forgets its delay in a gap as long as the range, and then keeps the draw", () => {
+  const delays = twoModes(5, 15, 2);
+  const link = new ContinuousDelays(randomStreams(1).stream("links"));
+  link.delayAt(0, 0, 15, delays);
+  assert.ok(link.delayAt(0, 1, 5, delays) >= 14);
+  assert.deepEqual([link.delayAt(0, 12, 5.1, delays), link.delayAt(0, 23, 15.1, delays)], [5.1, 15.1]);
+});
+
 test("a link with other mean delays has the same delays in proportion", () => {
   const [usual, longer] = [1, 8].map((scale) => delaysAt(lognormal(1), 3, 300, scale));
   for (const [i, delay] of usual.entries()) near(longer[i], 8 * delay, 1e-9);

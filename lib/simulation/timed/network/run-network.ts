@@ -50,7 +50,9 @@ export function networkOf(
     sendsInTimeOrder(system, options),
     system.machines,
   ];
-  return network.pairDelays
+  const built = network.pairDelays
     ? new PairNetwork(network.pairDelays.source, places, given)
     : new Network(...given);
+  if (built.continuous !== null && clients?.source.arrivals === null) built.continuous.users = clients;
+  return built;
 }
