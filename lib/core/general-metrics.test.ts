@@ -13,7 +13,12 @@ const everywhere = (values: readonly number[]) => ({
 function periodOf(first: readonly number[], second: readonly number[], requests: number): GeneralCounters {
   const totals = first.map((early, node) => early + second[node]);
   const samples = [first.map(() => 0), first, totals].map((busy) => everywhere(busy.map((one) => 7 + one)));
-  const counters = { throughput: 1, leader: 0, messages: 0, issued: 0 };
+  const counters = {
+    throughput: 1,
+    ofLeader: { cpu: 0, egress: 0, ingress: 0, disk: 0 },
+    messages: 0,
+    issued: 0,
+  };
   return { ...counters, utilisation: everywhere(totals), busyTimes: { samples, requests } };
 }
 

@@ -41,8 +41,8 @@ export interface GeneralCounters {
   readonly utilisation: ByNode;
   /** Absent if the period was not sampled in its middle. */
   readonly busyTimes?: BusyTimes;
-  /** The leader at the end of the period. */
-  readonly leader: number;
+  /** The same for whichever node was the leader at each time. */
+  readonly ofLeader: Readonly<Record<Resource, number>>;
   readonly messages: number;
   readonly issued: number;
 }
@@ -107,8 +107,8 @@ export const SCALARS = {
   cpuUtilisation: {
     ...BUSY,
     title: "CPU utilization of the leader",
-    meaning: "fraction of the measured time that the CPU of the leader (at the end of the run) was busy",
-    of: ({ utilisation, leader }) => utilisation.cpu[leader],
+    meaning: "fraction of the measured time that the CPU of the leader was busy",
+    of: ({ ofLeader }) => ofLeader.cpu,
   },
   cpuUtilisationMax: {
     ...BUSY,
@@ -119,9 +119,8 @@ export const SCALARS = {
   egressUtilisation: {
     ...BUSY,
     title: "egress utilization of the leader",
-    meaning:
-      "fraction of the measured time that the egress link of the leader (at the end of the run) was busy",
-    of: ({ utilisation, leader }) => utilisation.egress[leader],
+    meaning: "fraction of the measured time that the egress link of the leader was busy",
+    of: ({ ofLeader }) => ofLeader.egress,
   },
   egressUtilisationMax: {
     ...BUSY,
@@ -132,8 +131,8 @@ export const SCALARS = {
   diskUtilisation: {
     ...BUSY,
     title: "disk utilization of the leader",
-    meaning: "fraction of the measured time that the disk of the leader (at the end of the run) was busy",
-    of: ({ utilisation, leader }) => utilisation.disk[leader],
+    meaning: "fraction of the measured time that the disk of the leader was busy",
+    of: ({ ofLeader }) => ofLeader.disk,
   },
   diskUtilisationMax: {
     ...BUSY,

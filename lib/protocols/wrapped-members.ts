@@ -46,6 +46,7 @@ const MEMBERS = {
   traits: { parts: "forwarded", variant: "forwarded" },
   role: { parts: "forwarded", variant: "forwarded" },
   leads: { parts: "forwarded", variant: "forwarded" },
+  rotatesLeader: { parts: "forwarded", variant: "forwarded" },
   masters: { parts: "forwarded", variant: "forwarded" },
   isBilled: { parts: "forwarded", variant: "forwarded" },
   arrange: { parts: "forwarded", variant: "forwarded" },

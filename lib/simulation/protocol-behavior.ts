@@ -37,6 +37,8 @@ export interface Topology<Settings, Node> {
   role?(node: NodeId, settings: Settings): string;
   /** Returns whether a node is a leader. Faults and diagrams use this to find "the leader". */
   leads?(node: Node): boolean;
+  /** Set this if the nodes lead in turn. The metrics of the leader then describe the first node, as without a leader. */
+  readonly rotatesLeader?: true;
   /** Number of nodes, counted from the last, that hold no data. A testbed adds them to `nodes`. Defaults to 0. */
   readonly masters?: number;
   /**

@@ -7,28 +7,19 @@ import { coursesOf, peersOf, periodOf, watchesFor } from "./period.ts";
 
 const POINT = { system: RING, workload: WORKLOAD };
 
-test("a period's leader is the last one, or else the initial one", () => {
-  const leaderOf = (outcome: object, initialLeader?: number): number => {
+test("the load of a period's leader is that of its seat, or of the initial leader if it never changed", () => {
+  const loads = (cpu: number[]) => ({ cpu, egress: cpu, ingress: cpu, disk: cpu });
+  const cpuOf = (counters: object, initialLeader?: number): number => {
     const system = {
       ...RING,
       settings: { ...RING.settings, ...(initialLeader !== undefined && { initialLeader }) },
     };
-    return periodOf({ ...POINT, system }, protocolNamed(RING.protocol), { outcome } as never, {
-      ok: 0,
-      failed: 0,
-      unanswered: 0,
-    }).leader;
+    const all = { utilisation: loads([0.1, 0.2, 0.3]), ...counters };
+    const outcomes = { ok: 0, failed: 0, unanswered: 0 };
+    return periodOf({ ...POINT, system }, protocolNamed(RING.protocol), all as never, outcomes).ofLeader.cpu;
   };
-  assert.deepEqual(
-    [
-      leaderOf({ leader: 0 }, 2),
-      leaderOf({ coordinator: 3 }),
-      leaderOf({}, 2),
-      leaderOf({}, -1),
-      leaderOf({}),
-    ],
-    [0, 3, 2, 0, 0],
-  );
+  const byRole = { ofLeader: loads([0.4, 0.5, 0.6]) };
+  assert.deepEqual([cpuOf({}), cpuOf({}, -1), cpuOf({}, 2), cpuOf({ byRole }, 2)], [0.1, 0.1, 0.3, 0.6]);
 });
 
 test("a run watches only what its metrics need, and the lag only if there is a log", () => {

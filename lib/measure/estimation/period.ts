@@ -2,10 +2,10 @@
 import { type RequestOutcomes, SCALARS } from "../../core/general-metrics.ts";
 import type { Peers } from "../../core/math/peers.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
-import { nodeRoles } from "../../simulation/timed/node-roles.ts";
+import { firstLeader, nodeRoles } from "../../simulation/timed/node-roles.ts";
 import type { DelayNames } from "../../simulation/timed/replicas/delay-meter.ts";
 import { hasOneLog, LagWatch } from "../../simulation/timed/replicas/replica-lag.ts";
-import type { RunResult, SimulateOptions } from "../../simulation/timed/run.ts";
+import type { SimulateOptions } from "../../simulation/timed/run.ts";
 import { loadInfo, UTILIZATION } from "../metrics/load-metrics.ts";
 import type { Metric, Period } from "../metrics/metric.ts";
 import { readNode } from "../metrics/metric.ts";
@@ -13,13 +13,12 @@ import { unsampledDemands } from "../planning/offered-load.ts";
 import type { RunSummary, StudyTask } from "./task.ts";
 
 type Point = Pick<StudyTask, "system" | "workload">;
-type Counters = Omit<Period, "system" | "leader" | "unsampled" | "roles" | "outcomes"> &
-  Pick<RunResult, "outcome">;
+type Counters = Omit<Period, "system" | "ofLeader" | "unsampled" | "roles" | "outcomes">;
 
-/** Returns the leader at the end, since the initial one may have crashed long before. Falls back to the initial one. */
-function leaderOf({ system }: Point, { outcome }: Counters): number {
-  const last = Number(outcome.leader ?? outcome.coordinator ?? -1);
-  return last >= 0 ? last : Math.max(0, Number(system.settings.initialLeader ?? 0));
+function leaderLoad({ system }: Point, { byRole, utilisation }: Counters): Period["ofLeader"] {
+  const { cpu, egress, ingress, disk } = byRole?.ofLeader ?? utilisation;
+  const seat = firstLeader(system);
+  return { cpu: cpu[seat], egress: egress[seat], ingress: ingress[seat], disk: disk[seat] };
 }
 
 export const periodOf = (
@@ -31,9 +30,9 @@ export const periodOf = (
   ...counters,
   outcomes,
   system: point.system,
-  leader: leaderOf(point, counters),
+  ofLeader: leaderLoad(point, counters),
   unsampled: unsampledDemands(point.system, point.workload, protocol),
-  roles: () => nodeRoles(protocol, point.system, point.workload, leaderOf(point, counters)),
+  roles: () => nodeRoles(protocol, point.system, point.workload),
 });
 
 /** Returns the options with which a run keeps the counters of some metrics of load. */

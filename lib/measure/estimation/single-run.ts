@@ -263,7 +263,6 @@ function runMeasured(task: StudyTask, seed: number, index: number | undefined): 
 /** The facts of a run that also describe each of its batches. */
 type SharedFacts = Pick<
   RunResult,
-  | "outcome"
   | "isCut"
   | "unfinished"
   | "untraced"

@@ -84,6 +84,14 @@ function utilizationOf({
   );
 }
 
+/** Returns the counters that describe a set of nodes. Those of a role follow it from node to node. */
+function countersOf({ role }: NodeSet, period: Period): Period {
+  const { byRole, load } = period;
+  if (role === undefined || byRole === undefined) return period;
+  const { utilisation, byNode, traffic } = byRole;
+  return { ...period, utilisation, load: load && { ...load, byNode }, ...(traffic && { traffic }) };
+}
+
 /** Returns the utilizations of some nodes in each half of a period. Without samples, only CPUs and links count. */
 function halvesOf({ load, utilisation }: Period, members: readonly number[]): [number[], number[]] {
   const { cpu, egress, ingress } = utilisation;
@@ -114,20 +122,29 @@ function nodeUtilization(name: string, nodes: NodeSet): Metric {
     of(period) {
       const members = membersIn(nodes, period);
       if (members.length === 0) return Number.NaN;
-      return Math.max(declared(period), sum(crossFitted(...halvesOf(period, members), requestsIn(period))));
+      return Math.max(
+        declared(period),
+        sum(crossFitted(...halvesOf(countersOf(nodes, period), members), requestsIn(period))),
+      );
     },
     peers(period) {
       const members = membersIn(nodes, period);
       if (members.length < 2 || declared(period) > 0) return undefined;
-      return utilizationPeers(...halvesOf(period, members), (i) => String(members[i]), requestsIn(period));
+      return utilizationPeers(
+        ...halvesOf(countersOf(nodes, period), members),
+        (i) => String(members[i]),
+        requestsIn(period),
+      );
     },
     check: (where, points) => requireNodeSet(where, name, points),
   };
 }
 
 /** Returns the amounts of each half of a period, by node. A total also has those of the clients. */
-const amountsOf = ({ traffic = [] }: Period, { unit, scope }: TrafficCount): (readonly number[])[] =>
-  traffic.map((half) => half[scope === "total" ? "sent" : scope === "site" ? "crossed" : scope][unit]);
+const amountsOf = (period: Period, { unit, scope, nodes }: TrafficCount): (readonly number[])[] =>
+  (countersOf(nodes, period).traffic ?? []).map(
+    (half) => half[scope === "total" ? "sent" : scope === "site" ? "crossed" : scope][unit],
+  );
 
 function amountOf(period: Period, count: TrafficCount): number {
   const { scope } = count;

@@ -13,7 +13,7 @@ import type { RunResult } from "../../simulation/timed/run.ts";
 /** The counters of a run, of a batch, or of an interval of a time plot. */
 export interface Period
   extends GeneralCounters,
-    Pick<Batch, "seconds" | "carried" | "own" | "traffic" | "lag">,
+    Pick<Batch, "seconds" | "carried" | "own" | "traffic" | "lag" | "byRole">,
     Pick<RunResult, "replication"> {
   readonly system: SystemSpec;
   readonly outcomes: RequestOutcomes;
@@ -21,7 +21,7 @@ export interface Period
   readonly load: Pick<LoadProfile, "from" | "to" | "busiest" | "peers" | "byNode" | "serial"> | null;
   /** The resources that the protocol declares, because runs cannot sample them. */
   readonly unsampled: readonly Demand[];
-  /** Returns the role of each node. */
+  /** Returns the role of each node at the start, which is that of each seat in `byRole`. */
   roles(): readonly string[];
 }
 

@@ -33,7 +33,7 @@ export const membersOf = ({ node, role = EVERY_ROLE }: NodeSet, roles: readonly 
     node === undefined ? [EVERY_ROLE, roles[at]].includes(role) : at === node,
   );
 
-/** Lists the members of a set in a period. The leader is the one at its end. */
+/** Lists the members of a set in a period. */
 export const membersIn = (set: NodeSet, period: Period): number[] =>
   membersOf(set, set.role === undefined ? period.utilisation.cpu.map(() => "") : period.roles());
 

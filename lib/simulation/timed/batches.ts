@@ -12,11 +12,12 @@ import { type TrafficCounts, trafficBetween } from "./network/traffic.ts";
 import { trafficUntil, watchLoad } from "./readings.ts";
 import type { LagPeriod } from "./replicas/lag-meter.ts";
 import { lagWatchIn } from "./replicas/replica-lag.ts";
+import type { RoleWatch, SeatedTotals } from "./role-watch.ts";
 import type { RunResult, SimulateOptions } from "./run.ts";
 
 /** The fields in which a batch differs from its run. `seconds` is its own length. */
 export type Batch = Counters &
-  Pick<RunResult, "throughput" | "measured" | "load" | "busyTimes"> & {
+  Pick<RunResult, "throughput" | "measured" | "load" | "busyTimes" | "byRole"> & {
     readonly traffic?: readonly TrafficCounts[];
     readonly lag?: readonly LagPeriod[];
   };
@@ -26,11 +27,12 @@ export function watchBatches(
   engine: TimedEngine & Partial<WithProcesses>,
   protocol: AnyProtocol,
   clients: Clients | null,
+  roles: RoleWatch,
   options: Pick<SimulateOptions, "traffic" | "lag">,
   onBorder: () => void,
 ): (
   throughput: number,
-) => Pick<RunResult, "load" | "batches" | "busyTimes" | "traffic" | "lag" | "afterWarmUp"> {
+) => Pick<RunResult, "load" | "batches" | "busyTimes" | "traffic" | "lag" | "afterWarmUp" | "byRole"> {
   const hasTraffic = options.traffic;
   const lag = lagWatchIn(options);
   const batches = clients && new Batches(engine, clients);
@@ -38,21 +40,26 @@ export function watchBatches(
   const busy: BusyTimes["samples"][number][] = [];
   /** The lag before each sample. */
   const lags: LagPeriod[] = [];
-  const loadsOf = watchLoad(engine, protocol, clients, (time, isBorder) => {
-    busy.push(engine.busyUntil(time));
+  const seated: SeatedTotals[] = [];
+  const loadsOf = watchLoad(engine, protocol, clients, (sample, isBorder) => {
+    const { time } = sample;
+    const ofNodes = engine.busyUntil(time);
+    busy.push(ofNodes);
     if (hasTraffic) totals.push(trafficUntil(engine, clients, time));
+    seated.push(roles.seated({ ...sample, busy: ofNodes, traffic: totals.at(-1) }));
     if (lag) lags.push(lag.cut(time));
     if (!isBorder) return;
     batches?.cut(time);
     onBorder();
   });
   const sinceWarmUp = watchWarmUp(engine, clients, hasTraffic);
-  /** Returns the busy times, the traffic, and the lag of a period, given the samples at its start, its middle, and its end. */
-  const halves = (...[from, middle, to]: number[]): Pick<RunResult, "busyTimes" | "traffic" | "lag"> => ({
-    busyTimes: {
-      samples: [busy[from], busy[middle], busy[to]],
-      requests: ((clients?.measured ?? 0) * (to - from)) / (busy.length - 1),
-    },
+  const requestsIn = (samples: number): number => ((clients?.measured ?? 0) * samples) / (busy.length - 1);
+  /** Returns the counters of a period, given the samples at its start, its middle, and its end. */
+  const halves = (
+    ...[from, middle, to]: number[]
+  ): Pick<RunResult, "busyTimes" | "traffic" | "lag" | "byRole"> => ({
+    busyTimes: { samples: [busy[from], busy[middle], busy[to]], requests: requestsIn(to - from) },
+    ...roles.between([seated[from], seated[middle], seated[to]], requestsIn(to - from)),
     ...(hasTraffic && {
       traffic: [trafficBetween(totals[from], totals[middle]), trafficBetween(totals[middle], totals[to])],
     }),
@@ -65,6 +72,7 @@ export function watchBatches(
       return {
         load: loads?.whole ?? null,
         ...sinceWarmUp(),
+        ...roles.untilEnd(seated[0] ?? null),
         ...(lag && { lag: [...lags, lag.cut(engine.end)].slice(Math.min(1, lags.length)) }),
       };
     const { length } = loads.batches;

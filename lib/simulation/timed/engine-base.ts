@@ -143,6 +143,8 @@ export abstract class EngineBase {
   /** The event count at which `check` runs next. */
   protected nextCheck = 1;
   protected workloadStarted = false;
+  /** Looks for roles that have changed hands. It is polled with the checks, once the workload has started. */
+  roles: { poll(): void } | null = null;
   protected holding: Held | null = null;
   /** The command for which the current handler's output waits. */
   protected awaited: Command | null = null;
@@ -461,7 +463,8 @@ export abstract class EngineBase {
   protected check(): void {
     const { maxEvents } = this.options;
     if (this.events >= maxEvents) this.failEventLimit(maxEvents);
-    if (!this.workloadStarted) this.startWorkloadIfReady();
+    if (this.workloadStarted) this.roles?.poll();
+    else this.startWorkloadIfReady();
     if (this.events % this.checkInterval === 0) {
       this.checkHealth();
       this.network.pass(this.now);

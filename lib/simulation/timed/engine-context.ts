@@ -275,6 +275,8 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
 
   claim(what: string, slot: number, value: number): void {
     this.claims.claim(what, slot, value);
+    // The check after this event finds the new leader.
+    if (what === "leader") this.nextCheck = this.events + 1;
   }
 
   protected startWrite(node: number, disk: Disk, time: number): void {

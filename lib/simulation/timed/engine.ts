@@ -141,6 +141,7 @@ export class TimedEngine extends EngineClients {
   protected startWorkloadIfReady(): void {
     if (!this.protocol.ready(this.up)) return;
     this.workloadStarted = true;
+    this.roles?.poll();
     const clients = this.clients;
     if (clients === null) {
       // No warm-up leaves out the first election.

@@ -98,15 +98,16 @@ export function watchLoad(
   engine: TimedEngine,
   protocol: AnyProtocol,
   clients: Clients | null,
-  onSample: (time: number, isBorder: boolean) => void,
+  onSample: (sample: LoadSample, isBorder: boolean) => void,
 ): () => Loads | null {
   if (clients === null) return () => null;
   const { batches } = clients;
   const samples: LoadSample[] = [];
   const sampleAt = resourceSampler(engine, protocol);
   clients.onSample = (time) => {
-    onSample(time, batches > 1 && samples.length % 4 === 0);
-    samples.push({ ...sampleAt(time), open: engine.observations?.unfinished ?? {} });
+    const sample = { ...sampleAt(time), open: engine.observations?.unfinished ?? {} };
+    onSample(sample, batches > 1 && samples.length % 4 === 0);
+    samples.push(sample);
   };
   const roleOf = (node: NodeId): string | null => protocol.role?.(node, engine.settings) ?? null;
   if (protocol.isSerial) clients.serial = new SerialUse();

@@ -11,14 +11,15 @@ import { type Border, borderAt, type Counters, countersBetween, firstBorder } fr
 import type { Clients } from "./clients/clients.ts";
 import type { TimedEngine } from "./engine.ts";
 import { type HistoryRecorder, OK } from "./history.ts";
-import type { LoadProfile, LoadSample } from "./load-watch.ts";
+import type { LoadProfile } from "./load-watch.ts";
 import { busiestOver, MACHINE_RESOURCES, type Reading } from "./load-watch.ts";
-import type { TrafficCounts } from "./network/traffic.ts";
 import { trafficBetween } from "./network/traffic.ts";
 import { resourceSampler, trafficUntil } from "./readings.ts";
 import { lagWatchIn } from "./replicas/replica-lag.ts";
+import type { RoleWatch, SeatedTotals } from "./role-watch.ts";
 import type { RunResult } from "./run.ts";
 import { type SimulateOptions, simulateWith } from "./run.ts";
+import type { Totals } from "./seating.ts";
 
 /** The measurements of one interval. */
 export interface TimeSlice {
@@ -27,7 +28,7 @@ export interface TimeSlice {
   /** The samples that ended in the interval, for the wanted metrics. */
   readonly samples: Record<string, number[]>;
   readonly counters: Counters &
-    Pick<RunResult, "throughput" | "busyTimes" | "traffic" | "lag" | "outcome"> & {
+    Pick<RunResult, "throughput" | "busyTimes" | "traffic" | "lag" | "byRole"> & {
       readonly load: Pick<LoadProfile, "from" | "to" | "busiest" | "peers" | "byNode" | "serial">;
     };
   readonly outcomes: RequestOutcomes;
@@ -48,10 +49,8 @@ export interface TimeGrid {
 }
 
 /** The resources and the traffic at the start, in the middle, or at the end of an interval. */
-interface Look extends Omit<LoadSample, "open"> {
+interface Look extends Totals {
   readonly down: readonly number[];
-  readonly busy: Border["busy"];
-  readonly traffic: TrafficCounts | undefined;
 }
 
 type Engine = TimedEngine & Partial<WithProcesses>;
@@ -107,19 +106,28 @@ class Slicer {
   private border: Border;
   private readonly engine: Engine;
   private readonly clients: Clients | null;
-  private readonly protocol: AnyProtocol;
   private readonly options: SimulateOptions;
   private readonly sampleAt: ReturnType<typeof resourceSampler>;
+  private readonly roles: RoleWatch;
+  /** The totals by seat at the start of the current interval, and then at its middle. */
+  private seated: SeatedTotals[];
 
-  constructor(engine: Engine, clients: Clients | null, protocol: AnyProtocol, options: SimulateOptions) {
+  constructor(
+    engine: Engine,
+    clients: Clients | null,
+    roles: RoleWatch,
+    protocol: AnyProtocol,
+    options: SimulateOptions,
+  ) {
+    this.roles = roles;
     this.engine = engine;
     this.clients = clients;
-    this.protocol = protocol;
     this.options = options;
     this.sampleAt = resourceSampler(engine, protocol);
     const traffic = options.traffic ? trafficUntil(engine, clients, 0) : undefined;
     this.border = firstBorder(engine);
     this.borders = [{ time: 0, readings: [], down: [], busy: this.border.busy, traffic }];
+    this.seated = [roles.seated(this.borders[0])];
   }
 
   private look(time: number): Look {
@@ -135,16 +143,19 @@ class Slicer {
   /** Each half of an interval chooses the busiest resource for the other, as in a run. */
   halve(time: number): void {
     this.middle = this.look(time);
+    this.seated.push(this.roles.seated(this.middle));
   }
 
   cut(time: number): void {
-    const { engine, clients, protocol, border: from } = this;
+    const { engine, clients, border: from } = this;
     const watch = lagWatchIn(this.options);
     watch?.cut(time);
     const lag = watch?.periods.splice(0);
     const start = this.borders.at(-1) as Look;
     const end = this.look(time);
     const { middle = end } = this;
+    const seatedEnd = this.roles.seated(end);
+    const [seatedStart, seatedMiddle = seatedEnd] = this.seated;
     const to = borderAt(engine, clients, time, from.counts, 1);
     const counters = countersBetween(engine, from, to);
     const [ok, failed, unanswered] = to.outcomes.map((count, i) => count - from.outcomes[i]);
@@ -159,7 +170,7 @@ class Slicer {
       counters: {
         ...counters,
         throughput: this.throughput,
-        outcome: protocol.outcome?.(engine.states, engine) ?? {},
+        ...this.roles.between([seatedStart, seatedMiddle, seatedEnd], requests),
         busyTimes: { samples: [start.busy, middle.busy, end.busy], requests },
         load: { from: start.time, to: time, busiest, peers, byNode, ...(serial && { serial }) },
         ...(totals.length > 0 && { traffic: [0, 1].map((i) => trafficBetween(totals[i], totals[i + 1])) }),
@@ -168,6 +179,7 @@ class Slicer {
     });
     this.borders.push(end);
     this.border = to;
+    this.seated = [seatedEnd];
     this.middle = undefined;
     this.samples = {};
     this.throughput = 0;
@@ -210,10 +222,15 @@ export function simulateSeries(
     onBorder();
     if (slicer.slices.length === count) engine.stop();
   };
-  const prepare = (made: Engine, clients: Clients | null, recorder: HistoryRecorder | null): void => {
+  const prepare = (
+    made: Engine,
+    clients: Clients | null,
+    recorder: HistoryRecorder | null,
+    roles: RoleWatch,
+  ): void => {
     engine = made;
     history = recorder;
-    slicer = new Slicer(engine, clients, protocol, options);
+    slicer = new Slicer(engine, clients, roles, protocol, options);
     periods = engine.world && new Periods(engine.world.quantities);
     // These events precede all others at their times, so that an interval includes its start and not its end.
     for (let i = 1; i <= count; i++) {

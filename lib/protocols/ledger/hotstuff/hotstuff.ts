@@ -432,6 +432,7 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
   bytes: messageBytes,
   nagle: ({ noDelay }) => (noDelay ? [] : ["transactions"]),
   recordBytes: (record) => recordBytes(record as HotStuffRecord),
+  rotatesLeader: true,
   leads: ({ view, proposed }) => proposed === view,
   always: {},
   sometimes: {

@@ -389,6 +389,7 @@ export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, Ten
   },
   bytes: messageBytes,
   recordBytes: (record) => recordBytes(record as TendermintRecord),
+  rotatesLeader: true,
   leads: ({ self, nodes, height, round }) => proposerOf(height, round, nodes) === self,
   always: {},
   sometimes: {

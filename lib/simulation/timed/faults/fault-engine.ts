@@ -179,7 +179,9 @@ export class FaultEngine extends FaultyNodes implements FaultTarget {
     const { leader } = this.log;
     if (leader >= 0 && leader === this.self && this.protocol.leads?.(this.states[leader]) === false)
       this.log.endLeadership(this.clock);
-    if (this.claims.contradiction !== null || (this.events & this.checkMask) === 0) this.checkInvariants();
+    if (this.claims.contradiction === null && (this.events & this.checkMask) !== 0) return;
+    this.checkInvariants();
+    if (this.workloadStarted) this.roles?.poll();
   }
 
   private dispatchEvent(slot: number): void {

@@ -8,7 +8,7 @@ export interface Amounts<Value> {
   readonly framing: Value;
 }
 
-const amountsOf = <Value>(of: (unit: keyof Amounts<never>) => Value): Amounts<Value> => ({
+export const amountsOf = <Value>(of: (unit: keyof Amounts<never>) => Value): Amounts<Value> => ({
   messages: of("messages"),
   bytes: of("bytes"),
   framing: of("framing"),
