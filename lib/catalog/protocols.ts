@@ -88,7 +88,10 @@ function protocolText(protocol: AnyProtocol, width: number): string[] {
     ["promises", protocol.promises],
     ["assumes", protocol.assumes],
     ["leaves out", protocol.leavesOut],
-    ["clients use", protocol.entry === "leader" ? "the leader" : "the nearest node"],
+    [
+      "clients use",
+      protocol.entry === "leader" || "forwarding" in protocol.parameters ? "the leader" : "the nearest node",
+    ],
     ["messages", Object.keys(protocol.messages).join(", ")],
     ["always", Object.keys(protocol.always).join(", ") || "nothing to check"],
     ["after a fault", `measures the time until ${recoveryConditionsOf(protocol).join(", ")}`],

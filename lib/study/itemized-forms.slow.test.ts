@@ -132,7 +132,7 @@ test("the header has the size of the protocol's own messages, and the list defin
     .run(RUN);
   const [form] = closedForms;
   const constants = form.items?.counts.map(({ text }) => text).filter((text) => text.endsWith(" B"));
-  assert.deepEqual([constants, form.approximate], [["h = 100 B", "s_id = 32 B", "h_packet = 90 B"], []]);
+  assert.deepEqual([constants, form.approximate], [["h = 100 B", "h_packet = 90 B", "s_id = 32 B"], []]);
   assert.ok(
     rowsOf(form, /^Work of the entry node /).includes("sends prePrepare: (nodes - 1) × (payload + h + s_id)"),
   );

@@ -2,6 +2,7 @@
  * Prepares a failure scenario for simulation. Injects the crashes, and adds any health checks, timeouts, and
  * retries that the system needs to handle them.
  */
+
 import type { FaultSpec, ScheduledTimes } from "../../core/spec/fault-types.ts";
 import { fault } from "../../core/spec/faults.ts";
 import { inEveryRole } from "../../core/spec/load-roles.ts";
@@ -15,6 +16,7 @@ import { givenOf } from "../../protocols/given-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
 import { clientWait, mayRetry, RETRIES_PER_TIMEOUT } from "../../simulation/timed/clients/failover-times.ts";
+import { entryOf } from "../../simulation/timed/clients/places.ts";
 import { scaled } from "./loads.ts";
 import type { Scenario } from "./scenarios.ts";
 
@@ -111,10 +113,10 @@ function withClientFailover(
   const protocol = protocolNamed(system.protocol);
   const places = stated.clients.map(({ at }) => placeOf(system, at, protocol.entry));
   const stranded = places.filter(({ target }) => down.includes(target));
-  const mustRetry =
-    protocol.entry === "leader"
-      ? stated.timeout === null || stranded.length > 0
-      : stranded.some(({ colocated, target }) => colocated < 0 && peerOf(system, target, down) !== null);
+  const needsLeader = [protocol.entry, entryOf(system, protocol.entry)].includes("leader");
+  const mustRetry = needsLeader
+    ? stated.timeout === null || stranded.length > 0
+    : stranded.some(({ colocated, target }) => colocated < 0 && peerOf(system, target, down) !== null);
   if (mustRetry && mayRetry(protocol, system, stated)) {
     const retry = Math.min(seconds, (stated.timeout ?? Number.POSITIVE_INFINITY) / RETRIES_PER_TIMEOUT);
     const retries = `client retries after ${timeText(retry)}`;
@@ -131,7 +133,7 @@ function withClientFailover(
     if (one.timeout === null) added.add(`a client timeout of ${timeText(seconds)}`);
     const clients = one.clients.map((client) => {
       const { target } = placeOf(system, client.at, protocol.entry);
-      const peer = protocol.entry === "any" && down.includes(target) ? peerOf(system, target, down) : null;
+      const peer = !needsLeader && down.includes(target) ? peerOf(system, target, down) : null;
       if (peer === null) return client;
       added.add(`clients moved from node ${target} to node ${peer}`);
       return { ...client, at: `node ${peer}` };

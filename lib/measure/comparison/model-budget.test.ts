@@ -73,7 +73,12 @@ test("Mencius waits for other slots from two proposers on", () => {
 
 slow("above the budget, no model is chosen, and the reason says how to ask for it", () => {
   for (const [name, settings, id, size] of [
-    ["pbft", { testbed: "regions", nodes: 16, rate: 50 }, "pbftCommitLatency", "1000 .*here 7695"],
+    [
+      "pbft",
+      { testbed: "regions", forwarding: "true", nodes: 16, rate: 50 },
+      "pbftCommitLatency",
+      "1000 .*here 7695",
+    ],
     ["pbft", { nodes: 40, rate: 50 }, "pbftCommitLatency", "1000 .*here 3120"],
     ["pbft", { nodes: 16, users: 2 }, "pbftCommitLatency", "400 .*here 480"],
     ["epaxos", { testbed: "regions", nodes: 49, rate: 50 }, "leaderlessCommitLatency", "1000 .*here 7056"],

@@ -43,7 +43,8 @@ test("requests share work if each takes under three quarters of a lone one's tim
 });
 
 slow("a stated rate below the capacity has a latency, although the first runs look overloaded", async () => {
-  const described = study(scenario("pbft", { testbed: "lan", nodes: 7, rate: 115_700 }));
+  const clients = { testbed: "lan", forwarding: true, replies: "contact" } as const;
+  const described = study(scenario("pbft", { ...clients, nodes: 7, rate: 115_700 }));
   const [row] = (await described.run({ seed: 1, workers: 1, progress: false })).rows;
   assert.equal(row.state, "steady");
   // Five runs of 400,000 requests each give 31.2 ± 0.3 ms after their first twentieth.

@@ -137,7 +137,8 @@ test("the runs at a load outlast the requests that were in flight when the capac
 });
 
 thorough("PBFT's batches absorb a load below its capacity, however long they take to grow", async () => {
-  const { rows } = await study(scenario("pbft", { testbed: "lan", nodes: 7, load: 0.7 })).run({
+  const clients = { testbed: "lan", forwarding: true, replies: "contact" } as const;
+  const { rows } = await study(scenario("pbft", { ...clients, nodes: 7, load: 0.7 })).run({
     seed: 1,
     workers: 1,
     progress: false,

@@ -84,3 +84,15 @@ test("a reply to a client at another node uses the link, without a signed header
   // A node of Tendermint broadcasts a quarter of the requests, and replies to the others over its link.
   near(tendermintLatency({ ...given, clients: everywhere }).saturation, 100e-6 * 0.75 * (190 + 90), 1e-9);
 });
+
+test("a reply waits for half of its block's other replies, of which a trusted node sends only its own", () => {
+  const given = {
+    oneWay: Array(4).fill(Array(4).fill(0)),
+    clients: [0, 1, 2, 3].map((replica) => ({ replica, share: 0.25, roundTrip: null })),
+    arrivalRate: 800,
+    roundDelay: ms(50),
+    replyMore: ms(0.1),
+  };
+  near(mysticetiLatency(given).delivery, (1 + 40 / 2) * ms(0.1), 1e-9);
+  near(mysticetiLatency({ ...given, replies: "contact" }).delivery, (1 + 10 / 2) * ms(0.1), 1e-9);
+});

@@ -39,3 +39,13 @@ test("a seat adds up what each node did while it sat there", () => {
     ],
   );
 });
+
+test("a resource that only one node has used keeps its name in every seat", () => {
+  const seating = new Seating(2, 0);
+  seating.handOver(1, totalsOf([3, 0]));
+  const { readings } = seating.bySeat(totalsOf([4, 0]));
+  assert.deepEqual(
+    readings.map(({ name, busy }) => `${name} ${busy}`),
+    ["CPU 3", "CPU 1"],
+  );
+});
