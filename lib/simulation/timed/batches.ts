@@ -12,7 +12,7 @@ import { type TrafficCounts, trafficBetween } from "./network/traffic.ts";
 import { trafficUntil, watchLoad } from "./readings.ts";
 import type { LagPeriod } from "./replicas/lag-meter.ts";
 import { lagWatchIn } from "./replicas/replica-lag.ts";
-import type { RoleWatch, SeatedTotals } from "./role-watch.ts";
+import type { RoleWatch, SeatedTotals } from "./roles/role-watch.ts";
 import type { RunResult, SimulateOptions } from "./run.ts";
 
 /** The fields in which a batch differs from its run. `seconds` is its own length. */

@@ -16,10 +16,10 @@ import { busiestOver, MACHINE_RESOURCES, type Reading } from "./load-watch.ts";
 import { trafficBetween } from "./network/traffic.ts";
 import { resourceSampler, trafficUntil } from "./readings.ts";
 import { lagWatchIn } from "./replicas/replica-lag.ts";
-import type { RoleWatch, SeatedTotals } from "./role-watch.ts";
+import type { RoleWatch, SeatedTotals } from "./roles/role-watch.ts";
+import type { Totals } from "./roles/seating.ts";
 import type { RunResult } from "./run.ts";
 import { type SimulateOptions, simulateWith } from "./run.ts";
-import type { Totals } from "./seating.ts";
 
 /** The measurements of one interval. */
 export interface TimeSlice {

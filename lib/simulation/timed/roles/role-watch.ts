@@ -4,16 +4,16 @@
  * The engine polls this watch with its periodic checks and after each election, so events cost nothing extra. A role
  * that nobody holds, as during an election, stays with its last holder.
  */
-import type { NodeId, SystemSpec } from "../../core/spec/system.ts";
-import type { AnyProtocol } from "../protocol.ts";
-import type { Clients } from "./clients/clients.ts";
-import type { Place } from "./clients/places.ts";
-import type { TimedEngine } from "./engine.ts";
-import { busiestOver, type Halves } from "./load-watch.ts";
-import { type TrafficCounts, trafficBetween } from "./network/traffic.ts";
-import { firstLeader, hasLeader } from "./node-roles.ts";
-import { resourceSampler, trafficUntil } from "./readings.ts";
-import type { RunResult } from "./run.ts";
+import type { NodeId, SystemSpec } from "../../../core/spec/system.ts";
+import type { AnyProtocol } from "../../protocol.ts";
+import type { Clients } from "../clients/clients.ts";
+import type { Place } from "../clients/places.ts";
+import type { TimedEngine } from "../engine.ts";
+import { busiestOver, type Halves } from "../load-watch.ts";
+import { type TrafficCounts, trafficBetween } from "../network/traffic.ts";
+import { firstLeader, hasLeader } from "../node-roles.ts";
+import { resourceSampler, trafficUntil } from "../readings.ts";
+import type { RunResult } from "../run.ts";
 import { Seating, type Totals } from "./seating.ts";
 
 /** The counters of a period by seat (see `Seating`), in which each role stays where it began. */

@@ -4,10 +4,10 @@
  * A seat has the number of the node that starts in it. The node that takes over a role swaps seats with its
  * predecessor. A seat's counter adds up the work that each node did while it sat there.
  */
-import type { NodeId } from "../../core/spec/system.ts";
-import type { Busy } from "../engine-options.ts";
-import type { LoadSample, Reading } from "./load-watch.ts";
-import { type Amounts, amountsOf, type TrafficCounts } from "./network/traffic.ts";
+import type { NodeId } from "../../../core/spec/system.ts";
+import type { Busy } from "../../engine-options.ts";
+import type { LoadSample, Reading } from "../load-watch.ts";
+import { type Amounts, amountsOf, type TrafficCounts } from "../network/traffic.ts";
 
 /** The totals of a run up to one instant. */
 export interface Totals extends Omit<LoadSample, "open"> {

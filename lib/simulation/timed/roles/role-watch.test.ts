@@ -1,10 +1,10 @@
 import { test } from "node:test";
-import { fault } from "../../core/spec/faults.ts";
-import { networks } from "../../core/spec/networks.ts";
-import { near } from "../../models/queueing/checks.fixture.ts";
-import { defineProtocol } from "../../protocols/define-protocol.ts";
-import { erased } from "../protocol.ts";
-import { simulateRun } from "./run.ts";
+import { fault } from "../../../core/spec/faults.ts";
+import { networks } from "../../../core/spec/networks.ts";
+import { near } from "../../../models/queueing/checks.fixture.ts";
+import { defineProtocol } from "../../../protocols/define-protocol.ts";
+import { erased } from "../../protocol.ts";
+import { simulateRun } from "../run.ts";
 
 /** Node i uses (i + 1)% of its CPU, in ticks of 1 ms. */
 const WORK = 1e-5;
