@@ -34,7 +34,7 @@ test("lists of values become columns, and lists of records are joined under thei
 
 test("the first list wins, unless a later one has rows and is shallower or follows mere names", () => {
   const rows = [{ ms: 1 }, { ms: 2 }];
-  assert.equal(pathOf({ a: { rows }, b: { rows } }), "a.rows");
+  assert.equal(pathOf({ a: { rows }, b: { runs: rows } }), "a.rows");
   assert.equal(pathOf({ a: { rows }, rows }), "rows");
   assert.equal(pathOf({ a: { rows }, values: [1, 2] }), "a.rows");
   assert.equal(pathOf({ tags: ["x", "y"], rows }), "rows");

@@ -2,7 +2,7 @@
 import { type Fields, isFields } from "../../core/collections/records.ts";
 import { show } from "../../core/errors.ts";
 import { cellsText } from "./column-names.ts";
-import { unreadParts } from "./json-objects.ts";
+import { UNIT_FIELD, unreadParts } from "./json-objects.ts";
 
 /**
  * A JSON array that holds a table. Its items are either whole rows or the values of a single column, which is
@@ -43,8 +43,10 @@ function isAlike(list: readonly unknown[], other: readonly unknown[]): boolean {
 }
 
 function joined(lists: readonly (readonly [key: string, records: readonly Fields[]])[]): Combined {
-  const isFree = lists.every(([key, records]) => records.every(({ from = key }) => from === key));
-  const joinedBy = isFree ? "from" : "list";
+  const isFree = (name: string): boolean =>
+    lists.every(([key, records]) => records.every((record) => (record[name] ?? key) === key));
+  let joinedBy = isFree("from") ? "from" : "list";
+  for (let number = 2; !isFree(joinedBy); number++) joinedBy = `list ${number}`;
   return {
     keys: lists.map(([key]) => key),
     items: lists.flatMap(([key, records]) => records.map((record) => ({ [joinedBy]: key, ...record }))),
@@ -85,6 +87,28 @@ function combinedIn(value: Fields): Combined | undefined {
   };
 }
 
+/**
+ * Joins the lists of records that the objects in `parent` keep under the same keys, as in `{"raft": {"rows": […]},
+ * "epaxos": {"rows": […]}}`. Objects that state their own units stay apart.
+ *
+ * @param path the keys that lead to `parent`
+ */
+function joinedSiblings(parent: Fields, path: readonly string[], lists: readonly List[]): List[] {
+  const keyOf = (list: List): string => list.path[path.length];
+  const below = (list: List): readonly string[] => list.path.slice(path.length + 1);
+  const hasUnit = (list: List): boolean =>
+    Object.keys(parent[keyOf(list)] ?? {}).some((name) => UNIT_FIELD.test(name));
+  const groups = Map.groupBy(lists, (list) => JSON.stringify(below(list)));
+  return [...groups.values()].flatMap((group) => {
+    const [first] = group;
+    const fit = group.every((list) => isAlike(list.items, first.items) && !hasUnit(list));
+    if (group.length < 2 || below(first).length === 0 || !fit) return group;
+    const { keys, ...table } = joined(group.map((list) => [keyOf(list), list.items as Fields[]]));
+    const parts = group.flatMap((list) => list.parts);
+    return { ...first, ...table, path: [...path, keys.join("+"), ...below(first)], parts };
+  });
+}
+
 /** Lists the table-like structures in a value, in the order of the document. */
 function listsIn(value: unknown, path: readonly string[], depth: number): List[] {
   const name = path.at(-1) ?? "value";
@@ -97,9 +121,10 @@ function listsIn(value: unknown, path: readonly string[], depth: number): List[]
   if (!isFields(value)) return [];
   const combined = combinedIn(value);
   const used = new Set(combined?.keys);
-  const others = Object.entries(value).flatMap(([key, item]) =>
+  const inner = Object.entries(value).flatMap(([key, item]) =>
     used.has(key) ? [] : listsIn(item, [...path, key], depth + 1),
   );
+  const others = joinedSiblings(value, path, inner);
   if (combined === undefined) return others;
   const { keys, ...table } = combined;
   const parts = keys.map((key) => [...path, key]);

@@ -32,6 +32,20 @@ test("records under keys are rows, with their keys in the first columns", () => 
   assert.deepEqual(columnsOf(json({ a: { key: 1 }, b: { key: 2 } })), { "key 2": ["a", "b"], key: [1, 2] });
 });
 
+test("lists of records under the same keys of several objects are one table", () => {
+  const runs = (...ops: number[]) => ({ runs: ops.map((one) => ({ ops: one })) });
+  assert.deepEqual(columnsOf(json({ zab: runs(7, 6), chain: runs(8, 9) })), {
+    from: ["zab", "zab", "chain", "chain"],
+    ops: [7, 6, 8, 9],
+  });
+  const bySize = (ops: number) => ({ 3: runs(ops, 1), 5: runs(ops + 1, 1) });
+  const nested = columnsOf(json({ zab: bySize(10), chain: bySize(20) }));
+  assert.deepEqual(nested["list"], [...new Array(4).fill("zab"), ...new Array(4).fill("chain")]);
+  assert.deepEqual(nested["ops"], [10, 1, 11, 1, 20, 1, 21, 1]);
+  const withUnits = { zab: { unit: "ms", ...runs(7, 6) }, chain: { unit: "us", ...runs(8, 9) } };
+  assert.match(notesOf(json(withUnits)), /left out "chain"/);
+});
+
 test("an object with values of its own is one record", () => {
   for (const record of [
     { nodes: 5, ops: 70, ms: { mean: 2, p99: 6 } },
@@ -84,7 +98,14 @@ test("every reader names the parts of JSON that it leaves out", () => {
     { percentile: 50, ms: 1 },
     { percentile: 99, ms: 4 },
   ];
-  assert.match(measuredLatency(json({ a: { quantiles }, b: { quantiles } })).notes.join(), /left out "b"/);
+  assert.match(
+    measuredLatency(json({ a: { quantiles }, b: { tail: quantiles } })).notes.join(),
+    /left out "b"/,
+  );
+  assert.throws(
+    () => measuredLatency(json({ a: { quantiles }, b: { quantiles } })),
+    /one row must be chosen/,
+  );
   const sites = { Oslo: { Lima: 180 }, Lima: { Oslo: 182 } };
   assert.match(readRoundTrips("", json({ may: sites, june: sites })).notes.join(), /left out "june"/);
   assert.throws(
