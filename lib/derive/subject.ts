@@ -174,6 +174,7 @@ const UNCOUNTED = {
     "pacing",
     "jitterMode",
     "jitterPeriod",
+    "sharesRoute",
     "notes",
   ],
   cpu: ["delay", "requestDelay", "readDelay", "stalls"],

@@ -69,10 +69,20 @@ slow("no round trip takes longer than the two longest delays, and users keep the
   }
 });
 
-test("a note says if no one-way delays add up to the stated round trips", () => {
+slow("round trips with a frequent slow mode keep their range, their mean, and their quantiles", async () => {
+  const rtt = empirical({ values: [0.01, 0.03], weights: [0.7, 0.3] });
+  const measure = ["commitLatency", "commitLatency.p50", "commitLatency.p90", "commitLatency.p99"];
+  const options = { seed: 1, workers: 1, progress: false, runs: 10, operations: 4000, measure };
+  const result = await study(scenario("raft", { nodes: 2, rtt, rate: 100 })).run(options);
+  for (const [i, seconds] of [0.016, 0.01, 0.03, 0.03].entries())
+    near(result.record({}, measure[i]).estimate, seconds, i === 0 ? 0.05 : 0.01);
+  assert.match(String(result.table()), /jitterPeriod=600 ms/);
+});
+
+test("a note says if no independent one-way delays add up to the stated round trips", () => {
   const notesWith = (slowShare: number): string[] => {
     const rtt = empirical({ values: [0.01, 0.03], weights: [1 - slowShare, slowShare] });
-    const system = study(scenario("raft", { rtt })).systemAt({});
+    const system = study(scenario("raft", { rtt, jitterMode: "continuous" })).systemAt({});
     return measuredNotes([{ system, workload: null }]).filter((note) => note.startsWith("rtt"));
   };
   assert.deepEqual(notesWith(0.1), []);

@@ -33,23 +33,37 @@ const NOTABLE_ATOM = 0.01;
 /** Relative error of the p99 from which a note says that the fit is poor. */
 const POOR_FIT = 0.1;
 
-/** The last root, because a sweep builds the same network for many points. */
-let last:
-  | { readonly key: string; readonly root: Distribution; readonly misses: readonly string[] }
-  | undefined;
+/** The root of the round trips that `key` identifies, and the notes on its misses. */
+interface Fit {
+  readonly key: string;
+  readonly root: Distribution;
+  readonly misses: readonly string[];
+}
+
+/** The last fit, because a sweep builds the same network for many points. */
+let last: Fit | undefined;
 
 /** Returns the distribution of which two independent draws add up to `roundTrip`. It has half the mean. */
 export function oneWayDelay(roundTrip: Distribution): Distribution {
   if (roundTrip.variance === 0 || !Number.isFinite(roundTrip.mean)) return scaled(roundTrip, 0.5);
+  const fit = fitOf(roundTrip);
+  // Each network gets its own spec, because equal round trips may come from different files.
+  const root = distributionFrom(fit.root.spec);
+  withFileNotes(root.spec, [...notesWithin(roundTrip.spec), ...fit.misses]);
+  return root;
+}
+
+/** Whether two independent one-way delays can add up to these round trips. */
+export const hasIndependentHalves = (roundTrip: Distribution): boolean =>
+  roundTrip.variance === 0 || !Number.isFinite(roundTrip.mean) || fitOf(roundTrip).misses.length === 0;
+
+function fitOf(roundTrip: Distribution): Fit {
   const key = JSON.stringify(roundTrip.spec);
   if (last?.key !== key) {
-    const fitted = fittedRoot(roundTrip);
-    last = { key, root: fitted, misses: missesOf(fitted, roundTrip) };
+    const root = fittedRoot(roundTrip);
+    last = { key, root, misses: missesOf(root, roundTrip) };
   }
-  // Each network gets its own spec, because equal round trips may come from different files.
-  const root = distributionFrom(last.root.spec);
-  withFileNotes(root.spec, [...notesWithin(roundTrip.spec), ...last.misses]);
-  return root;
+  return last;
 }
 
 /** Returns a note if two draws from `root` miss the p99 of the round trip, as they do if a slow mode is frequent. */

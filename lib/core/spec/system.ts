@@ -95,6 +95,8 @@ export interface NetworkSpec {
   readonly jitterMode?: "continuous";
   /** Seconds for which each link keeps a random delay. If absent, every message draws a new one. */
   readonly jitterPeriod?: number;
+  /** Present if both directions of a link keep the same delay during that period, as on one route. */
+  readonly sharesRoute?: true;
   /** False if timeouts keep their stated length during slow transfers. True if absent. */
   readonly extendTimeouts?: boolean;
   /**

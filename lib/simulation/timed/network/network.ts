@@ -34,7 +34,7 @@ import { LinkOrder } from "./link-order.ts";
 import { type OpenPackets, openPackets } from "./open-packets.ts";
 import { simpleDelays } from "./simple-delays.ts";
 import { SiteLinks } from "./site-links.ts";
-import { SlowDelays } from "./slow-delays.ts";
+import { type SlowDelays, slowDelays } from "./slow-delays.ts";
 import { Traffic } from "./traffic.ts";
 
 const BITS_PER_BYTE = 8;
@@ -189,7 +189,7 @@ export class Network {
     this.ordered = spec.order === "stream";
     this.hasFixedTimeouts = spec.extendTimeouts === false;
     this.random = random;
-    this.slow = spec.jitterPeriod === undefined ? null : new SlowDelays(spec.jitterPeriod, random);
+    this.slow = slowDelays(spec, this.endpoints, random);
     this.continuous = spec.jitterMode === "continuous" ? new ContinuousDelays(random) : null;
     [this.constant, this.jitter] = simpleDelays(spec.oneWay);
     this.exponentials = new ExponentialBlock(random);
@@ -342,9 +342,7 @@ export class Network {
       packets.waitsUntil(from, connectionKey(to, lane), time + this.egressWait);
     const link = this.linkOf(from, to);
     const delay =
-      this.slow === null
-        ? this.delayOn(link)
-        : this.slow.delayAt(from * this.endpoints + to, left, this.distributionOf(link));
+      this.slow === null ? this.delayOn(link) : this.slow.delayAt(from, to, left, this.distributionOf(link));
     let flight = isNear ? 0 : this.between(from, to, delay);
     if (this.continuous !== null && !isNear) {
       const key = connectionKey(from * this.endpoints + to, lane);
