@@ -103,7 +103,7 @@ const geographySentences = (name: string, { geography, latency }: Derivation): s
  * @param derivations results of `derive`, as a list or by the names to show
  * @throws UsageError for anything else
  * @example
- * formulaTable([await study(scenario("station")).derive()]).cells[0][5]; // => "1/(t_send + t_recv)"
+ * formulaTable([await study(scenario("station")).derive()]).cells[0][5]; // => "min(1/(t_send + t_recv), b/s)"
  */
 export function formulaTable(
   derivations: readonly Derivation[] | Readonly<Record<string, Derivation>>,

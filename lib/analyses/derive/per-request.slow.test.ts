@@ -22,7 +22,7 @@ test("Raft's leader sends a copy to each follower", async () => {
     {
       "leader messages sent": 5,
       "leader bytes sent": 4 * 1088,
-      "leader bytes received": 4 * 64,
+      "leader bytes received": 1088 + 4 * 64,
       "follower bytes received": 1088,
       "follower disk writes": 1,
       "system capacity": 20000,

@@ -41,15 +41,17 @@ function workIn(
   const add = (node: number, name: WorkQuantity, amount: number): void => {
     if (node < nodes) work[node][name] += amount;
   };
-  // Behind an overloaded link, the messages that arrive are those of the requests that end.
+  // Behind an overloaded link, the messages that arrive from other nodes are those of the requests that end.
   const ended = sum(traffic.map(({ requests }) => requests));
   const perEnded = ended === 0 ? 1 : issued / ended;
-  for (const { offered, received, local } of traffic)
+  for (const { offered, fromNodes, fromClients, local } of traffic)
     for (let node = 0; node < nodes; node++) {
+      const received = (unit: keyof typeof offered): number =>
+        fromNodes[unit][node] * perEnded + fromClients[unit][node];
       add(node, "messages sent", offered.messages[node] + local.replies[node]);
-      add(node, "messages received", received.messages[node] * perEnded + local.requests[node]);
+      add(node, "messages received", received("messages") + local.requests[node]);
       add(node, "bytes sent", offered.bytes[node] - offered.framing[node]);
-      add(node, "bytes received", (received.bytes[node] - received.framing[node]) * perEnded);
+      add(node, "bytes received", received("bytes") - received("framing"));
     }
   for (const span of spans)
     if (span.kind === "writes" && span.from >= from && span.from < to) add(span.process, "disk writes", 1);

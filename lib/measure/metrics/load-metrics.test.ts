@@ -298,12 +298,13 @@ slow("the work per request is the same behind an overloaded link", async () => {
   assertNear(bytes("leader", "bytes sent"), 2 * 65_600, 0.01);
   assertNear(bytes("follower", "bytes received"), 65_600, 0.01);
   // The request, and two acknowledgments.
+  assertNear(bytes("leader", "bytes received"), 65_600 + 2 * 64, 0.01);
   assertNear(bytes("leader", "messages received"), 3, 0.01);
 });
 
 slow("the messages per request are those of a sweep, plus those of the clients at a node", async () => {
   for (const [more, local] of [
-    [{ headerBytes: 0 }, 1],
+    [{ headerBytes: 0, clients: "leader" }, 1],
     [{ testbed: "lan" }, 0],
   ] as const) {
     const subject = study(scenario("raft", more));

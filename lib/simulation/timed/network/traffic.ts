@@ -25,6 +25,10 @@ export interface TrafficCounts {
   readonly crossed: Amounts<readonly number[]>;
   /** The traffic that was handed to each outgoing link. An overloaded link sends less. */
   readonly offered: Amounts<readonly number[]>;
+  /** The traffic that clients addressed to each node, whether or not its link has passed it. */
+  readonly fromClients: Amounts<readonly number[]>;
+  /** The part of `received` that other nodes sent. */
+  readonly fromNodes: Amounts<readonly number[]>;
   /** The requests from the clients at each node, and the replies to them. They use no link. */
   readonly local: Readonly<Record<LocalKind, readonly number[]>>;
 }
@@ -37,6 +41,7 @@ export class Traffic {
   readonly bySites: Float64Array | null;
   readonly local: Readonly<Record<LocalKind, Float64Array>>;
   private readonly counts: Readonly<Record<Direction, Amounts<Float64Array>>>;
+  private readonly fromClients: Amounts<Float64Array>;
   private readonly nodes: number;
   private readonly siteOf: Int32Array;
 
@@ -50,6 +55,7 @@ export class Traffic {
     this.bySites = pairs === 0 ? null : new Float64Array(pairs);
     const zeros = (): Amounts<Float64Array> => amountsOf(() => new Float64Array(siteOf.length));
     this.counts = { sent: zeros(), received: zeros(), crossed: zeros() };
+    this.fromClients = zeros();
     this.local = { requests: new Float64Array(nodes), replies: new Float64Array(nodes) };
   }
 
@@ -69,6 +75,7 @@ export class Traffic {
     this.add(this.counts.sent, from, size, onWire);
     if (this.siteOf[from] !== this.siteOf[to]) this.add(this.counts.crossed, from, size, onWire);
     if (this.bySites !== null) this.bySites[pair] += onWire;
+    if (from >= this.nodes) this.add(this.fromClients, to, size, onWire);
     // Clients have no link of their own at which a message could be counted.
     if (to >= this.nodes) this.receive(to, size, onWire);
   }
@@ -109,6 +116,13 @@ export class Traffic {
           (value, at) => value * passed(direction, at, this.counts[direction].bytes[at]),
         ),
       );
+    const { received } = this.counts;
+    const fromNodes = amountsOf((unit) =>
+      Array.from(received[unit], (all, at) => {
+        const fraction = passed("received", at, received.bytes[at]);
+        return Math.max(0, all - this.fromClients[unit][at]) * fraction;
+      }),
+    );
     return {
       seconds,
       requests,
@@ -116,6 +130,8 @@ export class Traffic {
       received: of("received"),
       crossed: of("crossed"),
       offered: amountsOf((unit) => [...this.counts.sent[unit]]),
+      fromClients: amountsOf((unit) => [...this.fromClients[unit]]),
+      fromNodes,
       local: { requests: [...this.local.requests], replies: [...this.local.replies] },
     };
   }
@@ -123,7 +139,7 @@ export class Traffic {
 
 /** Returns the traffic between two totals. */
 export function trafficBetween(before: TrafficCounts, after: TrafficCounts): TrafficCounts {
-  const of = (direction: Direction | "offered"): Amounts<number[]> =>
+  const of = (direction: Direction | "offered" | "fromClients" | "fromNodes"): Amounts<number[]> =>
     amountsOf((unit) =>
       after[direction][unit].map((value, at) => Math.max(0, value - before[direction][unit][at])),
     );
@@ -138,6 +154,8 @@ export function trafficBetween(before: TrafficCounts, after: TrafficCounts): Tra
     received: of("received"),
     crossed: of("crossed"),
     offered: of("offered"),
+    fromClients: of("fromClients"),
+    fromNodes: of("fromNodes"),
     local: { requests: local("requests"), replies: local("replies") },
   };
 }

@@ -6,7 +6,14 @@ import { Seating, type Totals } from "./seating.ts";
 function totalsOf(values: readonly number[]): Totals {
   const all = [...values, 99];
   const amounts = { messages: all, bytes: all.map((value) => 10 * value), framing: all };
-  const directions = { sent: amounts, received: amounts, crossed: amounts, offered: amounts };
+  const directions = {
+    sent: amounts,
+    received: amounts,
+    crossed: amounts,
+    offered: amounts,
+    fromClients: amounts,
+    fromNodes: amounts,
+  };
   return {
     time: 1,
     busy: { time: 1, cpu: [...values], egress: [...values], ingress: [...values], disk: [...values] },
