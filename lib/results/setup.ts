@@ -1,5 +1,4 @@
 /** The settings that do not vary in a scenario's result, and the line that states them. */
-import { NEAR_EVERY_NODE, NEAR_LEADER } from "../core/settings/shared/load.ts";
 
 /** A setting that has one value at all points, or at all points of one system. */
 export interface FixedSetting {
@@ -17,16 +16,15 @@ export interface FixedSetting {
   readonly isComputed?: true;
   /** True if a calibration gave the value. */
   readonly isFitted?: true;
+  /** True for default clients that reach their node without a delay. */
+  readonly hasNoDistance?: true;
   /** True if the user gave the value. */
   readonly isStated?: true;
 }
 
 /** Returns the words in parentheses after a setting, if it has any. */
-function remarkOn({ name, text, isFitted, isStated }: FixedSetting): string {
-  if (isFitted) return " (fitted)";
-  const isNear = name === "clients" && [NEAR_LEADER, NEAR_EVERY_NODE].includes(text);
-  return isNear && !isStated ? " (no distance)" : "";
-}
+const remarkOn = ({ isFitted, hasNoDistance }: FixedSetting): string =>
+  isFitted ? " (fitted)" : hasNoDistance ? " (no distance)" : "";
 
 /** Returns the setup line, or nothing for a result that has no setup. */
 export function setupNotes(setup: readonly FixedSetting[] = []): string[] {

@@ -1,7 +1,7 @@
 /** Chooses the settings that a result's setup line states. */
 
 import type { Settings } from "../core/settings/setting-texts.ts";
-import { NEAR_LEADER } from "../core/settings/shared/load.ts";
+import { NEAR_EVERY_NODE, NEAR_LEADER } from "../core/settings/shared/load.ts";
 import { RUN_SETTINGS, sharedRow } from "../core/settings/shared-settings.ts";
 import { calibrationOf } from "../core/spec/calibration.ts";
 import { longestRtt } from "../core/spec/longest-rtt.ts";
@@ -168,11 +168,13 @@ export function fixedSettings(
       );
       const isShort = text.length <= MAX_LENGTH && !text.includes("\n");
       const isImplied = !(name in stated) && goesWithoutSaying(name, text, stated, inputs[0]);
+      const isNear = name === "clients" && [NEAR_LEADER, NEAR_EVERY_NODE].includes(text);
       return {
         name,
         text: isShort ? text : "…",
         ...(isImplied && { isImplied }),
         ...(calibrationOf(inputs[0].system).costs.includes(name) && { isFitted: true as const }),
+        ...(isNear && !isImplied && !(name in stated) && { hasNoDistance: true as const }),
         ...(name in stated && { isStated: true as const }),
         ...numberIn(given, units[name] ?? "one"),
       };

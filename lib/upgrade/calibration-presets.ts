@@ -12,7 +12,6 @@ import type { Assignments, Product } from "../products/product.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { findProtocol, protocolNamed } from "../protocols/index.ts";
 import { derivedSettings } from "../protocols/system.ts";
-import { sharedSettingsOf } from "../simulation/shared-settings.ts";
 
 /** The values of each product's simulation settings before the correction. */
 const FORMER_PRESETS: Readonly<Record<string, Assignments>> = {
@@ -77,12 +76,15 @@ export function withFormerPreset(system: SystemSpec): SystemSpec | undefined {
 /** The first revision whose scenarios have TCP and a product's disk by default. */
 const WITH_REAL_DEFAULTS = 3;
 /** The first revision in which default writes cross a link, BFT clients wait for f + 1 replies, and Kafka replicates. */
-const WITH_WHOLE_PATHS = 4;
+export const WITH_WHOLE_PATHS = 4;
+
+/** A protocol's defaults for the shared settings. */
+type Usual = Readonly<Partial<Record<"clients" | "payload" | "transport", string | number>>>;
 
 /** Lists the settings that restore the defaults of version 0.7.0, apart from those that the user has stated. */
-function formerPaths(name: string, stated: PointShape): string[] {
+function formerPaths(name: string, stated: PointShape, usual: Usual): string[] {
   const protocol = findProtocol(productIndex.get(name)?.protocol ?? name);
-  const { clients = NEAR_LEADER, payload } = sharedSettingsOf(protocol ?? {}, stated);
+  const { clients = NEAR_LEADER, payload } = usual;
   const onNodes = { [NEAR_LEADER]: "clients=leader", [NEAR_EVERY_NODE]: 'clients="every node"' }[clients];
   const states = (...keys: string[]): boolean => keys.some((key) => key in stated);
   const hasValues = payload !== "0 B" || states("payload");
@@ -92,6 +94,7 @@ function formerPaths(name: string, stated: PointShape): string[] {
   return [
     ...(onNodes !== undefined && hasValues && !hasOwnClients && !states("clients") ? [onNodes] : []),
     ...(protocol?.parameters["replies"] !== undefined && !states("replies") ? ["replies=contact"] : []),
+    ...(name === "pbft" && !states("forwarding") ? ["forwarding=true"] : []),
     ...(isTopic && !states("num.partitions", "partitions") ? ["num.partitions=1"] : []),
     ...(isTopic && !states("default.replication.factor", "replication.factor", "replicas")
       ? ["replication.factor=1"]
@@ -99,16 +102,12 @@ function formerPaths(name: string, stated: PointShape): string[] {
   ];
 }
 
-/**
- * Returns a note if a fit may have been made for the former messages or defaults of the system `name`.
- *
- * @param isStillIdeal whether the system itself defaults to ideal links
- */
+/** Returns a note if a fit may have been made for the former messages or defaults of the system `name`. */
 export function refitNotes(
   name: string,
   fits: readonly Calibration[],
   stated: PointShape,
-  isStillIdeal: boolean,
+  usual: Usual,
 ): string[] {
   const product = productIndex.get(name);
   const hasFormerMessages = ({ experiment }: Calibration): boolean =>
@@ -120,14 +119,14 @@ export function refitNotes(
     ];
   const states = (...keys: string[]): boolean => keys.some((key) => key in stated);
   const formerly = [
-    ...(states("testbed", "hardware", "transport") || isStillIdeal ? [] : ["transport=ideal"]),
+    ...(states("testbed", "hardware", "transport") || usual.transport === "ideal" ? [] : ["transport=ideal"]),
     ...(states("testbed", "fsync") || product?.syncs === undefined ? [] : ["fsync=none"]),
   ];
   const oldest = Math.min(...fits.map(({ experiment }) => experiment?.revision ?? 0));
   const isBeforeTcp = oldest < WITH_REAL_DEFAULTS && formerly.length > 0;
   const changed = [
     ...(isBeforeTcp ? formerly : []),
-    ...(oldest < WITH_WHOLE_PATHS ? formerPaths(name, stated) : []),
+    ...(oldest < WITH_WHOLE_PATHS ? formerPaths(name, stated, usual) : []),
   ];
   if (changed.length === 0) return [];
   return [

@@ -8,8 +8,9 @@ import type { SystemSpec } from "../core/spec/system.ts";
 import type { Case } from "../measure/comparison/bound-inputs.ts";
 import { givenOf } from "../protocols/given-settings.ts";
 import { findProtocol } from "../protocols/index.ts";
-import { withFormerPreset } from "./calibration-presets.ts";
+import { WITH_WHOLE_PATHS, withFormerPreset } from "./calibration-presets.ts";
 import { releasedSettings } from "./calibration-settings.ts";
+import { formerClients } from "./former-clients.ts";
 import { formerSetting, presentMetric, presentSetting, withKeys } from "./renamed-keys.ts";
 
 /** The first revision whose digests have the present names of settings. */
@@ -47,8 +48,11 @@ export function isExperiment(
   // Scenarios named their ideal transport only if the user did.
   const { transport, ...unnamed } = system.network;
   const networks = transport === "ideal" ? [system.network, unnamed] : [system.network];
+  const former = revision < WITH_WHOLE_PATHS ? formerClients(system.protocol) : {};
+  const isAsFitted = (name: string): boolean =>
+    name in former ? system.settings[name] === former[name] : hasDefault(system, name);
   return candidates.some((known) => {
-    const covered = all.filter((name) => known.includes(keyOf(name)) || !hasDefault(system, name));
+    const covered = all.filter((name) => known.includes(keyOf(name)) || !isAsFitted(name));
     const settings = Object.fromEntries(covered.map((name) => [keyOf(name), fitted.settings[name]]));
     return networks.some(
       (network) => experimentOf({ ...fitted, network, settings }, workload, metric).digest === digest,

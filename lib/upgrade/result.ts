@@ -14,6 +14,7 @@ import type { StudyRow } from "../results/row.ts";
 import { type ResultFile, statedDimensions } from "../views/export/result-file.ts";
 import type { Standalone } from "../views/export/standalone.ts";
 import { upgradeCalibration } from "./calibration.ts";
+import { formerClients } from "./former-clients.ts";
 import { presentMetric, presentSetting, withKeys } from "./renamed-keys.ts";
 import { withFields } from "./result-wording.ts";
 
@@ -52,6 +53,14 @@ function upgradeRow(row: StudyRow): StudyRow {
     bottleneck: row.bottleneck ?? null,
     unfinished: row.unfinished ?? {},
   };
+}
+
+/** Adds the settings that keep the meaning of a row's clients. */
+function withFormerClients(row: StudyRow): StudyRow {
+  const { protocol, settings } = row.system;
+  const missing = Object.entries(formerClients(protocol)).filter(([name]) => settings && !(name in settings));
+  if (missing.length === 0) return row;
+  return { ...row, system: { ...row.system, settings: { ...settings, ...Object.fromEntries(missing) } } };
 }
 
 /** Reads the warm-up rule from its description. The patterns are frozen. */
@@ -115,7 +124,8 @@ function inferredStandalone(stored: AnyResultFile): Standalone {
 }
 
 /** Upgrades a result whose required fields have been checked. */
-export function upgradeResult(file: AnyResultFile): ResultFile {
+export function upgradeResult(given: AnyResultFile): ResultFile {
+  const file = { ...given, rows: given.rows.map(withFormerClients) };
   const { warmUp, warmUpRule } = file.settings;
   // The field `warmUpRule` came with the present names.
   if (warmUpRule !== undefined && file.standalone) return { notes: [], ...file } as ResultFile;

@@ -6,6 +6,7 @@ import { readFormat } from "../../core/file-format.ts";
 import type { Calibration, CalibrationOrigin } from "../../core/spec/calibration.ts";
 import type { Dimension } from "../../core/units.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
+import { productIndex } from "../../products/index.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import { sharedSettingsOf } from "../../simulation/shared-settings.ts";
 import { upgradeCalibration } from "../../upgrade/calibration.ts";
@@ -68,10 +69,10 @@ export function fittedCosts(
     })),
   );
   const costs = Object.keys(all).filter((key) => has(key) && !(key in stated));
-  const isIdeal = sharedSettingsOf(findProtocol(name) ?? {}, stated).transport === "ideal";
+  const usual = sharedSettingsOf(findProtocol(productIndex.get(name)?.protocol ?? name) ?? {}, stated);
   const notes = [
     ...fits.map(({ text, metric, target }) => text ?? `Fitted to a ${metric} of ${target}`),
-    ...refitNotes(name, fits, stated, isIdeal),
+    ...refitNotes(name, fits, stated, usual),
     ...Object.keys(all)
       .filter((key) => !costs.includes(key))
       .map(

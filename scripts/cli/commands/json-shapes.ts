@@ -72,7 +72,7 @@ const MEASUREMENTS =
 const STUDY =
   "{ format, study, title, complete, points, settings: { seed, precision, level, minReplications, maxReplications, operations, duration?, minOperations?, warmUp, warmUpRule?: { rule, operations? }, " +
   "attribution, histories, quantiles: [], maxEvents, measures: [], commonRandomNumbers, controlVariate?, maxPoints }, units: { NAME }, " +
-  "hasDefaultMeasures?, setup?: [{ name, text, value?, unit?, system?, isImplied?, isComputed?, isFitted?, isStated? }], " +
+  "hasDefaultMeasures?, setup?: [{ name, text, value?, unit?, system?, isImplied?, isComputed?, isFitted?, hasNoDistance?, isStated? }], " +
   `compared: [{ model, title, label?, text?, latex?, tolerance: {…}, map: { MEASURE }, tolerances: { MEASURE } }], notes: [{ code, text, model? }], ${CAVEATS}, ${CONFIGURATIONS}, ${MEASUREMENTS}, standalone: {…}, rows: [${ROW}], ${FILES} }`;
 
 const CORNER = `{ at: { PARAMETER }, value: { ${INTERVAL} }, reason }`;

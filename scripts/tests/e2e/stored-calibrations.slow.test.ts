@@ -38,6 +38,7 @@ const RESTORED_ANYWHERE: typeof RESTORED = [
   ["kafka", { "num.partitions": 1, "replication.factor": 1 }],
   ["swim failure-detector block-store", { crashAt: "none" }],
   ["pbft hotstuff tendermint narwhal mysticeti", { replies: "contact" }],
+  ["pbft", { forwarding: true }],
   ["clock-sync", { payload: "1 KiB" }],
 ];
 

@@ -10,7 +10,7 @@
  * executed notebook, and results and calibrations with keys that have since been renamed. The last four have
  * `experiments.json`, for `stored-calibrations.slow.test.ts`. `0.7.0` has a result with an equation, listed steps, and
  * a role's load, its journal, and an executed notebook. `f5f6188b` has a result of reads and writes with listed items, its
- * journal, and a derived model.
+ * journal, a result of PBFT, and a derived model.
  */
 import assert from "node:assert/strict";
 import {
@@ -232,7 +232,9 @@ test("stored calibrations give the values that they were fitted to, at their fit
   for (const [name, settings, system = "raft"] of stored) {
     const calibration = join(STORED, name);
     const [{ format: _, ...fit }] = readJson(calibration) as unknown as (Calibration & Json)[];
-    const cluster = study(scenario(system, { ...settings, transport: "ideal", calibration }));
+    const cluster = study(
+      scenario(system, { clients: "leader", ...settings, transport: "ideal", calibration }),
+    );
     const measured = await cluster.run({ ...SHORT, measure: fit.metric });
     assert.deepEqual([...measured.calibrations], [fit], name);
     assert.equal(measured.records()[0].estimate?.toPrecision(9), fit.simulated.toPrecision(9), name);
@@ -312,6 +314,15 @@ test("a result with listed items keeps them and its clients, whose writes crosse
   const { places, damaged, isCut } = readJournal(journal, null);
   const done = [...places.values()].filter((place) => storedRunAt(journal, place).is === "done");
   assert.deepEqual([done.length >= 10, done.length, damaged, isCut], [true, places.size, 0, false]);
+});
+
+test("a stored result of PBFT keeps the clients that trusted their nearest replica, so its runs repeat", () => {
+  const path = join(STORED, "f5f6188b", "pbft-result.json");
+  const result = readStoredResult(path);
+  holds(JSON.parse(JSON.stringify(result)), readJson(path), "result");
+  const { replies, forwarding } = result.rows[0].system.settings;
+  assert.deepEqual([replies, forwarding], ["contact", true]);
+  assert.ok(result.breakdownPlot().data.length > 0);
 });
 
 test("a derived model with items gives the released latencies, which hold for the clients of its release", async () => {
