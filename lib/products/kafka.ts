@@ -255,7 +255,7 @@ export const kafka: Product = {
     return {
       zones: "all",
       headerBytes: `${FETCH_RESPONSE + BATCH_HEADER} B`,
-      ...(partitions > 1 ? { keys: String(100 * partitions) } : {}),
+      ...(partitions > 1 && setting("clients") !== "none" ? { keys: String(100 * partitions) } : {}),
     };
   },
   costs: {},

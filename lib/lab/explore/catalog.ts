@@ -127,7 +127,7 @@ export function describeSystem(id: string, modelFor: typeof defaultModel = defau
   const { protocol, workload } = input;
   const product = productIndex.get(scenario);
   const { hasNodes, main, decisive } = profileOf(protocol);
-  const own = (product === undefined ? protocolKnobs(protocol) : productKnobs(product)).filter(
+  const own = (product === undefined ? protocolKnobs(protocol) : productKnobs(product, input)).filter(
     ({ name }) => !RESERVED.includes(name),
   );
   const users = decisive.includes("users") ? usersKnob(workload) : [];

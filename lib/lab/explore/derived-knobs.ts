@@ -167,8 +167,16 @@ export function usersKnob({ arrivals }: SimulateInput["workload"]): Knob[] {
     : [];
 }
 
-/** Returns a control for each of a product's settings, under the product's own names. */
-export const productKnobs = ({ settings }: Product): Knob[] =>
-  Object.entries(settings).flatMap(([name, setting]) =>
-    setting.isLimit ? [] : described(productKnob(name, setting), setting),
-  );
+/**
+ * Returns a control for each of a product's settings, under the product's own names. One whose default follows from the
+ * deployment starts at the value in `system`, and is always stated, so that no other control changes it unseen.
+ */
+export function productKnobs({ settings, deployed }: Product, { system }: SimulateInput): Knob[] {
+  const following = Object.keys(deployed?.({}) ?? {});
+  return Object.entries(settings).flatMap(([name, setting]) => {
+    if (setting.isLimit) return [];
+    if (!following.includes(name)) return described(productKnob(name, setting), setting);
+    const knob = productKnob(name, { ...setting, default: String(system.settings[String(setting.as)]) });
+    return knob === null ? [] : [{ ...knob, meaning: setting.meaning }];
+  });
+}

@@ -103,7 +103,7 @@ test("a click before a scheduled crash moves that crash forward, and keeps its r
   assert.deepEqual(toggleFault([{ what: 0, at: 3, until: 5 }], 0, 2), [{ what: 0, at: 2, until: 5 }]);
 });
 
-for (const id of ["raft", "kafka&default.replication.factor=3", "zookeeper", "nats", "redis-sentinel"])
+for (const id of ["raft", "kafka&num.partitions=1", "zookeeper", "nats", "redis-sentinel"])
   test(`${id}: after its leader fails, the animation reaches a new one within half a minute, and ends with it`, () => {
     const run = recorded(readState(`system=${id}`), [{ what: 0, at: 0.1, until: null }]);
     const scene = new Scene(run);
@@ -120,7 +120,10 @@ for (const id of ["raft", "kafka&default.replication.factor=3", "zookeeper", "na
 
 test("a run says so if its settings do not survive the fault", () => {
   const crash = [{ what: 0, at: 0.1, until: null }];
-  assert.equal(recorded(readState("system=kafka&default.replication.factor=1"), crash).failsFor, 96);
+  assert.equal(
+    recorded(readState("system=kafka&num.partitions=1&default.replication.factor=1"), crash).failsFor,
+    96,
+  );
   assert.equal(recorded(readState("system=raft"), crash).failsFor, undefined);
 });
 
