@@ -49,9 +49,9 @@ import { dissectingLoad } from "./consensus/load-formula.ts";
 import { menciusCommitLatency } from "./consensus/mencius-commit-latency.ts";
 import { messagesPerOperation } from "./consensus/messages-per-operation.ts";
 import { multiLeader } from "./consensus/multi-leader.ts";
-import { paxosDecisionLatency } from "./consensus/paxos-decision-latency.ts";
 import { pigPaxosCommitLatency } from "./consensus/pig-paxos-commit-latency.ts";
 import { paxosLeader } from "./consensus/published-paxos.ts";
+import { paxosDecisionLatency } from "./consensus/quorums/paxos-decision-latency.ts";
 import { quorumAvailability } from "./consensus/quorums/quorum-availability.ts";
 import {
   quorumLatency,

@@ -55,6 +55,7 @@ test("Kafka's leader sends a lone record to each follower with the framing of a 
   const sent = (replicas: number): Promise<number> =>
     meanOf("kafka", "sentBytesPerOperation(node=0)", {
       "replication.factor": replicas,
+      "num.partitions": 1,
       "linger.ms": 0,
       transport: "ideal",
       payload: "100 B",
@@ -161,6 +162,7 @@ test("the capacity of a link includes the packets that small messages share, als
   // An append has 100 B, and 190 B in a packet of its own.
   const capacity = await meanOf("raft", "capacity", {
     ...far,
+    clients: "leader",
     electionTimeoutMin: "5 s",
     electionTimeoutMax: "9 s",
   });

@@ -6,7 +6,7 @@ import { formula, scenario, study, type TextTable } from "../index.ts";
 import { withLoadModels } from "./load-models.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 400 } as const;
-const LINK = { payload: 8000, bandwidth: "200 Mbit/s", transport: "ideal", rate: 300 };
+const LINK = { clients: "leader", payload: 8000, bandwidth: "200 Mbit/s", transport: "ideal", rate: 300 };
 const raft = study(scenario("raft", LINK)).sweep({ nodes: [5] });
 /** Four copies of the payload and a header of 64 B leave the leader for each write. */
 const LOAD = (4 * 8064 * 8 * 300) / 200e6;

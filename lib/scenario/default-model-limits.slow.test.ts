@@ -120,7 +120,7 @@ test("a full TCP window, or users in step with the blocks, rule out a model that
 });
 
 test("a record that does not fit closes a producer's batch, and waits in the next one", () => {
-  const large = { payload: "10 kB", transport: "ideal" };
+  const large = { partitions: 1, replicas: 1, payload: "10 kB", transport: "ideal" };
   assertNear(predicted("kafka", { ...large, rate: 1000 }), 1.617e-3, 0.02);
   assertNear(predicted("kafka", { ...large, rate: 5000 }), 1.7e-3, 0.05);
   assertNear(predicted("kafka", large, "capacity"), 5426, 0.03);
@@ -186,7 +186,7 @@ test("Raft has no model if a batch delay shifts pipelines that are always full",
 });
 
 test("on a busy link, small appends get a model in which they share packets", () => {
-  const small = { bandwidth: "10 Mbit/s", payload: "64 B" };
+  const small = { clients: "leader", bandwidth: "10 Mbit/s", payload: "64 B" };
   // The simulation gives 4,597/s and 1.23 ms. With a packet per append, the link would be full at 2,867/s.
   assertNear(predicted("raft", { ...small, rate: 100 }, "capacity"), 4597, 0.05);
   assertNear(predicted("raft", { ...small, rate: 2800 }), 1.234e-3, 0.1);
@@ -235,7 +235,7 @@ test("Dynamo has no model if writers at several nodes leave siblings on a slow d
 
 test("the copies of a large commit record finish together", () => {
   // The simulation gives 8.73 ms, and 7.18 ms on ideal links.
-  const large = { rate: 7.6, payload: "16 KiB", bandwidth: "40.2 Mbit/s" };
+  const large = { clients: "leader", rate: 7.6, payload: "16 KiB", bandwidth: "40.2 Mbit/s" };
   assertNear(predicted("commit-wait", large), 8.73e-3, 0.05);
   assertNear(predicted("commit-wait", { ...large, transport: "ideal" }), 7.18e-3, 0.05);
 });

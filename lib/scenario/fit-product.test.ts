@@ -56,6 +56,7 @@ slow("the fitted settings reproduce the small and the large request", () => {
       ...settings,
       payload,
       nodes: "1",
+      clients: "leader",
       synchronous_commit: "local",
       arrivals: "closed:1",
     });

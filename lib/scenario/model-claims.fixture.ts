@@ -19,6 +19,7 @@ export const SYSTEMS: Readonly<Record<string, string>> = {
   naturalBatchLatency: "raft batchMax=8",
   rttPlusFsync: "raft hardware=ideal",
   zabCommitLatency: "zab",
+  paxosDecisionLatency: "paxos",
   pigPaxosCommitLatency: "pig-paxos nodes=5",
   fastPaxosCommitLatency: "fast-paxos clients=leader",
   leaderlessCommitLatency: "epaxos keys=100000",

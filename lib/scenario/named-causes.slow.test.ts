@@ -19,7 +19,11 @@ function assertWithin(value: number | undefined, least: number, most: number): v
 }
 
 test("a distant Kafka producer is limited by its requests in flight and its batch size", async () => {
-  const row = await rowOf("kafka", { rtt: "250 ms", transport: "tcp", payload: "3750 B", users: 40 }, 200);
+  const row = await rowOf(
+    "kafka",
+    { partitions: 1, replicas: 1, rtt: "250 ms", transport: "tcp", payload: "3750 B", users: 40 },
+    200,
+  );
   assert.match(String(row.bottleneck?.resource), /5 requests in flight .*batch\.size=16384/);
   assertWithin(row.bottleneck?.utilization?.mean, 0.95, 1);
   assert.doesNotMatch(JSON.stringify(row.warnings), /TCP windows/);

@@ -87,7 +87,7 @@ slow("tables, charts' methods, columns, and stored results state the fixed setti
   for (const text of [...[result, stored].map((one) => String(one.table({ verbose: true }))), ...files])
     assert.match(
       text,
-      /Setup: rtt=17.{1,2}ms, payload=3KiB, .*keys=1, clients=near every node; Leases: system=raft, reads=lease/,
+      /Setup: rtt=17.{1,2}ms, payload=3KiB, .*keys=1, clients=near every node \(no distance\); Leases: system=raft, reads=lease/,
     );
   const cells = (name: string): unknown =>
     columnsOf(stored)

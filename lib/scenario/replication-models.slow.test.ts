@@ -17,7 +17,7 @@ const AGREEING: readonly (readonly [model: string, system: string])[] = [
   ["dynamoLatency", "dynamo-store testbed=zones nodes=5"],
   ["dynamoLatency", "dynamo-store rtt=5ms payload=64KiB rate=80/s"],
   ["logCommitLatency", "log bandwidth=100Mbit/s rate=1600/s"],
-  ["logCommitLatency", "kafka bandwidth=100Mbit/s rate=5000/s"],
+  ["logCommitLatency", "kafka partitions=1 replicas=1 bandwidth=100Mbit/s rate=5000/s"],
   ["naturalBatchLatency", "etcd testbed=zones rtt=20ms place=A=3,B=2 clients=A leaderIn=B rate=100/s"],
   ["naturalBatchLatency", "rabbitmq nodes=5"],
   ["naturalBatchLatency", "rabbitmq nodes=7"],

@@ -36,7 +36,7 @@ test("small messages under packet loss warn of the missing timeouts", async () =
 slow("after its last wait for the window, a model sends only the rest of a message", async () => {
   for (const system of ["raft", "epaxos"]) {
     const { predictions } = await rowOf(
-      { transport: "tcp", payload: 1e7, rate: 0.01, operations: 10 },
+      { transport: "tcp", clients: "leader", payload: 1e7, rate: 0.01, operations: 10 },
       system,
     );
     // Three full windows, then 563 kB and their headers at 1 Gbit/s, and the round trip.
@@ -47,7 +47,7 @@ slow("after its last wait for the window, a model sends only the rest of a messa
 
 slow("heartbeats on an incoming link do not delay a large message", async () => {
   const settings = { transport: "tcp", nodes: 3, bandwidth: 1e8, rtt: 0.01, users: 1, lease: 100 };
-  const { measures } = await rowOf({ ...settings, heartbeatInterval: 0.01 }, "chain");
+  const { measures } = await rowOf({ ...settings, clients: "leader", heartbeatInterval: 0.01 }, "chain");
   // Two hops of 85 ms and 5 ms each.
   assert.ok(
     Math.abs(Number(measures.commitLatency?.mean) / 0.18 - 1) < 0.01,

@@ -24,7 +24,7 @@ function run(settings: ScenarioSettings, operations = 400, name = "raft") {
     result,
   };
 }
-const ALONE = { arrivals: "deterministic", rate: 0.2 };
+const ALONE = { clients: "leader", arrivals: "deterministic", rate: 0.2 };
 const near = (value: number, expected: number, tolerance: number): void =>
   assert.ok(Math.abs(value / expected - 1) <= tolerance, `${value} against ${expected}`);
 
@@ -67,7 +67,7 @@ test("packet headers lower the capacity, once for each full packet", () => {
 });
 
 test("a connection carries one window per round trip, which makes it the busiest resource", () => {
-  const long = { nodes: 2, clients: "leader", rtt: "150ms", payload: "1MiB" };
+  const long = { nodes: 2, rtt: "150ms", payload: "1MiB" };
   const { throughput, result } = run({ ...long, rate: 35 });
   near(throughput, 3 / 0.15, 0.02);
   assert.equal(result.load?.resources[0].name, "TCP window");

@@ -8,7 +8,7 @@ import { formula, loadResult, scenario, study } from "../index.ts";
 import type { StudyRow } from "../results/row.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 1000 } as const;
-const LINKS = { hardware: "ideal", transport: "ideal", rtt: "2 ms", payload: "12.5 kB" };
+const LINKS = { hardware: "ideal", clients: "leader", transport: "ideal", rtt: "2 ms", payload: "12.5 kB" };
 
 const raft = study(scenario("raft", LINKS)).sweep({
   nodes: [3, 5],

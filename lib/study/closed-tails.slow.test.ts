@@ -7,7 +7,7 @@ const P99 = "commitLatency.p99";
 const RUN = { seed: 3, workers: 1, progress: false, runs: 5, operations: 3000, measure: P99 } as const;
 
 const derived = (settings: Record<string, string>, axes: Record<string, number[]>, options: object = {}) =>
-  study(scenario("multi-paxos", { transport: "ideal", ...settings }))
+  study(scenario("multi-paxos", { clients: "leader", transport: "ideal", ...settings }))
     .sweep(axes)
     .compareWith("derived")
     .run({ ...RUN, ...options });

@@ -82,7 +82,14 @@ test("the gap of a capacity is explained by the resource that the formula omits"
 });
 
 test("an overloaded point is explained, and its light load is not too light to simulate", async () => {
-  const links = { ...IDEAL, nodes: 9, bandwidth: "100 Mbit/s", payload: 12_500, rate: 150 };
+  const links = {
+    ...IDEAL,
+    clients: "leader",
+    nodes: 9,
+    bandwidth: "100 Mbit/s",
+    payload: 12_500,
+    rate: 150,
+  };
   const { rows } = await gapOf("commitLatency = rtt", links);
   // Four copies of 1 ms each, and the round trip.
   assert.ok(

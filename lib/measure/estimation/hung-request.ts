@@ -51,7 +51,7 @@ export function laterEvent(
 ): LoggedEvent | undefined {
   const log = new EventLog({ ...options, to: Number.POSITIVE_INFINITY });
   try {
-    rerun(log.attach(protocol), { maxSeconds: LONGER * run.seconds, maxEvents: 100_000 + 10 * run.events });
+    rerun(log.attach(protocol), { maxSeconds: LONGER * run.seconds, maxEvents: 500_000 + 10 * run.events });
   } catch {
     // A limit or a failure after the end of the original run leaves the earlier events valid.
   }

@@ -89,9 +89,14 @@ thorough("the capacity of locks that are held during a commit wait covers the cl
 test("duration measures the requests of that time, and its warm-up ends before a fault", async () => {
   const paced = await rowOf("raft", { rate: 100, arrivals: "deterministic", duration: "2.005 s" });
   assert.deepEqual([paced.duration, paced.operations], [2.005, 201]);
-  const closed = await rowOf("raft", { ...SERVER, users: 1 }, ["pause node=0 at=0.2s lasts=1s"], {
-    duration: 4,
-  });
+  const closed = await rowOf(
+    "raft",
+    { ...SERVER, clients: "leader", users: 1 },
+    ["pause node=0 at=0.2s lasts=1s"],
+    {
+      duration: 4,
+    },
+  );
   assertNear(closed, "throughput", 750, 0.005);
   await assert.rejects(
     rowOf("raft", { rate: 1, duration: 5 }),

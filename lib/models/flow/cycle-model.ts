@@ -37,7 +37,7 @@ interface CycleDefinition<Own extends Inputs, Term extends string>
   /** The commit latency, as an expression in the terms and inputs. */
   readonly latency: string;
   /** The term that clients wait in addition, after their node's reply has arrived. */
-  readonly afterReply?: NoInfer<Term>;
+  readonly afterReply?: string;
   /** Returns the utilization of the bottleneck if all batches were full. */
   saturation(cluster: Cluster, own: ValuesOf<Own>): number;
   /** Solves a stable system. */

@@ -49,7 +49,7 @@ test("processes on nodes pay the same network, CPU, and disk costs as handlers, 
   };
   for (const settings of [{ nodes: 3, rate: 100 }, loaded, { ...loaded, cores: 2 }]) {
     const [own, theirs] = [quorum, handlers].map((system) =>
-      runOnce(scenario(system, settings), { seed: 1, operations: 500 }),
+      runOnce(scenario(system, { ...settings, clients: "leader" }), { seed: 1, operations: 500 }),
     );
     for (const [i, { completed }] of own.history.slice(0, 450).entries())
       assert.ok(

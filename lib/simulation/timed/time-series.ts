@@ -64,7 +64,9 @@ const SHORT_NAMES: Readonly<Record<string, string>> = {
 /** Returns a resource's name in a metric, such as `workerPool` in `workerPool.waiting`. */
 const nameOf = (resource: string): string =>
   SHORT_NAMES[resource] ??
-  resource.toLowerCase().replace(/\W+(\w)/g, (_, first: string) => first.toUpperCase());
+  resource
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}_]+([\p{L}\p{N}_])/gu, (_, first: string) => first.toUpperCase());
 
 /** Adds the utilization and the queue of each node's resources. A queue is read at the end of its interval. */
 function addNodeSeries(engine: Engine, borders: readonly Look[], interval: number, series: TimeSeries): void {

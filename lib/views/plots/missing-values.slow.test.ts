@@ -20,7 +20,7 @@ const diamondsIn = (figure: Figure): number =>
   viewOf(figure).traces.flatMap(({ marker, x }) => (marker.symbol === "diamond" ? x : [])).length;
 
 test("a category that was not measured gets a sign instead of its prediction", async () => {
-  const result = await study(scenario("failure-detector"))
+  const result = await study(scenario("failure-detector", { crashAt: "none" }))
     .sweep({ detector: ["fixed-timeout", "phi-accrual"] })
     .run({ seed: 1, workers: 1, progress: false, runs: 5 });
   const { mistakeRate, ...others } = defaultFigures(result as unknown as StudyResult);

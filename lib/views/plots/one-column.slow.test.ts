@@ -24,7 +24,9 @@ const axisOf = (figure: Figure, key = "yaxis"): string => {
 
 test("coordinates restore the linear axis and its unit, unless the user chose the scale", async (t) => {
   const { mock } = t.mock.method(console, "error", () => {});
-  const result = await study(scenario("raft", { rate: 5, rtt: "0.1 ms", transport: "ideal" }))
+  const result = await study(
+    scenario("raft", { clients: "leader", rate: 5, rtt: "0.1 ms", transport: "ideal" }),
+  )
     .sweep({ payload: ["100 B", "10 kB", "200 kB"] })
     .run({ ...RUN, operations: 20 });
   const chart = result.plot({ models: false });

@@ -180,7 +180,7 @@ slow("an overlay refuses a metric to which its results give different units", as
 
 slow("cells that stay text can be swept, and rows with units are measurements and points", async () => {
   const rtt = read(CELLS, { keepUnits: true }).map((row) => row.rtt);
-  const result = await study(scenario("raft", { rate: 1 }))
+  const result = await study(scenario("raft", { rate: 1, clients: "leader" }))
     .sweep({ rtt })
     .run(RUN);
   assert.equal(result.records()[0].estimate.toPrecision(2), "0.00054");

@@ -25,7 +25,7 @@ const RUN = { seed: 1, workers: 1, progress: false } as const;
 const SHORT = { runs: 5, operations: 600, warmUp: 50 };
 const subject = (names: string | string[], settings: ScenarioSettings, axes: object, faults: string[] = []) =>
   study(scenario(names, { ...SHORT, ...settings }, faults)).sweep(axes);
-const grid = subject("raft", {}, { nodes: [3, 5], rate: [100, 1000, 100_000] });
+const grid = subject("raft", { clients: "leader" }, { nodes: [3, 5], rate: [100, 1000, 100_000] });
 const result = await grid.run(RUN);
 
 /** Returns every coordinate in a chart of times, in seconds. */

@@ -198,7 +198,7 @@ slow("a failure detector with a crash reports its detection time", async () => {
 slow("a run in which nothing happens says what to add", async () => {
   assert.match(await printed("monitoring nodes=3 runs=5"), /no run measured the time to alert; .*add nodes/);
   assert.match(
-    await printed("block-store nodes=6 runs=5 horizon=1min"),
+    await printed("block-store nodes=6 runs=5 horizon=1min crashAt=none"),
     /re-replication time; inject a fault/,
   );
 });

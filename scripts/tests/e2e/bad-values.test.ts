@@ -188,7 +188,7 @@ slow("the error for conflicting values names both of them", async () => {
       "paxos: quorum + prepareQuorum must be > nodes 3 so that the quorums of the two phases intersect, got 1 and 2",
     ],
     [
-      simulate("paxos", "rtt=16 ms", "retryDelay=8 ms", "backOff=4 ms"),
+      simulate("paxos", "clients=every node", "rtt=16 ms", "retryDelay=8 ms", "backOff=4 ms"),
       1,
       'paxos: run must end within 300000 events, but had reached only 259.8 s with 3 operations in flight; dueling proposers keep preempting each other, so try a longer retryDelay or backOff="12 ms"',
     ],

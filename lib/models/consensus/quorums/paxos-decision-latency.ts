@@ -4,9 +4,9 @@
  * See Lamport, "Paxos Made Simple", 2001, §2.2.
  */
 
-import { majority } from "../../core/spec/system.ts";
-import { MAY_BE_ALONE, quorumInput, readFlowInputs } from "../flow/flow-inputs.ts";
-import { defineFlowModel } from "../flow/flow-model.ts";
+import { majority } from "../../../core/spec/system.ts";
+import { MAY_BE_ALONE, quorumInput, readFlowInputs } from "../../flow/flow-inputs.ts";
+import { defineFlowModel } from "../../flow/flow-model.ts";
 import {
   type Action,
   ANSWER,
@@ -16,9 +16,9 @@ import {
   HEADER,
   OPERATION,
   sendAll,
-} from "../flow/message-flow.ts";
-import { ANY_OPERATIONS } from "../readers/coverage.ts";
-import { requireThat } from "../readers/settings.ts";
+} from "../../flow/message-flow.ts";
+import { ANY_OPERATIONS } from "../../readers/coverage.ts";
+import { requireThat } from "../../readers/settings.ts";
 
 const WHERE = "paxosDecisionLatency";
 /** A rate, per second, at which requests never meet. A run has only one. */
