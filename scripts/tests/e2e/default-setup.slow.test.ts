@@ -20,7 +20,15 @@ const assertNear = (value: number, expected: number, tolerance: number, what = "
   assert.ok(Math.abs(value / expected - 1) <= tolerance, `${what} ${value} must be near ${expected}`);
 
 slow("the copies of a large write share the leader's link, unless the transport is ideal", async () => {
-  const idle = { nodes: 5, payload: "100 kB", users: 1, think: "1 s", cpuSend: 0, cpuReceive: 0 };
+  const idle = {
+    nodes: 5,
+    payload: "100 kB",
+    clients: "leader",
+    users: 1,
+    think: "1 s",
+    cpuSend: 0,
+    cpuReceive: 0,
+  };
   const copy = (8 * 100e3) / 1e9;
   assertNear(await estimate("commitLatency", "multi-paxos", idle), 0.5e-3 + 4 * copy * (1538 / 1448), 0.01);
   const links = { bandwidth: "1 Gbit/s" };
@@ -144,7 +152,7 @@ slow("below a table is only what could change its conclusion", async () => {
   assert.deepEqual(below(), [
     "± 95% confidence intervals over 5 runs; seed 1; tolerance 10%",
     "The busiest resource is the CPU of node 0",
-    "Setup: nodes=3, rtt=0.5 ms, bandwidth=1 Gbit/s, cpuReceive=5 us, cpuSend=5 us, fsync=none, payload=1 KiB",
+    "Setup: nodes=3, rtt=0.5 ms, bandwidth=1 Gbit/s, cpuReceive=5 us, cpuSend=5 us, fsync=none, payload=1 KiB, clients=near leader (no distance)",
   ]);
   assert.match(below({ verbose: true }).join(), /warm-up of 100.*leaderCommitLatency.*clients=near leader/);
 });

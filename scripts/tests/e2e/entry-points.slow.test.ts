@@ -90,7 +90,9 @@ test("every command and MCP tool builds the same system as the library, for ever
 
 test("each product's typed builder gives the same settings and CPU costs as its scenario", () => {
   for (const [name, build] of Object.entries(products)) {
-    const system = study(scenario(name.replace("S", "-s"))).systemAt({});
+    // A builder keeps Kafka's own defaults, which are not those of a replicated topic.
+    const own = name === "kafka" ? { partitions: 1, replicas: 1 } : {};
+    const system = study(scenario(name.replace("S", "-s"), own)).systemAt({});
     const typed = build({ network: system.network, ...(system.disk === null ? {} : { disk: system.disk }) });
     assert.deepEqual(plain(typed.settings), plain(system.settings), name);
     const { cpuReceive } = productIndex.get(name.replace("S", "-s"))?.costs ?? {};

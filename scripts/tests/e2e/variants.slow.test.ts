@@ -47,7 +47,8 @@ test("the examples match latencies computed by hand across five regions", async 
   assert.match(onWorkers, /^exit 0\nweighted-raft.* 200 +20\.0\d/s);
   assert.match(
     await run(`sweep --over k=3 payload=300kB rate=2/s transport=ideal ${SHORT}`, coded, ...REGIONS),
-    /\n3 +102\.4/,
+    // 102.4 ms from the leader, and 2.4 ms in which the write reaches it.
+    /\n3 +104\.8/,
   );
   const fromX = `sweep --over rate=20/s clients=X ${SHORT}`;
   assert.match(await run(fromX, collector, ...REGIONS), / 20 +44\.0\d/);
@@ -69,7 +70,7 @@ test("the examples pass check", async () => {
 test("the template pays for the payloads that it writes to disk", async () => {
   const store = saved("my-store.ts", readFileSync(codePath("scripts/cli/new-project/my-store.ts"), "utf8"));
   const settings = "payload=100kB fsync=1ms diskBandwidth=10MB/s transport=ideal";
-  assert.match(await run(`sweep --over rate=1/s ${settings} ${SHORT}`, store), / 1 +12\.[34]/);
+  assert.match(await run(`sweep --over rate=1/s ${settings} clients=leader ${SHORT}`, store), / 1 +12\.[34]/);
 });
 
 test("a dropped request fails check, and is explained", async () => {
