@@ -26,7 +26,7 @@ test("a tree has two round trips and the work of its relays, at any size and num
   assert.match(form.text, /^commitLatency = 2 \* rtt \+ /m);
   assert.doesNotMatch(form.text, /log|sqrt/);
   assert.deepEqual(rowsOf(form, /^At other costs/).slice(0, 2), [
-    "leader → relay: propose, the copy that the reply needs (leader first receives request): rtt / 2 + ceil(relays / 2) * (payload + h) / bandwidth + cpuSend + cpuReceive",
+    "leader → relay: propose, the copy that the reply needs (leader first waits for request on its incoming link and receives request): rtt / 2 + ((ceil(relays / 2) + 1) * payload + ceil(relays / 2) * h) / bandwidth + cpuSend + cpuReceive",
     "relay → leaf: forward, after all copies (relay first receives propose): rtt / 2 + k_forward * (payload + h) / bandwidth + cpuSend + cpuReceive",
   ]);
   assert.ok(
@@ -49,7 +49,7 @@ test("a tree has two round trips and the work of its relays, at any size and num
     .compareWith(formula("Printed", form.text))
     .run({ ...RUN, operations: 20, warmUp: 2, measure: ["commitLatency", "utilization"] });
   const copy = (4064 * 8) / 1e9;
-  near(far.record({}, "commitLatency").prediction, 2e-3 + (3 + 19) * copy + 5 * 10e-6, 0.03);
+  near(far.record({}, "commitLatency").prediction, 2e-3 + (1 + 3 + 19) * copy + 5 * 10e-6, 0.03);
   near(far.record({}, "utilization").prediction, 19 * copy, 0.03);
 });
 
@@ -121,7 +121,7 @@ test("a stated quorum is a symbol, and one set covers all sizes", async () => {
     .compareWith("derived")
     .run(RUN);
   assert.deepEqual(
-    closedForms.map(({ text }) => /\(quorum - 1\) \* payload/.test(text)),
+    closedForms.map(({ text }) => /\bquorum \* payload/.test(text)),
     [true],
   );
 });
@@ -132,7 +132,10 @@ test("the header has the size of the protocol's own messages, and the list defin
     .run(RUN);
   const [form] = closedForms;
   const constants = form.items?.counts.map(({ text }) => text).filter((text) => text.endsWith(" B"));
-  assert.deepEqual([constants, form.approximate], [["h = 100 B", "h_packet = 90 B", "s_id = 32 B"], []]);
+  assert.deepEqual(
+    [constants?.toSorted(), form.approximate],
+    [["h = 100 B", "h_packet = 90 B", "s_id = 32 B"], []],
+  );
   assert.ok(
     rowsOf(form, /^Work of the entry node /).includes("sends prePrepare: (nodes - 1) × (payload + h + s_id)"),
   );

@@ -28,7 +28,11 @@ test("the loads and the lists count the headers of each small message's own pack
     );
   const text = String(result.closedForms);
   assert.match(text, /leaf → relay: vote .*: +rtt \/ 2 \+ \(h \+ h_packet\) \/ bandwidth/);
-  assert.match(text, /its incoming link: +relays \* \(h \+ h_packet\) \/ bandwidth$/m);
+  assert.match(
+    text,
+    /its incoming link: +\(\(payload \+ h\) \* packetFactor \+ k_forward \* \(h \+ h_packet\)\) \/ bandwidth$/m,
+  );
+  assert.doesNotMatch(text, / - h\b/);
   assert.match(text, /its incoming link: +\(payload \+ h\) \* packetFactor \/ bandwidth$/m);
   assert.match(text, /headers of a packet: +h_packet = 90 B/);
 });

@@ -62,7 +62,7 @@ test("a derived formula gives each role's load, and traced requests confirm it a
   assert.ok(result.agrees(), String(result));
   assert.deepEqual(result.closedForms[0].missing, []);
   assert.match(result.closedForms[0].text, /^utilization\(role=relay\) = rate \* D_relay$/m);
-  assert.match(result.closedForms[0].text, /^receivedMessagesPerOperation\(node=0\) = relays$/m);
+  assert.match(result.closedForms[0].text, /^receivedMessagesPerOperation\(node=0\) = relays \+ 1$/m);
   for (const y of ["commitLatency", "utilization(role=relay)"]) {
     const svg = staticSvg(result.plot({ x: "nodes", y, along: [7, 19, 100, 1000] }));
     assert.deepEqual([/Thin lines/.test(svg), /Dotted/.test(svg)], [true, false], y);

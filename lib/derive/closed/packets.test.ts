@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Values } from "../inputs.ts";
-import { valueAt } from "./algebra.ts";
-import { withPackets } from "./packets.ts";
+import { textOf, valueAt } from "./algebra.ts";
+import { withOwnPackets, withPackets } from "./packets.ts";
 import { termOf } from "./read-term.ts";
 
 const LARGE = {
@@ -30,4 +30,11 @@ test("one factor serves a link that carries mostly values, but not the votes on 
   const values = "(40 * payload + 41 * header) / bandwidth";
   assert.equal(bytesOf(values, [SMALL]), Math.round(40_100 * 1.125));
   assert.equal(bytesOf(values, [SMALL], "8 * header / bandwidth"), 8 * 225);
+});
+
+test("a value without a header takes no header away from the other messages", () => {
+  assert.equal(
+    textOf(withOwnPackets(termOf("(3 * payload + 2 * header) / bandwidth"))),
+    "(3 * payload + 2 * header) * setupPackets / bandwidth",
+  );
 });

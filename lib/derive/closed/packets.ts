@@ -2,6 +2,7 @@
 import type { Values } from "../inputs.ts";
 import { negated, sumOfCounts } from "../items/count-sums.ts";
 import {
+  isNumber,
   number,
   product,
   replaced,
@@ -38,9 +39,12 @@ export function bytesOnWire(bytes: Term): Term {
       substituted(bytes, { payload: number(payload), header: number(1 - payload), fieldSize: number(0) }),
     ]),
   );
+  const others = sumOfCounts([headers, negated(payloads)]);
+  // A client's request has no header in a protocol that states none, and its value leaves no other messages.
+  if (isNumber(others) && valueAt(others, {}) < 0) return byFactor(bytes);
   return sum([
     product([payloads, termOf("(payload + header) * setupPackets")]),
-    product([sumOfCounts([headers, negated(payloads)]), termOf("header + packetOverhead")]),
+    product([others, termOf("header + packetOverhead")]),
     substituted(bytes, { payload: number(0), header: number(0) }),
   ]);
 }
