@@ -17,8 +17,9 @@ const OPERATIONS = 100;
 function measure(
   protocol: AnyProtocol,
   load: WorkloadSpec,
+  settings: object = {},
 ): { throughput: number; ok: number; seconds: number } {
-  const system = buildSystem(protocol, { network: networks.lan({ nodes: 4, rtt: 0.002 }) });
+  const system = buildSystem(protocol, { network: networks.lan({ nodes: 4, rtt: 0.002 }), ...settings });
   const sums = { ok: 0, seconds: 0 };
   const { throughput } = simulateRun(protocol, system, load, {
     seed: 1,
@@ -34,7 +35,9 @@ function measure(
 
 test("no protocol serves more than the offered rate, and one that keeps up serves all of it", () => {
   for (const [name, protocol] of protocolIndex) {
-    const { throughput, ok } = measure(protocol, workload.deterministic(20, { keys: 8 }));
+    // A run stops at its last measured reply, and so misses the rest of a burst that comes in separate messages.
+    const settings = name === "narwhal" ? { replies: "contact" } : {};
+    const { throughput, ok } = measure(protocol, workload.deterministic(20, { keys: 8 }), settings);
     assert.ok(throughput < 20 + 1e-6, `${name}: ${throughput}`);
     if (ok === OPERATIONS && !FILLING.includes(name))
       assert.ok(throughput > 20 - 1e-6, `${name}: ${throughput}`);

@@ -74,7 +74,7 @@ function check(definition: ReturnType<typeof scenario>, faults: SystemSpec["faul
   const [out, arrived] = [sent, received].map(({ bytes, framing }) => sum(bytes) - sum(framing));
   if (missing === pending.length && run.messages.dropped === 0)
     assertAlike(out, arrived + sum(pending), "bytes");
-  assert.equal(run.messages.dropped > 0, system.faults.length > 0);
+  assert.equal(run.messages.dropped > 0, (system.faults ?? []).length > 0);
 }
 
 for (const [name, make] of lawSystems(4)) test(`${name} counts each byte once`, () => check(make()));

@@ -37,6 +37,7 @@ test("each model accepts the protocols that it declares, and rejects others with
     ],
     naturalBatchLatency: [{ batchMax: 8 }, load],
     jobTime: [{}, workload.closed(1)],
+    paxosDecisionLatency: [{}, workload.closed(1, { clients: "node 0" })],
     transactionLatency: [
       {},
       {

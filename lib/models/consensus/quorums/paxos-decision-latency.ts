@@ -70,10 +70,11 @@ export const paxosDecisionLatency = defineFlowModel({
   fromSystem(system, workload) {
     const { arrivals, clients } = workload;
     const isAlone = arrivals.process === "closed" && arrivals.clients === 1 && clients.length === 1;
-    requireThat(WHERE, isAlone, "one user must propose, because the model has no contention");
     const lone = { ...workload, arrivals: { process: "poisson", rate: ALONE } as const };
+    const inputs = readFlowInputs(WHERE, "paxos", "any", system, lone);
+    requireThat(WHERE, isAlone, "one user must propose, because the model has no contention");
     return {
-      ...readFlowInputs(WHERE, "paxos", "any", system, lone),
+      ...inputs,
       prepareQuorum: Number(system.settings.prepareQuorum),
       quorum: Number(system.settings.quorum),
     };
