@@ -231,13 +231,13 @@ function lessSavings(whole: MeasuredLoad, single: MeasuredLoad, batched: Measure
   };
 }
 
-/** Moves the clients to the servers that would batch. It returns its argument if they are there already. */
+/** Moves the clients onto the servers that would batch. It returns its argument if they are there already. */
 function withClientsAtServers(screened: Screened): Screened {
   const { subject } = screened;
   const clients = isLed(subject) ? [{ at: "leader", share: 1 }] : clientsAtEntries(subject);
-  return subject.workload.clients.every(({ at }, i) => at === clients[i]?.at)
-    ? screened
-    : { ...screened, subject: { ...subject, workload: { ...subject.workload, clients } } };
+  const { writesCrossLink, ...workload } = subject.workload;
+  const areThere = !writesCrossLink && workload.clients.every(({ at }, i) => at === clients[i]?.at);
+  return areThere ? screened : { ...screened, subject: { ...subject, workload: { ...workload, clients } } };
 }
 
 /**

@@ -68,7 +68,7 @@ thorough("over TCP, all copies finish together, and packets have headers", async
 test("over TCP, copies of a few packets still leave in turn", async () => {
   const settings = { rtt: "2 ms", payload: "2 kB", bandwidth: "100 Mbit/s", transport: "tcp" };
   const result = await derived("multi-paxos", settings, { nodes: [5, 9], rate: [200] });
-  assert.match(assertHolds(result, 0.05), /floor\(nodes \/ 2\) \* \(?payload/);
+  assert.match(assertHolds(result, 0.05), /\(floor\(nodes \/ 2\) \+ 1\) \* \(?payload/);
 });
 
 thorough("on a LAN, the delay is counted, and the clients' has its own symbol", async () => {
@@ -188,7 +188,7 @@ test("a quorum of one needs no round trip, and gets its own formula", async () =
     { write: [1, 3, 5] },
     { operations: 200 },
   );
-  assertPredicts(result, "commitLatency", [30.5e-6, 2.05e-3, 2.07e-3], 0.02);
+  assertPredicts(result, "commitLatency", [39.4e-6, 2.06e-3, 2.08e-3], 0.02);
 });
 
 test("a refuted formula is called so first, and no paper prints it by accident", async (t) => {

@@ -90,7 +90,7 @@ test("a crossover of two written formulas has their equation and its solution", 
   assert.match(String(result), /The solution gives 62\.5 kB: payload = rtt \* bandwidth \/ 2$/m);
 });
 
-const raft = study(scenario("raft", { nodes: 5, payload: "100 B" }));
+const raft = study(scenario("raft", { nodes: 5, payload: "100 B", clients: "leader" }));
 
 test("the range of a count grows until the metric levels off", async () => {
   const { rows, confirmed } = await raft.best("batchMax", RUN);

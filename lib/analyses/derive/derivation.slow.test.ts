@@ -19,13 +19,13 @@ const near = (actual: number | null, expected: number, tolerance: number): void 
   assert.ok(Math.abs((actual as number) / expected - 1) <= tolerance, `${actual} is not ${expected}`);
 
 test("a ring's formulas are those worked out by hand", () => {
-  assert.equal(around.latency.write.text, "n·R/2 + n(s + h)/b + (n + 1)(t_send + t_recv)");
+  assert.equal(around.latency.write.text, "n·R/2 + ((n + 1)·s + n·h)/b + (n + 1)(t_send + t_recv)");
   assert.equal(around.latency.read?.text, "t_send + t_recv");
   assert.equal(around.load.write.messages.text, "n");
   assert.equal(around.capacity.text, "min(1/(2(t_send + t_recv)), b/(s + h))");
   assert.equal(around.capacity.bottleneck, "the leader's CPU");
   near(around.at.capacity, 1 / 20e-6, 1e-9);
-  near(around.at.commitLatency, 5 * (250e-6 + (2040 * 8) / 1e9) + 60e-6, 0.002);
+  near(around.at.commitLatency, (2000 * 8) / 1e9 + 5 * (250e-6 + (2040 * 8) / 1e9) + 60e-6, 0.002);
   assert.deepEqual(around.warnings, []);
 });
 
@@ -76,7 +76,9 @@ test("the diagram labels every hop with its term", () => {
   const hop = "R/2 + (s + h)/b + t_send + t_recv";
   assert.deepEqual(
     marks.map(({ label }) => label),
-    [hop, hop, hop, hop, hop, "t_send + t_recv"].map((term, i) => `${i + 1}: ${term}`),
+    ["R/2 + (2s + h)/b + t_send + t_recv", hop, hop, hop, hop, "t_send + t_recv"].map(
+      (term, i) => `${i + 1}: ${term}`,
+    ),
   );
 });
 
@@ -131,10 +133,7 @@ test("bad input is rejected before anything is simulated", async () => {
 
 test("fixed handler time, a stated quorum, and a restriction to odd sizes are derived", async () => {
   const derived = await study(scenario(voting, { nodes: 7, votes: 3 })).derive(QUIET);
-  assert.equal(
-    derived.latency.write.critical.text,
-    "R + (votes·(s + h) + h)/b + 3(t_send + t_recv) + t_work",
-  );
+  assert.equal(derived.latency.write.critical.text, "R + (votes + 1)(s + h)/b + 3(t_send + t_recv) + t_work");
   assert.equal(derived.capacity.bottleneck, "the follower's CPU");
   near(derived.at.capacity, 1 / 210e-6, 1e-9);
   assert.ok(derived.rows.every(({ inputs }) => inputs["nodes"] % 2 === 1));
