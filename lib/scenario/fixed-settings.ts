@@ -40,16 +40,17 @@ function goesWithoutSaying(name: string, text: string, stated: Settings, input: 
   return "testbed" in stated || isOfProduct || (PLAIN_LOAD.includes(name) && text === row.default);
 }
 
-/** Whether a replication protocol's own setting is its read mode and clients read, or a timeout and something fails. */
+/** Whether a replication protocol's own setting is its read mode and clients read, or its mode or a timeout and something fails. */
 const isDecisiveOwn = ({ key, name, text }: UsedSetting, inputs: readonly SimulateInput[]): boolean =>
   inputs.some(({ protocol, system, workload }) =>
     name === "reads"
       ? workload.reads > 0
       : protocol.traits &&
         system.faults?.length &&
-        system.settings.failover !== false &&
-        hasFlag(protocol, key, "isTimeout") &&
-        Number.parseFloat(text) > 0,
+        (key === "mode" ||
+          (system.settings.failover !== false &&
+            hasFlag(protocol, key, "isTimeout") &&
+            Number.parseFloat(text) > 0)),
   );
 
 /** Whether an own setting is a cost of each request, and is not 0. */

@@ -79,12 +79,25 @@ slow("round trips with a frequent slow mode keep their range, their mean, and th
   assert.match(String(result.table()), /jitterPeriod=600 ms/);
 });
 
+slow("a rare slow mode does not strike twice in a round trip, and the default model follows", async () => {
+  const measure = ["commitLatency", "commitLatency.p99.9"];
+  const options = { seed: 1, workers: 1, progress: false, runs: 5, operations: 20_000, measure };
+  const rtt = empirical({ values: [0.002, 0.04], weights: [0.9, 0.1] });
+  const result = await study(scenario("raft", { nodes: 2, rtt, rate: 20 }))
+    .compareWith("leaderCommitLatency")
+    .run(options);
+  const { estimate, prediction } = result.record({}, "commitLatency.p99.9");
+  near(estimate, 0.04, 0.01);
+  near(prediction, 0.04, 0.01);
+});
+
 test("a note says if no independent one-way delays add up to the stated round trips", () => {
   const notesWith = (slowShare: number): string[] => {
     const rtt = empirical({ values: [0.01, 0.03], weights: [1 - slowShare, slowShare] });
     const system = study(scenario("raft", { rtt, jitterMode: "continuous" })).systemAt({});
     return measuredNotes([{ system, workload: null }]).filter((note) => note.startsWith("rtt"));
   };
-  assert.deepEqual(notesWith(0.1), []);
+  assert.deepEqual(notesWith(0.02), []);
+  assert.match(notesWith(0.1).join(), /0.2\d% of the simulated ones are far above 30 ms/);
   assert.match(notesWith(0.5).join(), /simulated p99 is 50 ms instead of 30 ms; set oneWay/);
 });

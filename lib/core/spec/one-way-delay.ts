@@ -32,6 +32,8 @@ const NOTABLE_ATOM = 0.01;
 
 /** Relative error of the p99 from which a note says that the fit is poor. */
 const POOR_FIT = 0.1;
+/** The largest probability of a sum of delays beyond the longest round trips. A larger one would show in a p99.9. */
+const MAX_BEYOND = 3e-4;
 
 /** The root of the round trips that `key` identifies, and the notes on its misses. */
 interface Fit {
@@ -66,7 +68,7 @@ function fitOf(roundTrip: Distribution): Fit {
   return last;
 }
 
-/** Returns a note if two draws from `root` miss the p99 of the round trip, as they do if a slow mode is frequent. */
+/** Returns a note if two draws from `root` miss the tail of the round trip, as they do if both can be in a slow mode. */
 function missesOf(root: Distribution, roundTrip: Distribution): string[] {
   const { values, weights = [] } = root.spec as Extract<DistributionSpec, { distribution: "empirical" }>;
   const probabilityUpTo = (time: number): number =>
@@ -76,11 +78,16 @@ function missesOf(root: Distribution, roundTrip: Distribution): string[] {
   // A p99 next to a gap between two modes may fall on either side.
   const isClose =
     p99 >= (1 - POOR_FIT) * roundTrip.quantile(0.985) && p99 <= (1 + POOR_FIT) * roundTrip.quantile(0.995);
-  if (isClose) return [];
-  const [found, stated] = [p99, roundTrip.quantile(0.99)].map((time) => formatQuantity(time, "time"));
-  return [
-    `rtt: no independent one-way delays add up to these round trips, so their simulated p99 is ${found} instead of ${stated}; set oneWay instead`,
-  ];
+  const longest = roundTrip.quantile(0.9999);
+  const beyond = 1 - probabilityUpTo((1 + POOR_FIT) * longest);
+  if (isClose && beyond <= MAX_BEYOND) return [];
+  const [found, stated, limit] = [p99, roundTrip.quantile(0.99), longest].map((time) =>
+    formatQuantity(time, "time"),
+  );
+  const miss = isClose
+    ? `${Number((100 * beyond).toPrecision(2))}% of the simulated ones are far above ${limit}`
+    : `their simulated p99 is ${found} instead of ${stated}`;
+  return [`rtt: no independent one-way delays add up to these round trips, so ${miss}; set oneWay instead`];
 }
 
 /** Whether the delay of any link is random. */

@@ -5,8 +5,10 @@ import { choicesIn, readFileText, withChoice } from "../file-text.ts";
 import { measuredLatency } from "../latency/file.ts";
 import { runNotes, toolOutput } from "../latency/formats.ts";
 import { measurementNamed } from "../latency/output.ts";
+import { coarseMean } from "./apache-bench.ts";
 import { type Failures, failureNotes, failuresInJson, failuresInText } from "./failed-requests.ts";
 import { goYcsbOperations, goYcsbTotal } from "./go-ycsb.ts";
+import { scheduleLag } from "./offered-rate.ts";
 import { runsOf } from "./runs.ts";
 import { jsonIn } from "./tool-json.ts";
 import { wrkRunOf } from "./wrk-run.ts";
@@ -147,7 +149,7 @@ export function measuredThroughput(path: string): number {
 /**
  * Reads the median latency, in seconds, from any file that `measuredLatency` accepts. For pgbench, which
  * prints no percentiles, returns the mean without the time that requests waited in a rate-limited client.
- * It also returns the mean for a run of wrk whose percentiles are inflated.
+ * It also returns the mean for a run of wrk whose percentiles are inflated, or of ab whose median is too coarse.
  *
  * @throws DataError if the file has no latencies, or too many requests failed
  */
@@ -157,9 +159,8 @@ export function typicalLatency(path: string): number {
   const wrk = chosenRuns(path).length === 1 ? wrkRunOf(text) : undefined;
   if (wrk?.flaw !== undefined && wrk.mean !== undefined) return wrk.mean;
   const mean = /^latency average = ([\d.]+) ms/m.exec(text)?.[1];
-  if (mean === undefined) return measuredLatency(path).distribution.quantile(0.5);
-  const lag = /^rate limit schedule lag: avg ([\d.]+)/m.exec(text)?.[1] ?? 0;
-  return (Number(mean) - Number(lag)) / 1000;
+  if (mean !== undefined) return (Number(mean) - (scheduleLag(text) || 0)) / 1000;
+  return coarseMean(text) ?? measuredLatency(path).distribution.quantile(0.5);
 }
 
 /**

@@ -7,6 +7,7 @@ import { choicesIn, WITH_ERRORS } from "../file-text.ts";
 import { nameKey } from "../tables/named-table.ts";
 import type { NumberTable } from "../tables/number-columns.ts";
 import { goYcsbTotal } from "./go-ycsb.ts";
+import { wrkRunOf } from "./wrk-run.ts";
 
 /** The failures in a benchmark's output. */
 export interface Failures {
@@ -56,7 +57,8 @@ const TOOLS: readonly (readonly [marker: RegExp, count: (text: string) => Failur
   [
     /\d requests in /, // wrk and wrk2, whose timeouts are only slow replies
     (text) => {
-      const lost = sumOf(text, /Socket errors: connect (\d+), read (\d+), write (\d+)/g);
+      const errors = sumOf(text, /Socket errors: connect (\d+), read (\d+), write (\d+)/g);
+      const lost = errors - (wrkRunOf(text)?.unopened ?? 0);
       const failed = sumOf(text, /Non-2xx or 3xx responses: (\d+)/g);
       return { failed: failed + lost, total: sumOf(text, /\b(\d+) requests in /g) + lost };
     },

@@ -232,3 +232,51 @@ test("redis-benchmark -q has one run per command", () => {
     ],
   );
 });
+
+test("connections that wrk could not open are neither clients nor failed requests", () => {
+  const errors = "  Socket errors: connect 4, read 0, write 0, timeout 0\n";
+  // 500 requests per second of 12 ms keep 6 connections busy, and those of 19 ms nearly all 10.
+  const { columns, notes } = read(wrk({ mean: 12 }) + errors + wrk({ mean: 19 }) + errors);
+  assert.deepEqual(
+    [columns.clients, columns.failed],
+    [
+      [6, 10],
+      [0, 4],
+    ],
+  );
+  assert.match(notes, /run 1: wrk opened 6 of the 10 connections, because 4 could not connect/);
+});
+
+test("ApacheBench's percentiles count only if their rounding is small", () => {
+  const report = (p90: number, p99: number): string => `This is ApacheBench, Version 2.3
+Concurrency Level:      2
+Complete requests:      10000
+Requests per second:    10000.00 [#/sec] (mean)
+Time per request:       0.200 [ms] (mean)
+
+Percentage of the requests served within a certain time (ms)
+  50%      0
+  90%      ${p90}
+  99%      ${p99}
+`;
+  const { columns, notes } = read(report(3, 4));
+  assert.deepEqual([columns.mean, columns.p50, columns.p90, columns.p99], [[0.2], undefined, undefined, [4]]);
+  assert.match(notes, /those up to 90% are under 4 ms/);
+  assert.equal(typicalLatency(write(report(0, 1))), 0.0002);
+  assert.throws(() => measuredLatency(write(report(0, 1))), /rounds its percentiles to milliseconds/);
+});
+
+test("pgbench with a rate limit is an open loop, unless its clients cannot keep up", () => {
+  const report = (mean: number, lag: number): string => `pgbench (15.4)
+transaction type: <builtin: TPC-B (sort of)>
+number of clients: 16
+number of transactions actually processed: 30090
+latency average = ${mean} ms
+rate limit schedule lag: avg ${lag} (max 9000.000) ms
+tps = 501.500000 (without initial connection time)
+`;
+  const { columns } = read(report(3.1, 0.4) + report(4031.5, 4000));
+  assert.deepEqual(columns.rate, [500, Number.NaN]);
+  assert.deepEqual(columns.clients, [Number.NaN, 16]);
+  assert.deepEqual(columns.mean, [3.1, 31.5]);
+});

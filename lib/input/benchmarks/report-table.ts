@@ -10,7 +10,7 @@ import type { TextSource } from "../text-source.ts";
 import { clientsIn, failuresOfRun, throughputsIn } from "./benchmark-output.ts";
 import type { Failures } from "./failed-requests.ts";
 import { goYcsbOperations } from "./go-ycsb.ts";
-import { offeredRate } from "./offered-rate.ts";
+import { offeredRate, pgbenchRate, scheduleLag } from "./offered-rate.ts";
 import { type RunText, runsOf } from "./runs.ts";
 import { redisCommand } from "./tool-texts.ts";
 import { type WrkRun, wrkRunOf } from "./wrk-run.ts";
@@ -88,11 +88,14 @@ function cellsOf(path: string, run: RunText, { failed, total }: Failures): Cells
   // wrk's throughput counts only the requests that got a reply.
   const counted = countsOnlySuccesses(run) ? total - failed : tool === "wrk" ? Number(requests) : total;
   const successes = failed > 0 && counted > 0 ? Math.max(0, total - failed) / counted : 1;
-  const mean = numberIn(text, MEAN_IN_MS);
+  const isOnSchedule = pgbenchRate(text) !== undefined;
+  const stated = numberIn(text, MEAN_IN_MS);
+  // Clients that cannot follow pgbench's schedule are a closed loop, and their lag only grows with the run.
+  const mean = stated && stated - (isOnSchedule ? 0 : scheduleLag(text) || 0);
   return {
     target: targetOf(text),
     operation: operation ?? redisCommand(text),
-    clients: clientsIn(text) ?? numberIn(text, STEADY_USERS),
+    clients: isOnSchedule ? undefined : (clientsIn(text) ?? numberIn(text, STEADY_USERS)),
     "rate (req/s)": offeredRate(text),
     "throughput (req/s)": printed * successes,
     // A run in which nothing completed prints latencies of 0.

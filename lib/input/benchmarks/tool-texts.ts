@@ -5,6 +5,7 @@ import { type Entry, shortNames, summaryOf } from "../latency/statistics-by-name
 import type { LatencySummary } from "../latency/summary.ts";
 import { unitIn } from "../tables/column-names.ts";
 import { DURATION, secondsIn } from "../tables/durations.ts";
+import { apacheBenchSummary } from "./apache-bench.ts";
 import { goYcsbOperations } from "./go-ycsb.ts";
 
 /** The statistics that a tool printed for one measurement. */
@@ -220,14 +221,12 @@ const redisBenchmark: Format = (_path, text) => {
   ]);
 };
 
-/** Parses ApacheBench's percentile table, which is in whole milliseconds. */
+/** Parses ApacheBench's report. Its mean counts even if no percentile does. */
 const apacheBench: Format = (_path, text) => {
-  const table = text.split(/^.*requests served within a certain time \(ms\).*$/m)[1] ?? "";
-  const entries = [...table.matchAll(/^\s*(\d+)%\s+(\d+)/gm)].map(
-    ([, share, time]): Entry => [`${share}%`, Number(time) / 1000],
-  );
-  const count = Number(/Complete requests:\s+(\d+)/.exec(text)?.[1]);
-  return outputOf("ApacheBench", "run", [{ name: [""], entries: [...entries, ["count", count]] }]);
+  const summary = apacheBenchSummary(text);
+  if (summary === undefined) return undefined;
+  const read = (): { summary: LatencySummary; notes: string[] } => ({ summary, notes: [] });
+  return { tool: "ApacheBench", kind: "run", measurements: [{ name: "", read }] };
 };
 
 /** Parses the totals of `cockroach workload`, whose header separates the column names by underscores. */

@@ -6,6 +6,8 @@ import { DURATION, secondsIn } from "../tables/durations.ts";
 /** The part of a run's report that can be trusted. */
 export interface WrkRun {
   readonly connections: number;
+  /** Connect errors that are connections which never opened, and so no failed requests. */
+  readonly unopened: number;
   /** The mean latency in seconds, or undefined if the report does not support one. */
   readonly mean: number | undefined;
   /** Whether the printed latency at a cumulative probability is that of the real requests. */
@@ -28,7 +30,7 @@ const MEAN = new RegExp(`^\\W*Latency\\s+(${DURATION})`, "m");
 
 const numberAfter = (text: string, pattern: RegExp): number => Number(pattern.exec(text)?.[1]);
 
-type Latencies = Omit<WrkRun, "connections">;
+type Latencies = Omit<WrkRun, "connections" | "unopened">;
 
 /**
  * Judges the latencies of wrk, whose connections each wait for a reply.
@@ -65,21 +67,38 @@ function openLoop(printed: number | undefined, timeouts: number): Latencies {
   return { mean: printed, supports: () => true, flaw: undefined, notes: timeouts > 0 ? [note] : [] };
 }
 
+/**
+ * Returns the connections that never opened. wrk gives up on one that fails at once, as at the limit of open files, but
+ * retries a refused one (`connect_socket` and `socket_connected` in `wrk.c`). Little's law tells the two apart.
+ */
+function unopenedIn(text: string, tried: number, printed = 0): number {
+  const errors = numberAfter(text, /Socket errors: connect (\d+)/);
+  const inFlight = printed * numberAfter(text, /Requests\/sec:\s*([\d.]+)/);
+  return errors < tried && inFlight <= MEAN_TOLERANCE * (tried - errors) ? errors : 0;
+}
+
 /** Reads the text of one run. Returns undefined unless it has wrk's line of threads and connections. */
 export function wrkRunOf(text: string): WrkRun | undefined {
   const found = /(\d+) threads and (\d+) connections/.exec(text);
   if (found === null) return undefined;
   const [threads, requested] = found.slice(1).map(Number);
-  const connections = threads * Math.floor(requested / threads);
+  const tried = threads * Math.floor(requested / threads);
   const printed = secondsIn(MEAN.exec(text)?.[1] ?? "");
+  const unopened = unopenedIn(text, tried, printed);
+  const connections = tried - unopened;
   const timeouts = numberAfter(text, /Socket errors:.*timeout (\d+)/) || 0;
   const latencies = WRK2.test(text)
     ? openLoop(printed, timeouts)
     : closedLoop(text, connections, printed, timeouts);
-  const fewer = `wrk opened ${connections} of the ${requested} connections, because its ${threads} threads get equally many`;
+  const reasons = [
+    ...(tried < requested ? [`its ${threads} threads get equally many`] : []),
+    ...(unopened > 0 ? [`${unopened} could not connect`] : []),
+  ];
+  const fewer = `wrk opened ${connections} of the ${requested} connections, because ${reasons.join(" and ")}`;
   return {
     ...latencies,
     connections,
+    unopened,
     notes: [...(connections < requested ? [fewer] : []), ...latencies.notes],
   };
 }

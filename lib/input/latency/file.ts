@@ -86,7 +86,10 @@ function fromOutput(path: string, output: ToolOutput, wanted: string | undefined
   const distribution = summary === undefined ? undefined : fromSummary(summary);
   if (summary === undefined || distribution === undefined)
     throw new DataError(
-      `${path}: output of ${output.tool} must include tail quantiles, or a mean and a standard deviation`,
+      [
+        `${path}: output of ${output.tool} must include tail quantiles, or a mean and a standard deviation`,
+        ...notes.slice(1),
+      ].join("; "),
     );
   return {
     distribution,

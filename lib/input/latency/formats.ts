@@ -1,6 +1,7 @@
 /** The registry of supported latency formats, and parsers for the output of common HTTP load generators. */
 
 import { DataError, orElse } from "../../core/errors.ts";
+import { roundingNotes } from "../benchmarks/apache-bench.ts";
 import { failuresInText, lengthNotes } from "../benchmarks/failed-requests.ts";
 import { fioLog } from "../benchmarks/fio-log.ts";
 import { pings } from "../benchmarks/ping-format.ts";
@@ -48,6 +49,7 @@ export const runNotes = (text: string): string[] => [
   ...partNotes(text),
   ...(wrkRunOf(text)?.notes ?? []),
   ...lengthNotes(text),
+  ...roundingNotes(text),
 ];
 
 /** Parses the output of one run. */

@@ -24,7 +24,7 @@ test("only a constant rate without timeouts, faults, or a known demand needs the
     [
       needs("pbft"),
       needs("pbft", { arrivals: "deterministic" }),
-      needs("pbft", {}, ["slow node=1 factor=2 at=0s"]),
+      needs("pbft", {}, ["slow-node node=1 factor=2 at=0s"]),
     ],
     [true, true, true],
   );
@@ -34,7 +34,7 @@ test("only a constant rate without timeouts, faults, or a known demand needs the
       needs("pbft", { users: 8 }),
       needs("pbft", { timeout: "1 s" }),
       needs("pbft", { rate: 1e6 }),
-      needs("pbft", {}, ["slow node=1 factor=2 at=1s"]),
+      needs("pbft", {}, ["slow-node node=1 factor=2 at=1s"]),
     ],
     [false, false, false, false, false],
   );

@@ -1,6 +1,13 @@
 /** Derives the inputs of the leader-based models from a system and its workload. */
 
-import { type Distribution, distributionFrom, lognormal, shifted } from "../../core/distributions.ts";
+import {
+  type Distribution,
+  deterministic,
+  distributionFrom,
+  lognormal,
+  scaled,
+  shifted,
+} from "../../core/distributions.ts";
 import { DomainError, unknownName } from "../../core/errors.ts";
 import { type ArrivalSpec, majority, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { unsplitBytes, windowOf } from "../../core/spec/tcp.ts";
@@ -46,6 +53,17 @@ export function messageDelay(system: SystemSpec, from: number, to: number): Dist
   return lognormal({ mean, scv: (link.variance + software.variance) / (mean * mean) });
 }
 
+/** Returns independent delays that add up to the round trip. On a shared route, the way out stands for both. */
+function linkBetween(
+  system: SystemSpec,
+  from: number,
+  to: number,
+): { out: Distribution; back: Distribution } {
+  const out = messageDelay(system, from, to);
+  if (system.network.sharesRoute) return { out: scaled(out, 2), back: deterministic(0) };
+  return { out, back: messageDelay(system, to, from) };
+}
+
 /**
  * Reads the leader's links, quorum, and client locations.
  *
@@ -65,11 +83,7 @@ export function leaderView(where: string, system: SystemSpec, workload: Workload
   const members = votersOf(where, system, leader);
   const links = placement
     .slice(0, members)
-    .flatMap((other, node) =>
-      node === leader
-        ? []
-        : [{ out: messageDelay(system, site, other), back: messageDelay(system, other, site) }],
-    );
+    .flatMap((other, node) => (node === leader ? [] : [linkBetween(system, site, other)]));
   let remoteShare = 0;
   let clientRoundTrip =
     system.cpu.requestDelay === undefined ? 0 : distributionFrom(system.cpu.requestDelay).mean;
