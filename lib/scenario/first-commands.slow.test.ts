@@ -107,6 +107,14 @@ test("acks=all costs kafka a round trip, and a broker's crash ends with a failov
   assert.equal(crashed.rows[0].state, "steady");
 });
 
+test("with acks=0, the model of kafka still counts the producer's link", async () => {
+  const { rows } = await study(scenario("kafka", { acks: "0", payload: "100 kB", rate: 500 })).run({
+    ...RUN,
+    measure: ["commitLatency", "utilization"],
+  });
+  assertNear(predictionOf(rows[0], "utilization"), (500 * 8e5 * (1538 / 1448)) / 1e9, 0.01);
+});
+
 for (const [name, settings, seconds] of [
   ["swim", { nodes: 10 }, 6],
   ["failure-detector", { heartbeatInterval: "30 s" }, 45],

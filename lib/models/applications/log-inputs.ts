@@ -46,11 +46,12 @@ export function fromSystem(system: SystemSpec, workload: WorkloadSpec) {
     from === to ? 0 : roundTripTime(network, from, to) + 2 * (cpuReceive + cpuSend + headerBytes * perByte);
   // The leader serves the followers' fetches one after another.
   const turn = Math.max(cpuReceive, cpuSend, headerBytes * perByte);
+  const transmission = mean * (1 + overhead / packet) * perByte;
   return {
     egressShare: perByte === 0 ? 1 : egressPerByte / perByte,
     cpuReceive,
     cpuSend,
-    recordTime: acks === "none" ? 0 : mean * (1 + overhead / packet) * perByte,
+    ...(acks === "none" ? { recordTime: 0, unawaitedTime: transmission } : { recordTime: transmission }),
     fsync: disk === null || acks === "none" ? 0 : distributionFrom(disk.fsync).mean,
     brokers: Math.min(used, Number(brokers)),
     copies: Number(replicas) - 1 + Math.min(1, Number(consumers)),
