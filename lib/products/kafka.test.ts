@@ -15,7 +15,13 @@ import { products } from "./system.ts";
 const write = sampleFiles();
 const MATRIX = `rttMatrix=${write("from,to,rtt_ms\na,b,1\na,c,50\nb,c,50\n")}`;
 const ZONES = [MATRIX, "place=a=2,b=2,c=2", "within=0.2ms"];
-const REPLICATED = [...ZONES, "replication.factor=3", "min.insync.replicas=2", "rate=20/s"];
+const REPLICATED = [
+  ...ZONES,
+  "num.partitions=1",
+  "replication.factor=3",
+  "min.insync.replicas=2",
+  "rate=20/s",
+];
 
 const kafka = (...texts: string[]) => readSystem("simulate", "kafka", texts);
 
@@ -27,7 +33,7 @@ const latencies = ({ history }: ReturnType<typeof run>): number[] =>
   [...history].map(({ invoked, completed }) => completed - invoked).filter((time) => time > 0);
 
 test("kafka has Kafka's defaults, in the library as on the command line", () => {
-  const { settings, disk } = kafka("fsync=5 ms").system;
+  const { settings, disk } = kafka("fsync=5 ms", "num.partitions=1", "replication.factor=1").system;
   const { replicas, linger, acks, consumerHeartbeat } = settings;
   assert.deepEqual([replicas, linger, acks, consumerHeartbeat, disk], [1, 0.005, "all", 3, null]);
   assert.deepEqual(products.kafka({ network: networks.lan({ nodes: 5, rtt: 0 }) }).settings, settings);

@@ -211,6 +211,6 @@ slow("free conflicts, a slow replica, and Byzantine tolerance are named", async 
 });
 
 test("acknowledgment modes are not compared silently without replicas", () => {
-  assert.match(warned("kafka acks=1", "kafka acks=all"), /only one copy/);
-  assert.equal(warned("kafka acks=1 replicas=3", "kafka acks=all replicas=3"), "");
+  assert.match(warned("kafka acks=1 replicas=1", "kafka acks=all replicas=1"), /only one copy/);
+  assert.equal(warned("kafka acks=1", "kafka acks=all"), "");
 });

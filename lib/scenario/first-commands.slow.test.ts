@@ -1,6 +1,7 @@
 /** Tests that a system's defaults answer the question that a first command asks. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { blockRecovery } from "../models/applications/block-recovery.ts";
 import type { StudyRow } from "../results/row.ts";
 import { study } from "../study/study.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
@@ -105,6 +106,31 @@ test("acks=all costs kafka a round trip, and a broker's crash ends with a failov
   // The session expires 9 s after the last heartbeat, which was up to 2 s before the crash.
   assertNear(meanOf(crashed.rows[0], "everyoneServedAfterCrash"), 8.5, 0.18);
   assert.equal(crashed.rows[0].state, "steady");
+});
+
+test("the throughput of one proposal is that of its decision, and a crash after it is no outage", async () => {
+  const options = { ...RUN, operations: 1, warmUp: 0 };
+  const [row] = (await study(scenario("paxos")).run({ ...options, measure: ["clientLatency", "throughput"] }))
+    .rows;
+  assertNear(meanOf(row, "throughput"), 1 / Number(meanOf(row, "clientLatency")), 0.01);
+  const crashed = await study(scenario("paxos", {}, ["crash node=1 at=1s"])).run(options);
+  assert.doesNotMatch(String(crashed.table()), /everyone served/);
+});
+
+test("a recovery time says so if it may be only the wait for the next request", async () => {
+  const tableAt = async (rate: number): Promise<string> =>
+    String((await study(scenario("raft", { rate }, ["crash node=1 at=1s"])).run(RUN)).table());
+  assert.match(await tableAt(1), /everyone served: much of it may be the wait for the next request/);
+  assert.doesNotMatch(await tableAt(100), /wait for the next request/);
+});
+
+test("the block store has no model of a repair for which too few nodes remain", () => {
+  const inputsAt = (nodes: number): unknown => {
+    const store = study(scenario("block-store", { nodes }));
+    return blockRecovery.fromSystem?.(store.systemAt({}), store.workloadAt({}));
+  };
+  assert.throws(() => inputsAt(4), /3 copies need as many data nodes after the crash, got 2/);
+  assert.ok(inputsAt(5));
 });
 
 test("with acks=0, the model of kafka still counts the producer's link", async () => {

@@ -29,7 +29,7 @@ import { isDescriptionFile, isPathOf, rejectBareCounts } from "./deployment.ts";
 import { configFiles, fileText } from "./files.ts";
 import { readSimulateInput, type SimulateInput, settingsOf } from "./input.ts";
 import { CALIBRATION, fittedCosts } from "./settings/calibration.ts";
-import { withServerCount } from "./settings/merge.ts";
+import { withFileSettings, withServerCount } from "./settings/merge.ts";
 import { describing } from "./settings/stated-values.ts";
 import { plainValue } from "./settings/structured-values.ts";
 
@@ -137,7 +137,8 @@ function readStated(
   if (shipped === undefined) return readSimulateInput(protocol, stated, faults, where, undefined, common);
   const { given, config } = productSettings(shipped, stated);
   checkSettingNames(where, name, Object.keys(given));
-  const product = config ? shipped : asDeployed(shipped, withServerCount(where, protocol, given, shipped));
+  const counted = withServerCount(where, protocol, withFileSettings(where, protocol, given), shipped);
+  const product = config ? shipped : asDeployed(shipped, counted);
   const input = readSimulateInput(protocol, given, faults, where, product, common);
   const preset = fromProduct(
     input.system,

@@ -7,6 +7,8 @@ const SENT = /\[total, rate.*?\]\s+(\d+), ([\d.]+)|"requests":\s*(\d+),\s*"rate"
 const TIMER_ERROR = 0.01;
 /** Half a unit in the last digit of the text's rate. */
 const ROUNDING = 0.005;
+/** The fraction by which pgbench's rate is rounded at most. */
+const NEGLIGIBLE = 0.01;
 /** If a larger fraction of pgbench's clients was busy, they limited the rate. */
 const MOST_BUSY = 0.95;
 
@@ -36,14 +38,13 @@ const numberAfter = (text: string, pattern: RegExp): number => Number(pattern.ex
 export const scheduleLag = (text: string): number =>
   numberAfter(text, /^rate limit schedule lag: avg ([\d.]+)/m);
 
-/** pgbench does not print its `--rate`. Its schedule is a Poisson process, so a run that keeps up is within chance of it. */
+/** pgbench does not print its `--rate`, so this is the rate of its random schedule, if the run kept up with that. */
 export function pgbenchRate(text: string): number | undefined {
   const tps = numberAfter(text, /^tps = ([\d.]+)/m);
   const served = numberAfter(text, /^latency average = ([\d.]+) ms/m) - scheduleLag(text);
   const busy = (tps * served) / 1000;
   if (!(busy < MOST_BUSY * numberAfter(text, /^number of clients: (\d+)/m))) return undefined;
-  const transactions = numberAfter(text, /transactions actually processed: (\d+)/);
-  return transactions > 0 ? roundest(tps, (3 * tps) / Math.sqrt(transactions)) : tps;
+  return roundest(tps, NEGLIGIBLE * tps);
 }
 
 /** Returns the roundest rate that explains a report of an open loop, or undefined for any other text. */

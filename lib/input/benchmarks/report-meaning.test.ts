@@ -279,4 +279,5 @@ tps = 501.500000 (without initial connection time)
   assert.deepEqual(columns.rate, [500, Number.NaN]);
   assert.deepEqual(columns.clients, [Number.NaN, 16]);
   assert.deepEqual(columns.mean, [3.1, 31.5]);
+  assert.deepEqual(read(report(3.1, 0.4).replace("501.5", "75.2")).columns.rate, [75]);
 });

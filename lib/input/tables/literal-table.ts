@@ -178,6 +178,10 @@ export function readLiteralTable(path: string, options: LiteralOptions = {}): Li
   const notes = [
     ...table.notes,
     ...leftOutNotes(leftOut),
+    // Only a reader that knows which columns are times can apply a unit beside the records.
+    ...(table.separator === "json"
+      ? table.preamble.map((unit) => `the file's values are ${unit}, which no column states`)
+      : []),
     ...(mayBeData ? [`line ${line} is read as the header: ${cellsText(headings)}`] : []),
   ];
   return { columns, notes: [...notes, ...reader.notes] };

@@ -116,8 +116,9 @@ test("every reader names the parts of JSON that it leaves out", () => {
     { machine: "a", price: 730 },
     { machine: "b", price: 1460 },
   ];
+  assert.equal(priceList(json({ eu: { machines }, us: { machines } })).length, 4);
   assert.throws(
-    () => priceList(json({ eu: { machines }, us: { machines } })),
+    () => priceList(json({ eu: { machines }, us: { spot: machines } })),
     /one list of prices.*got also "us"/,
   );
   assert.throws(() => priceList(json({ currency: "EUR", machines })), /got also "currency"/);
@@ -202,4 +203,9 @@ test("a factor and a borrowed decimal comma count in a table of scalability and 
   assert.equal(points[0].throughput, 1400);
   assert.match(notes.join(), /"1.400" in column "throughput" is read with a decimal comma/);
   assert.equal(measuredLatency(write("latency_ms;count\n0,5;1.500\n1,5;500\n")).count, 2000);
+});
+
+test("a unit beside the records of JSON is named", () => {
+  const { notes } = readLiteralTable(json({ unit: "us", results: [{ nodes: 3, latency: 560 }] }));
+  assert.match(notes.join(), /values are in us, which no column states/);
 });

@@ -28,7 +28,7 @@ test("local reads enter at every node, so they need no warning", () => {
 
 test("nodes that get no requests are named, with the number of copies", () => {
   assert.match(
-    textOf("kafka", { testbed: "zones" }, [3, 6]),
+    textOf("kafka", { testbed: "zones", "num.partitions": 1, "replication.factor": 1 }, [3, 6]),
     /^unused-nodes: .*kafka uses 1 node with nodes=6, no more than with nodes=3, and it keeps one copy of each value; check .*partitions=1/,
   );
   assert.equal(textOf("kafka", { testbed: "zones", "num.partitions": 12, keys: 1000 }, [3, 6]), "");

@@ -98,6 +98,14 @@ export const blockRecovery = defineModel({
     );
     const crashes = (system.faults ?? []).filter(({ fault }) => fault === "crash").length;
     requireThat("blockRecovery", crashes <= 1, `at most one node may crash, got ${crashes} crashes`);
+    const liveNodes = placement.length - 2 - clientNodes;
+    const { copies } = numbersOf(system, "copies");
+    const hasRoom = liveNodes >= copies;
+    requireThat(
+      "blockRecovery",
+      hasRoom,
+      `${copies} copies need as many data nodes after the crash, got ${liveNodes}; add nodes`,
+    );
     return {
       ...numbersOf(
         system,
@@ -111,7 +119,7 @@ export const blockRecovery = defineModel({
         "diskRate",
       ),
       nodeStreams,
-      liveNodes: placement.length - 2 - clientNodes,
+      liveNodes,
       streamRate: Math.min(streamRate, (egress ?? Infinity) / nodeStreams),
     };
   },

@@ -42,7 +42,8 @@ test("a measurement has the cells of readRows, and says what it leaves out", () 
     { rate: 100, throughput: 99 },
     { rate: 200, throughput: 198 },
   ];
-  assert.match(notesOf(JSON.stringify({ zab: { runs }, chain: { runs } })), /left out "chain"/);
+  assert.match(notesOf(JSON.stringify({ zab: { runs }, chain: { trials: runs } })), /left out "chain"/);
+  assert.throws(() => notesOf(JSON.stringify({ zab: { runs }, chain: { runs } })), /"zab" and "chain"/);
 });
 
 slow("a measured percentile is simulated, unless the stated runs are too short for it", async () => {

@@ -143,6 +143,12 @@ function fileSettings(protocol: AnyProtocol, user: Settings, file?: TestbedFile)
   return without(file.settings, isClosed ? [...replaced, "arrivals"] : replaced);
 }
 
+/** Adds the settings of the testbed's file that the user has not replaced. */
+export const withFileSettings = (where: string, protocol: AnyProtocol, user: Settings): Settings => ({
+  ...fileSettings(protocol, user, testbedOf(where, user).file),
+  ...user,
+});
+
 /** Returns the protocol's count of servers if `nodes` stands for it, as it does on a testbed and in some products. */
 export function countedByNodes(
   protocol: AnyProtocol,

@@ -104,7 +104,7 @@ test("faults with invalid values are rejected", async () => {
     ],
     [faulty("clock node=1 drift=-1 at=0s"), 1, "clock: drift must be > -1, got -1"],
     [
-      faulty("crash node=1 at=1s"),
+      [...faulty("crash node=1 at=1s"), "--set", "timeout=none"],
       2,
       "simulate raft: workload must have a timeout or retry, because a crash fault can lose requests (point {}, replication 0, seed 6042696472138655)",
     ],

@@ -54,6 +54,8 @@ function closedLoop(arrivals: ClosedArrivals, window: MeasuredWindow, counted: n
   const think = distributionFrom(arrivals.think);
   // Long random think times break up bursts.
   if (measured === null || Math.sqrt(think.variance) > measured.meanLatency) return counted;
+  // A run that ends before any client has thought has no steady state.
+  if (warmUp === 0 && window.sent <= clients && think.mean > seconds) return counted;
   const little = (clients * measured.successRate) / (measured.meanLatency + think.mean);
   // The window's edges miscount at most one request per client. A larger gap has another cause, such as stuck clients.
   if (Math.abs(little - counted) * seconds > clients + 1) return counted;
