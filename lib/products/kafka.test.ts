@@ -15,13 +15,7 @@ import { products } from "./system.ts";
 const write = sampleFiles();
 const MATRIX = `rttMatrix=${write("from,to,rtt_ms\na,b,1\na,c,50\nb,c,50\n")}`;
 const ZONES = [MATRIX, "place=a=2,b=2,c=2", "within=0.2ms"];
-const REPLICATED = [
-  ...ZONES,
-  "num.partitions=1",
-  "replication.factor=3",
-  "min.insync.replicas=2",
-  "rate=20/s",
-];
+const REPLICATED = [...ZONES, "replication.factor=3", "min.insync.replicas=2", "rate=20/s"];
 
 const kafka = (...texts: string[]) => readSystem("simulate", "kafka", texts);
 
@@ -49,7 +43,7 @@ test("the producer and the consumers get their own nodes after the brokers", () 
 test("with one broker per zone, acks=all waits for the farthest zone", () => {
   assert.deepEqual(kafka(...REPLICATED).notes, ["placement: broker a=1,b=1,c=1; client a=1,b=1,c=1"]);
   assert.ok(Math.min(...latencies(run(REPLICATED, 20))) >= 0.05);
-  assert.ok(Math.max(...latencies(run([...REPLICATED, "acks=1"], 20))) < 0.007);
+  assert.ok(Math.max(...latencies(run([...REPLICATED, "num.partitions=1", "acks=1"], 20))) < 0.007);
 });
 
 test("log keeps its brokers on the first nodes, and says where they are", () => {
