@@ -24,7 +24,8 @@ import {
   type TailPlotOptions,
   tailPlot,
 } from "../views/plots/standard-plots.ts";
-import { studyMetric, studyNotes, studySource } from "../views/plots/study-source.ts";
+import { studyMetric } from "../views/plots/study-metric.ts";
+import { studyNotes, studySource } from "../views/plots/study-source.ts";
 import type { SweepPlotOptions } from "../views/plots/sweep-options.ts";
 import { type TimelinePlotOptions, timelinePlot } from "../views/plots/timeline-plot.ts";
 import { StudyResult } from "./study-result.ts";

@@ -61,6 +61,7 @@ const UNSHOWN = [
   "views/closed-forms",
   "views/plots/main-figure",
   "views/plots/standard-plots",
+  "views/plots/study-source",
   "views/plots/sweep-plot",
   "views/tables/detail-tables",
   "views/tables/latex-layout",

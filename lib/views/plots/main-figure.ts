@@ -23,7 +23,8 @@ import { type FixedValues, parameterTitle, studyTitle, WORD_KEYS } from "./figur
 import { loadOrRatePlot } from "./rate-axis.ts";
 import type { PlotSource } from "./source.ts";
 import { countLines, countValues, groupRows, isNumeric, selectRows, valuesOf, varyingIn } from "./source.ts";
-import { studyMetric, studySource } from "./study-source.ts";
+import { studyMetric } from "./study-metric.ts";
+import { studySource } from "./study-source.ts";
 import { sweepLayout } from "./sweep-layout.ts";
 import { chooseMetrics, defaultX, type PlotOptions, type SweepPlotOptions } from "./sweep-options.ts";
 import { NUMERIC_X_KEYS } from "./sweep-plot.ts";

@@ -17,21 +17,16 @@ import { sharesText } from "../../measure/estimation/requests.ts";
 import { withKnownCapacities } from "../../measure/execution/capacities.ts";
 import {
   hasQuantiles,
-  isBusyShare,
-  isCountedShare,
   LATENCY_NAMES,
   type MeasureReference,
-  meanTitle,
   metricIn,
   metricInfo,
-  metricTitle,
   protocolsOf,
   quantileOfLabel,
   readMetric,
   referenceText,
 } from "../../measure/metrics/metrics.ts";
 import { type PointShape, pointKey } from "../../measure/planning/points.ts";
-import { ownProtocol } from "../../protocols/registry.ts";
 import { calibrationNotes } from "../../results/calibration.ts";
 import { unsafeNotes } from "../../results/fault-text.ts";
 import { loadsOf, withoutLoads } from "../../results/load-models.ts";
@@ -51,12 +46,12 @@ import { evaluatorOf } from "./model-curve.ts";
 import {
   type ModelValue,
   type PlotEstimate,
-  type PlotMetric,
   type PlotRow,
   type PlotSource,
   type RowOrigin,
   varyingIn,
 } from "./source.ts";
+import { studyMetric } from "./study-metric.ts";
 
 /** The name under which `predict`, and `estimate` of a measured row, return the request rate of an open workload. */
 export const OFFERED_RATE = "offered rate";
@@ -154,28 +149,6 @@ function offeredAt(result: ResultData, point: PointShape): PlotEstimate | undefi
     // The functions of a study need not accept values that were not swept.
     return undefined;
   }
-}
-
-export function studyMetric(where: string, name: string, rows: readonly StudyRow[]): PlotMetric {
-  const reference = readMetric(where, name);
-  const protocols = protocolsOf(rows);
-  const { statistic } = reference;
-  const quantity = metricTitle(reference.measure, protocols);
-  const isPlain = statistic === "mean" && !hasQuantiles(reference.measure);
-  return {
-    key: referenceText(reference),
-    title: isPlain
-      ? meanTitle(reference.measure, protocols)
-      : `${statistic === "p50" ? "median" : statistic} ${quantity}`,
-    quantity,
-    statistic,
-    dimension: metricInfo(reference.measure, protocols).dimension,
-    isShare: isCountedShare(reference.measure, protocols),
-    isUtilization: isBusyShare(reference.measure, protocols),
-    ...(protocols.some((one) => ownProtocol(one)?.protocol.measures?.[reference.measure]) && {
-      label: quantity,
-    }),
-  };
 }
 
 /** Returns a row's warnings. A row without a steady state is reported in the chart's note instead. */
