@@ -157,6 +157,7 @@ slow("notes on latency and arrival files appear in the provenance and below the 
     `${ping}: columns separated by semicolons`,
     `${ping}: decimal commas`,
     `${ping}: times in ms`,
+    "rtt: no independent one-way delays add up to these round trips, so their simulated p99 is 3.5 ms instead of 2.5 ms; set oneWay instead",
     `${sent}: column "sent"`,
     `${sent}: columns separated by semicolons`,
     `${sent}: decimal commas`,
