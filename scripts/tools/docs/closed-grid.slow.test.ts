@@ -5,11 +5,11 @@ import { CLOSED_FILE, closedGrid, judged } from "./closed-grid.ts";
 
 const recorded = readCells(CLOSED_FILE).filter(({ testbed }) => testbed === "none");
 
-// One has a leader, and the other spreads its clients and keys.
-for (const name of ["raft", "quorum-store"])
+// One has a leader, and the other spreads its clients and keys. The grid has the clients of 0.7.0, whose writes crossed no link.
+for (const [name, clients] of Object.entries({ raft: "leader", "quorum-store": "every node" }))
   test(`the recorded grid still has the formulas and the simulated latency of ${name}`, async () => {
     const axes = closedGrid().get(name) ?? {};
-    const fresh = await judged(name, "none", axes, { runs: 3, operations: 400, warmUp: 100 });
+    const fresh = await judged(name, "none", axes, { runs: 3, operations: 400, warmUp: 100 }, { clients });
     assert.equal(fresh.length, 16);
     for (const cells of fresh) {
       const { point, metric } = cells;

@@ -77,11 +77,13 @@ export async function judged(
   testbed: string,
   axes: Record<string, (string | number)[]>,
   runs = RUNS,
+  more: Cells = {},
 ): Promise<Cells[]> {
   const plain = study(
     scenario(system, {
       ...(system === "station" && { serviceTime: "1 ms" }),
       ...(testbed !== "none" && { testbed }),
+      ...more,
     }),
   ).sweep(axes);
   const options = { progress: false, workers: 1, histories: false, ...runs, seed: 1 };

@@ -1,5 +1,7 @@
 /** The grid on which every system's default model is judged, and the table of its results in the manual. */
+
 import { hasClients } from "../../../lib/core/spec/no-clients.ts";
+import type { WorkloadSpec } from "../../../lib/core/spec/system.ts";
 import { DEFAULT_TOLERANCE, predict } from "../../../lib/measure/comparison/comparison.ts";
 import { referenceText } from "../../../lib/measure/metrics/metrics.ts";
 import { defaultModels } from "../../../lib/scenario/default-models.ts";
@@ -119,10 +121,13 @@ function settingsAt(cells: Cells): ScenarioSettings {
 export const studyAt = (cells: Cells): Study => study(scenario(cells.system, settingsAt(cells)));
 
 /** Returns the default model of a recorded point's metric and its prediction, which may be "unstable" or empty. */
-export function predictionAt(cells: Cells): { readonly model: string; readonly predicted: string } {
+export function predictionAt(
+  cells: Cells,
+  adjust = (load: WorkloadSpec): WorkloadSpec => load,
+): { readonly model: string; readonly predicted: string } {
   if (cells.metric === "") return { model: "", predicted: "" };
   const subject = studyAt(cells);
-  const at = { point: {}, system: subject.systemAt({}), workload: subject.workloadAt({}) };
+  const at = { point: {}, system: subject.systemAt({}), workload: adjust(subject.workloadAt({})) };
   for (const spec of defaultModels([at], [cells.metric])) {
     const output = spec.map.find(({ reference }) => referenceText(reference) === cells.metric)?.output;
     if (output === undefined) continue;
