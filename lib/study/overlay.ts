@@ -24,10 +24,10 @@ import {
   type TailPlotOptions,
   tailPlot,
 } from "../views/plots/standard-plots.ts";
-import { studyMetric } from "../views/plots/study-metric.ts";
 import { studyNotes, studySource } from "../views/plots/study-source.ts";
 import type { SweepPlotOptions } from "../views/plots/sweep-options.ts";
 import { type TimelinePlotOptions, timelinePlot } from "../views/plots/timeline-plot.ts";
+import { studyMetric } from "../views/study-metric.ts";
 import { StudyResult } from "./study-result.ts";
 
 /** A result, and the parameter values that distinguish it from the other results of an overlay. */

@@ -21,7 +21,7 @@ import { causesText, largestErrorText } from "./largest-error.ts";
 import { capitalized } from "./plots/figure-text.ts";
 import { defaultLoad, hasLoadPlot, type LoadPlotOptions, loadPlot } from "./plots/load-plot.ts";
 import { leadingMetric, rowsAt, studyPlot } from "./plots/main-figure.ts";
-import { studyMetric } from "./plots/study-metric.ts";
+import { studyMetric } from "./study-metric.ts";
 
 /** What `StudyResult.overview` returns. A cell that ends with it shows all parts side by side. */
 export interface Overview {

@@ -281,3 +281,8 @@ tps = 501.500000 (without initial connection time)
   assert.deepEqual(columns.mean, [3.1, 31.5]);
   assert.deepEqual(read(report(3.1, 0.4).replace("501.5", "75.2")).columns.rate, [75]);
 });
+
+test("an inflated run of wrk names its missing replies only if it has some", () => {
+  assert.match(read(wrk({ mean: 45, timeouts: 50 })).notes, /lack the slowest 1% of the replies/);
+  assert.doesNotMatch(read(wrk({ mean: 45 })).notes, /lack the slowest/);
+});

@@ -8,7 +8,7 @@ import { dimensionOfSiUnit } from "../../core/units.ts";
 import { readFileText } from "../../input/file-text.ts";
 import { projectFile } from "../../input/project-file.ts";
 import { parseJson } from "../../input/tables/json-records.ts";
-import { studyMetric } from "../plots/study-metric.ts";
+import { studyMetric } from "../study-metric.ts";
 
 /** Returns no columns unless the list describes this very table. */
 export function exportedColumns(table: string, headings: readonly string[]): [string, Meaning][] {

@@ -31,7 +31,7 @@ import { parameterTitle, studyTitle } from "../plots/figure-text.ts";
 import { leadingMetric } from "../plots/main-figure.ts";
 import { LOAD_FIGURE } from "../plots/result-figure-set.ts";
 import { varyingIn } from "../plots/source.ts";
-import { studyMetric } from "../plots/study-metric.ts";
+import { studyMetric } from "../study-metric.ts";
 import { attributionTable } from "../tables/detail-tables.ts";
 import { studyTable } from "../tables/study-table.ts";
 import { figureData, OUTPUT_STYLE, reportScript } from "./report-parts.ts";

@@ -38,6 +38,7 @@ import { mergeSetups, setupNotes } from "../../results/setup.ts";
 import { ignoredAt, isHiddenAt, withShownModels } from "../../results/shown-models.ts";
 import { caseAt } from "../../results/unsimulated.ts";
 import { shownMetric } from "../highest-load.ts";
+import { studyMetric } from "../study-metric.ts";
 import { simulatedOrTransient } from "../tables/estimate-tables.ts";
 import { failureNotes, runNotes } from "../tables/table-notes.ts";
 import { unsteadyNotes } from "./figure-notes.ts";
@@ -51,7 +52,6 @@ import {
   type RowOrigin,
   varyingIn,
 } from "./source.ts";
-import { studyMetric } from "./study-metric.ts";
 
 /** The name under which `predict`, and `estimate` of a measured row, return the request rate of an open workload. */
 export const OFFERED_RATE = "offered rate";

@@ -6,7 +6,7 @@ import { splitHeading, writtenUnit } from "../../input/tables/written-unit.ts";
 import { originOf } from "../../results/record-origin.ts";
 import { dimensionTitle, parameterTitle, unitTitle } from "../plots/figure-text.ts";
 import { type PlotMetric, plainMetric } from "../plots/source.ts";
-import { studyMetric } from "../plots/study-metric.ts";
+import { studyMetric } from "../study-metric.ts";
 import { areRecords, ERROR_FIELDS, numberIn, type Row, VALUE_FIELDS, valuesIn } from "./columns.ts";
 
 /** Whether a field of a record is still in the record's `unit`. Without an origin, only its interval can show a change. */

@@ -2,8 +2,8 @@ import type { Chart } from "../../charts/chart.ts";
 import { carry } from "../../core/cell-units.ts";
 import { modelLabel } from "../../measure/comparison/model-names.ts";
 import type { ResultData } from "../../results/result-data.ts";
-import { studyMetric } from "../plots/study-metric.ts";
 import type { SweepPlotOptions } from "../plots/sweep-options.ts";
+import { studyMetric } from "../study-metric.ts";
 import { comparedMeasurements } from "../tables/table-lines.ts";
 import { plot } from "./plot.ts";
 

@@ -9,7 +9,7 @@ import type { ResultData } from "../../results/result-data.ts";
 import { withShownModels } from "../../results/shown-models.ts";
 import { defaultValuesAt } from "../../results/unsimulated.ts";
 import { relativeError } from "../../statistics/verdict.ts";
-import { studyMetric } from "../plots/study-metric.ts";
+import { studyMetric } from "../study-metric.ts";
 import { type Column, parameterColumns, transposed, unitOfMeasure } from "./estimate-tables.ts";
 import { valueText } from "./measured-columns.ts";
 import { scoreLayouts } from "./score-layouts.ts";

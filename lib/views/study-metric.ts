@@ -9,10 +9,10 @@ import {
   protocolsOf,
   readMetric,
   referenceText,
-} from "../../measure/metrics/metrics.ts";
-import { ownProtocol } from "../../protocols/registry.ts";
-import type { StudyRow } from "../../results/row.ts";
-import type { PlotMetric } from "./source.ts";
+} from "../measure/metrics/metrics.ts";
+import { ownProtocol } from "../protocols/registry.ts";
+import type { StudyRow } from "../results/row.ts";
+import type { PlotMetric } from "./plots/source.ts";
 
 export function studyMetric(where: string, name: string, rows: readonly StudyRow[]): PlotMetric {
   const reference = readMetric(where, name);
