@@ -23,8 +23,8 @@ test("a ring's formulas are those worked out by hand", () => {
   assert.equal(around.latency.read?.text, "t_send + t_recv");
   assert.equal(around.load.write.messages.text, "n");
   assert.equal(around.capacity.text, "min(1/(2(t_send + t_recv)), b/(2s + h))");
-  assert.equal(around.capacity.bottleneck, "the leader's CPU");
-  near(around.at.capacity, 1 / 20e-6, 1e-9);
+  assert.equal(around.capacity.bottleneck, "the leader's incoming link");
+  near(around.at.capacity, 1e9 / (8 * (2000 + 2040)), 1e-9);
   near(around.at.commitLatency, (2000 * 8) / 1e9 + 5 * (250e-6 + (2040 * 8) / 1e9) + 60e-6, 0.002);
   assert.deepEqual(around.warnings, []);
 });
