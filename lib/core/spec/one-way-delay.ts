@@ -81,9 +81,9 @@ function missesOf(root: Distribution, roundTrip: Distribution): string[] {
   const longest = roundTrip.quantile(0.9999);
   const beyond = 1 - probabilityUpTo((1 + POOR_FIT) * longest);
   if (isClose && beyond <= MAX_BEYOND) return [];
-  const [found, stated, limit] = [p99, roundTrip.quantile(0.99), longest].map((time) =>
-    formatQuantity(time, "time"),
-  );
+  const found = formatQuantity(p99, "time");
+  const stated = formatQuantity(roundTrip.quantile(0.99), "time");
+  const limit = formatQuantity(longest, "time");
   const miss = isClose
     ? `${Number((100 * beyond).toPrecision(2))}% of the simulated ones are far above ${limit}`
     : `their simulated p99 is ${found} instead of ${stated}`;

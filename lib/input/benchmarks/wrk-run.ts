@@ -47,7 +47,8 @@ function closedLoop(text: string, connections: number, printed: number | undefin
   const cut = `wrk's latencies lack the slowest ${percent}% of the replies (${late} of ${requests}), which came after its --timeout`;
   const cutNotes = late > 0 ? [cut] : [];
   if (printed !== undefined && printed > MEAN_TOLERANCE * cycle) {
-    const [stated, allowed] = [printed, cycle].map((time) => formatQuantity(time, "time"));
+    const stated = formatQuantity(printed, "time");
+    const allowed = formatQuantity(cycle, "time");
     const flaw = `wrk's mean of ${stated} exceeds connections ÷ throughput, ${allowed}, because it adds samples for coordinated omission`;
     const used =
       "that quotient is the mean unless a script pipelines requests, and the percentiles are left out";
