@@ -114,14 +114,20 @@ test("the throughput of one proposal is that of its decision, and a crash after 
     .rows;
   assertNear(meanOf(row, "throughput"), 1 / Number(meanOf(row, "clientLatency")), 0.01);
   const crashed = await study(scenario("paxos", {}, ["crash node=1 at=1s"])).run(options);
-  assert.doesNotMatch(String(crashed.table()), /everyone served/);
+  assertNear(meanOf(crashed.rows[0], "everyoneServedAfterCrash"), Number(meanOf(row, "clientLatency")), 0.05);
 });
 
-test("a recovery time says so if it may be only the wait for the next request", async () => {
-  const tableAt = async (rate: number): Promise<string> =>
-    String((await study(scenario("raft", { rate }, ["crash node=1 at=1s"])).run(RUN)).table());
-  assert.match(await tableAt(1), /everyone served: much of it may be the wait for the next request/);
-  assert.doesNotMatch(await tableAt(100), /wait for the next request/);
+test("the wait for the next request is no outage", async () => {
+  const outageOf = async (settings: ScenarioSettings, node: string): Promise<number> => {
+    const crashed = study(scenario("raft", settings, [`crash node=${node} at=1s`]));
+    const result = await crashed.run({ ...RUN, runs: 8, operations: 20, warmUp: 0 });
+    return Number(meanOf(result.rows[0], "everyoneServedAfterCrash"));
+  };
+  // A follower's crash delays no request, so a client waits for one commit.
+  assert.ok((await outageOf({ rate: 1 }, "1")) < 0.005);
+  assert.ok((await outageOf({ users: 1, think: "5 s" }, "1")) < 0.005);
+  // The first request goes to the crashed leader, and succeeds with its retry.
+  assertNear(await outageOf({ rate: 0.5 }, "leader"), 1, 0.1);
 });
 
 test("the block store has no model of a repair for which too few nodes remain", () => {

@@ -189,11 +189,7 @@ export function outageMetrics(builder: PointBuilder, point: PointShape | undefin
     .faults?.find(({ fault, when }) => OUTAGES.includes(fault) && !("at" in when && when.at === 0))?.fault;
   const workload = builder.workload(point);
   if (kind === undefined || !hasClients(workload)) return [];
-  const { arrivals } = workload;
-  if (arrivals.process === "closed" && meanOf(arrivals.think) >= LONG_THINK) return [];
   return [`everyoneServedAfter${kind[0].toUpperCase()}${kind.slice(1)}`];
 }
 
-/** Users who think for this many seconds would only show when they next ask. */
-const LONG_THINK = 60;
 const OUTAGES: readonly string[] = ["crash", "pause", "partition", "cut", "isolation"];

@@ -87,7 +87,7 @@ export const failureNotes = (rows: readonly StudyRow[]): Note[] => [
   ...(rows.some((row) => row.unanswered + row.refused > 0)
     ? [{ code: "lost-requests", text: "Latencies cover only successful requests" }]
     : []),
-  ...notesOn("censored", [...censoringNotes(rows), ...sparseRequestNotes(rows)]),
+  ...notesOn("censored", censoringNotes(rows)),
   ...notesOn("faults", faultNotes(rows)),
   ...notesOn("unsafe", unsafeNotes(rows)),
 ];
@@ -156,26 +156,6 @@ function censoringNotes(rows: readonly StudyRow[]): string[] {
     (name) =>
       `${metricInfo(timeName(name), []).title}: some runs ended before this event (right-censored), so the fraction of such runs is shown instead of a mean`,
   );
-}
-
-/** A time until clients are served is an upper bound if it spans fewer than this many gaps between their requests. */
-const FEW_GAPS = 3;
-/** A shorter wait for the next request, in seconds, misleads nobody. */
-const NOTABLE_GAP = 0.1;
-
-/** Returns a note for each time until clients are served that may be only their wait for the next request. */
-function sparseRequestNotes(rows: readonly StudyRow[]): string[] {
-  const isMostlyIdle = ({ workload, measures }: StudyRow, name: string): boolean => {
-    const gap = "rate" in workload.arrivals ? workload.clients.length / workload.arrivals.rate : 0;
-    return gap >= NOTABLE_GAP && Number(measures[name]?.mean) < FEW_GAPS * gap;
-  };
-  return keysIn(rows, "measures")
-    .filter((name) => /^(?:someone|everyone)ServedAfter\w+$/.test(name))
-    .filter((name) => rows.some((row) => isMostlyIdle(row, name)))
-    .map(
-      (name) =>
-        `${metricInfo(name, []).title}: much of it may be the wait for the next request, so the outage may be shorter or absent; raise rate`,
-    );
 }
 
 const toleranceText = (tolerance: Tolerance): string =>

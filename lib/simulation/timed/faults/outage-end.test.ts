@@ -1,7 +1,7 @@
 /** Tests the end of an outage on sequences with one request per second and a fault at 100 s. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type OutageFacts, outageEnd } from "./outage-end.ts";
+import { type EndedRequest, firstSuccess, type OutageFacts, outageEnd } from "./outage-end.ts";
 
 function endOf(fails: (sent: number) => boolean, times: Partial<OutageFacts> = {}, length = 300): number {
   const requests = Array.from({ length }, (_, sent) => ({ sent, ended: sent + 0.5, isOk: !fails(sent) }));
@@ -69,4 +69,21 @@ test("a slow request hangs only if later ones overtake it, so a backlog that dra
     endWith((sent) => sent + (partial(sent) ? 20 : 0.5)),
     141.5,
   );
+});
+
+test("a long wait for the next request is no outage, and a short one is a part of the outage", () => {
+  const facts = { healthyUntil: 100, begun: 100, changes: [100], pending: [], hasRetries: true };
+  const served = (sent: number, ended: number): EndedRequest => ({ sent, ended, isOk: true });
+  const failed = { sent: 104, ended: 105, isOk: false };
+  const later = Array.from({ length: 20 }, (_, i) => served(120 + i, 120.5 + i));
+  assert.equal(outageEnd([served(108, 108.5)], facts), 100.5);
+  assert.equal(outageEnd([served(100.5, 110)], facts), 110);
+  assert.equal(outageEnd([served(99, 106), served(108, 108.5)], facts), 106.5);
+  assert.equal(outageEnd([failed, ...later], facts), 101.5);
+  assert.equal(firstSuccess([failed, ...later], facts), 101.5);
+  // Without a later request, only the requests in flight can show an outage.
+  assert.equal(outageEnd([served(90, 91)], facts), 100);
+  assert.equal(outageEnd([served(99, 103)], facts), 103);
+  assert.equal(outageEnd([{ sent: 99, ended: 101, isOk: false }], facts), Infinity);
+  assert.equal(outageEnd([served(90, 91)], { ...facts, pending: [99] }), Infinity);
 });

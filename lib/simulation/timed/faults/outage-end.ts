@@ -39,6 +39,9 @@ const FEW_FAILURES = 0.1;
 /** A request hangs if it is overtaken by this many seconds, and by this multiple of the longest latency before the fault. */
 const HANG = { seconds: 1, factor: 10 };
 
+/** Idle time up to this fraction of an outage counts as a part of it, because the outage began with the fault. */
+const SHORT_IDLE = 0.1;
+
 /** Records the requests of each client location as they end. */
 export function recordRequests(clients: Clients): EndedRequest[][] {
   const byPlace = clients.places.map((): EndedRequest[] => []);
@@ -51,9 +54,37 @@ export function recordRequests(clients: Clients): EndedRequest[][] {
   return byPlace;
 }
 
-/** Returns the time of the first successful reply, or Infinity. */
-export const firstSuccess = (requests: readonly EndedRequest[]): number =>
-  requests.reduce((first, { ended, isOk }) => (isOk ? Math.min(first, ended) : first), Infinity);
+/** Returns the time at which a request sent after the fault first succeeds, as `servedAt` counts it. */
+export function firstSuccess(all: readonly EndedRequest[], facts: OutageFacts): number {
+  const requests = all.filter(({ sent }) => sent >= facts.begun);
+  return servedAt(all, requests, facts);
+}
+
+/**
+ * Returns the time of the first success among the candidates, or Infinity. Clients without a request in flight have
+ * no outage. So a long wait for their first request, or for the successful one, is subtracted.
+ */
+function servedAt(
+  all: readonly EndedRequest[],
+  candidates: readonly EndedRequest[],
+  { begun, pending }: OutageFacts,
+): number {
+  const affected = all.filter(({ ended }) => ended >= begun);
+  const later = affected.filter(({ sent }) => sent >= begun);
+  if (later.length === 0 && pending.length === 0 && affected.every(({ isOk }) => isOk))
+    return affected.reduce((last, { ended }) => Math.max(last, ended), begun);
+  const successes = candidates.filter(({ isOk }) => isOk);
+  if (successes.length === 0) return Infinity;
+  const success = successes.reduce((best, one) => (one.ended < best.ended ? one : best));
+  const firstSent = later.reduce((first, { sent }) => Math.min(first, sent), Infinity);
+  let idle = 0;
+  for (const time of new Set([firstSent, success.sent])) {
+    const earlier = affected.filter(({ sent }) => sent < time);
+    const busyUntil = earlier.reduce((last, { ended }) => Math.max(last, ended), begun);
+    idle += Math.max(0, time - busyUntil);
+  }
+  return idle > SHORT_IDLE * (success.ended - begun) ? success.ended - idle : success.ended;
+}
 
 /** Returns the time of the first success after the outage of one location, or Infinity if the run shows no end. */
 export function outageEnd(all: readonly EndedRequest[], facts: OutageFacts): number {
@@ -81,7 +112,7 @@ export function outageEnd(all: readonly EndedRequest[], facts: OutageFacts): num
       changes: facts.changes.filter((time) => time > facts.begun).map((time) => time - 2 * longest),
     },
   );
-  return firstSuccess(requests.slice(length));
+  return servedAt(all, requests.slice(length), facts);
 }
 
 /**

@@ -120,8 +120,6 @@ export class RecoveryTimes {
   /** Returns the time at which a condition on requests was met. */
   private servedAt({ until, fault }: Metric, begun: number): number {
     if (until === "recovered") return (this.recovery as Recovery).at((this.engine as FaultEngine).end);
-    if (until === "someoneServed")
-      return firstSuccess(this.requests.flat().filter(({ sent }) => sent >= begun));
     const clients = this.clients as Clients;
     const facts = {
       begun,
@@ -130,6 +128,7 @@ export class RecoveryTimes {
       pending: [...clients.openSince()],
       hasRetries: (this.engine as FaultEngine).retries.on,
     };
+    if (until === "someoneServed") return firstSuccess(this.requests.flat(), facts);
     return Math.max(...clients.source.activePlaces.map((place) => outageEnd(this.requests[place], facts)));
   }
 
