@@ -17,9 +17,8 @@ const OPERATIONS = 100;
 function measure(
   protocol: AnyProtocol,
   load: WorkloadSpec,
-  settings: object = {},
 ): { throughput: number; ok: number; seconds: number } {
-  const system = buildSystem(protocol, { network: networks.lan({ nodes: 4, rtt: 0.002 }), ...settings });
+  const system = buildSystem(protocol, { network: networks.lan({ nodes: 4, rtt: 0.002 }) });
   const sums = { ok: 0, seconds: 0 };
   const { throughput } = simulateRun(protocol, system, load, {
     seed: 1,
@@ -35,9 +34,7 @@ function measure(
 
 test("no protocol serves more than the offered rate, and one that keeps up serves all of it", () => {
   for (const [name, protocol] of protocolIndex) {
-    // A run stops at its last measured reply, and so misses the rest of a burst that comes in separate messages.
-    const settings = name === "narwhal" ? { replies: "contact" } : {};
-    const { throughput, ok } = measure(protocol, workload.deterministic(20, { keys: 8 }), settings);
+    const { throughput, ok } = measure(protocol, workload.deterministic(20, { keys: 8 }));
     assert.ok(throughput < 20 + 1e-6, `${name}: ${throughput}`);
     if (ok === OPERATIONS && !FILLING.includes(name))
       assert.ok(throughput > 20 - 1e-6, `${name}: ${throughput}`);

@@ -1,4 +1,5 @@
 /** Decides which requests of a run are measured, by their number or by the time at which they are sent. */
+import { sum } from "../../../core/math/sum.ts";
 import { LoadSchedule } from "../../../core/spec/load-schedule.ts";
 import type { ArrivalSpec } from "../../../core/spec/system.ts";
 import { type ArrivalParts, samplesFor } from "../load-watch.ts";
@@ -102,6 +103,8 @@ export abstract class Measuring {
   get throughput(): number {
     const successRate = this.parts.successes / this.measured;
     const meanLatency = (this.parts.totalSeconds + this.lostSeconds) / this.measured;
+    const { latency } = this.byArrival;
+    const latencyRise = (sum(latency.slice(4)) - sum(latency.slice(0, 4))) / 4;
     // After a warm-up, the backlog at the start of a timed window makes up for the one at its end.
     const isExact = this.windowEnd > 0 && this.warmUp > 0 && this.arrivals.process === "schedule";
     return throughputOf(this.arrivals, {
@@ -112,7 +115,7 @@ export abstract class Measuring {
       sendingSeconds: Math.max(this.lastInvoked, this.windowEnd) - this.measuredFrom,
       backlog: this.backlogBefore + this.inFlight,
       warmUp: this.warmUp,
-      measured: this.isCut ? null : { successRate, meanLatency },
+      measured: this.isCut ? null : { successRate, meanLatency, latencyRise },
     });
   }
 

@@ -13,7 +13,7 @@ const BURSTS: MeasuredWindow = {
   sendingSeconds: 5,
   backlog: 1000,
   warmUp: 1000,
-  measured: { successRate: 1, meanLatency: 0.5 },
+  measured: { successRate: 1, meanLatency: 0.5, latencyRise: 0.003 },
 };
 const poisson = workload.poisson(1000).arrivals;
 const closed = (think: string | number = 0): ArrivalSpec => workload.closed(500, { think }).arrivals;
@@ -28,6 +28,14 @@ test("an open system serves at most the offered rate, less its failures", () => 
     [1000, 1000, 999],
   );
   assert.equal(of(poisson, { succeeded: 0, lost: 5000 }), 0);
+});
+
+test("evenly spaced requests are all served if no rising latency explains the missing replies", () => {
+  const even = workload.deterministic(1000).arrivals;
+  const rising = (latencyRise: number): number =>
+    of(even, { succeeded: 4900, measured: { successRate: 1, meanLatency: 0.5, latencyRise } });
+  assert.deepEqual([0, 0.024, 0.026, 0.05].map(rising), [1000, 1000, 980, 980]);
+  assert.equal(of(even, { succeeded: 4900, measured: null }), 980);
 });
 
 test("the counted replies decide if they fall short, or exceed random arrivals only by chance", () => {
@@ -47,7 +55,10 @@ test("the counted replies decide if they fall short, or exceed random arrivals o
 test("a closed loop follows Little's law, whether its window has a burst too many or too few", () => {
   for (const succeeded of [4600, 5400]) assert.equal(of(closed(), { succeeded }), 1000);
   assert.equal(of(closed("1.5 s"), { succeeded: 1500 }), 250);
-  assert.equal(of(closed(), { succeeded: 2600, measured: { successRate: 0.5, meanLatency: 0.5 } }), 500);
+  assert.equal(
+    of(closed(), { succeeded: 2600, measured: { successRate: 0.5, meanLatency: 0.5, latencyRise: 0 } }),
+    500,
+  );
 });
 
 test("a closed loop counts replies if it is not steady, or if long random think times prevent bursts", () => {

@@ -22,8 +22,16 @@ export interface MeasuredWindow {
   readonly backlog: number;
   /** Number of requests before the window. */
   readonly warmUp: number;
-  /** The measured requests' successes, and their mean latency including failures. Null if some have not ended. */
-  readonly measured: { readonly successRate: number; readonly meanLatency: number } | null;
+  /** Null if some measured requests have not ended. */
+  readonly measured: MeasuredRequests | null;
+}
+
+interface MeasuredRequests {
+  readonly successRate: number;
+  /** The mean latency, including failures. */
+  readonly meanLatency: number;
+  /** The mean latency of the later half of the requests, minus that of the earlier half. */
+  readonly latencyRise: number;
 }
 
 type ClosedArrivals = Extract<ArrivalSpec, { readonly process: "closed" }>;
@@ -41,10 +49,21 @@ export function throughputOf(arrivals: ArrivalSpec, window: MeasuredWindow): num
   if (!(sendingSeconds > 0)) return counted;
   const admitted = ((sent - 1) / sendingSeconds) * (succeeded / (succeeded + lost));
   const excess = (counted - admitted) * window.seconds;
-  // With evenly spaced arrivals, each edge of the window can miss one request.
-  if (arrivals.process === "deterministic") return excess > -2 ? admitted : counted;
+  if (arrivals.process === "deterministic") return keepsUp(window, admitted, -excess) ? admitted : counted;
   // With random arrivals, the backlog at the two edges differs by chance, like two Poisson counts.
   return excess > Math.max(MIN_NOISE, Math.sqrt(backlog)) ? admitted : counted;
+}
+
+/**
+ * Returns whether a system keeps up with evenly spaced arrivals, although some replies are missing. Each edge of the
+ * window can miss one, and the end can cut a burst. A backlog that grows also raises the latency.
+ */
+function keepsUp({ measured }: MeasuredWindow, rate: number, missing: number): boolean {
+  if (missing < 2) return true;
+  if (measured === null) return false;
+  // The middles of the two halves are half a window apart.
+  const growth = 2 * measured.latencyRise * rate;
+  return growth < missing / 2;
 }
 
 /** Applies Little's law, if the clients can move in lockstep and the law's steady state holds. */
