@@ -60,7 +60,7 @@ const withHeldCores = (Base: Engine) =>
       const end = this.clock + this.chargeCpu(node, held.seconds);
       const slot = this.slots.take(CORE_FREE, node, node, held.due, 0, 0);
       this.servedUntil = Math.max(this.servedUntil, end);
-      (this.cores as Cores).sendsUntil(slot, end);
+      (this.cores as Cores).sendsUntil(slot, end, this.cpuBusy[node] - this.busyBeforeJob);
       this.queue.push(end, slot);
     }
 
@@ -74,6 +74,7 @@ const withHeldCores = (Base: Engine) =>
       this.slots.takeBody(slot);
       this.self = node;
       this.clock = this.now;
+      this.busyBeforeJob = this.cpuBusy[node];
       this.world.handle(node, due);
       this.finish(node);
       this.latest = Math.max(this.latest, this.clock);

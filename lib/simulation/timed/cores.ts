@@ -8,7 +8,18 @@
  * receive, the job's event slot has the type `TAKEN_IN`, and this class stores its original type and
  * timestamps.
  */
-import { grown, MESSAGE, NO_INTS, NO_REALS, PASSED, TAKEN_IN } from "./event-slots.ts";
+import {
+  CORE_FREE,
+  type EventSlots,
+  grown,
+  INTS,
+  MESSAGE,
+  NO_INTS,
+  NO_REALS,
+  PASSED,
+  TAKEN_IN,
+  TO,
+} from "./event-slots.ts";
 import { connectionKey, type Lane } from "./network/lanes.ts";
 
 const FIRST_CAPACITY = 256;
@@ -25,6 +36,8 @@ export class Cores {
   begun = NO_REALS;
   /** When the job's receive processing ends or, for a `CORE_FREE` slot, when its sends end. */
   ends = NO_REALS;
+  /** The CPU seconds that the slot's core has been charged for the time until `ends`. Stalls are not charged. */
+  charged = NO_REALS;
   /** By slot: the connection on which the message arrived, as a key of `last`. */
   private link = NO_REALS;
   /** By slot: the previous and the next unhandled message on the same stream link. */
@@ -107,9 +120,22 @@ export class Cores {
   }
 
   /** Records when a core finishes sending its job's messages. */
-  sendsUntil(slot: number, end: number): void {
+  sendsUntil(slot: number, end: number, charged: number): void {
     if (slot >= this.type.length) this.grow(slot);
     this.ends[slot] = end;
+    this.charged[slot] = charged;
+  }
+
+  /** Returns each node's CPU seconds that running jobs have been charged for, but that lie after `time`. */
+  chargedAfter(time: number, slots: EventSlots): Float64Array {
+    const seconds = new Float64Array(this.nodes);
+    for (let slot = 0; slot < this.ends.length; slot++) {
+      if (this.ends[slot] <= time) continue;
+      const type = slots.type(slot);
+      if (type !== TAKEN_IN && type !== CORE_FREE) continue;
+      seconds[slots.ints[slot * INTS + TO]] += Math.min(this.charged[slot], this.ends[slot] - time);
+    }
+    return seconds;
   }
 
   /** Acquires one of a node's cores. Returns false if all are busy. */
@@ -174,5 +200,6 @@ export class Cores {
     this.offered = grown(this.offered, new Float64Array(size));
     this.begun = grown(this.begun, new Float64Array(size));
     this.ends = grown(this.ends, new Float64Array(size));
+    this.charged = grown(this.charged, new Float64Array(size));
   }
 }

@@ -98,6 +98,8 @@ export abstract class EngineBase {
   readonly workFree: Float64Array;
   /** When the last job that a queued core has begun will finish, which can be after the run ends. */
   servedUntil = 0;
+  /** With queued cores: the node's `cpuBusy` when the current handler began. */
+  protected busyBeforeJob = 0;
   /** With queued cores: the longest CPU time of a first boot, which occupies no core. */
   bootSeconds = 0;
   readonly coresPerNode: readonly number[];
@@ -402,12 +404,13 @@ export abstract class EngineBase {
     const upTo = (busy: number, free: number): number =>
       free > time ? Math.max(0, busy - (free - time)) : busy;
     const each = (get: (node: number) => number): number[] => Array.from(this.states, (_, node) => get(node));
+    const running = this.cores?.chargedAfter(time, this.slots);
     return {
       time,
       // Report whichever is busier: the cores that process messages, or the node's worker.
       cpu: each((node) =>
         Math.max(
-          upTo(this.cpuBusy[node], this.cpuFree[node]),
+          upTo(this.cpuBusy[node] - (running?.[node] ?? 0), this.cpuFree[node]),
           upTo(this.workBusy[node], this.workFree[node]) * this.coresPerNode[node],
         ),
       ),

@@ -425,11 +425,13 @@ export class TimedEngine extends EngineClients {
     cores.begun[slot] = this.now;
     const end = this.stalls === null ? this.now + service : this.stalls.endOf(node, this.now, service);
     cores.ends[slot] = end;
+    cores.charged[slot] = service;
     this.queue.push(end, slot);
   }
 
   protected finishReceive(slot: number, node: number, cores: Cores): void {
     this.clock = this.now;
+    this.busyBeforeJob = this.cpuBusy[node];
     if (cores.isEarly(slot)) {
       this.leaveCore(node);
       return;
@@ -449,7 +451,7 @@ export class TimedEngine extends EngineClients {
   protected leaveCore(node: number): void {
     if (this.clock > this.now) {
       const slot = this.slots.take(CORE_FREE, node, node, null, 0, 0);
-      (this.cores as Cores).sendsUntil(slot, this.clock);
+      (this.cores as Cores).sendsUntil(slot, this.clock, this.cpuBusy[node] - this.busyBeforeJob);
       this.queue.push(this.clock, slot);
     } else this.freeCore(node);
   }

@@ -9,7 +9,7 @@ import { runOnce } from "../../../lib/scenario/simulation/run-once.ts";
 import { SYSTEMS } from "../settings/checks.fixture.ts";
 
 const VARIANTS: Readonly<Record<string, ScenarioSettings>> = {
-  "users everywhere": { users: 6, clients: "every node", crashAt: "none" },
+  "users everywhere": { users: 6, clients: "every node" },
   regions: { testbed: "regions", rate: "50/s" },
   "reordered messages": { order: "datagram", jitter: 0.3 },
   "large values over TCP": { transport: "tcp", payload: "200 kB", rate: "50/s" },

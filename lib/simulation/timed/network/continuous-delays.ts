@@ -2,7 +2,7 @@
  * Random link delays that keep their distribution at any rate, although no message overtakes another.
  *
  * Every message draws a new delay, until the link holds two at once. From then on, `DelayRanks` leads from one delay to
- * the next. With a light tail, a message that finds the link empty still draws anew.
+ * the next. With a light tail, a message that finds the link empty gets an independent delay.
  *
  * With a heavy tail or distant modes, that would put too many messages behind slow ones. Slow delays then come in rarer
  * and longer episodes. In a closed loop, these must last a number of requests and not a time, because users send less
