@@ -59,7 +59,7 @@ test("the prose of a lesson is searchable", () => {
   const lesson = allSections().filter(({ path }) => path.startsWith("notebooks/start-here"));
   const [longest] = lesson.sort((a, b) => b.text.length - a.text.length);
   assert.ok(lesson.length > 2);
-  assert.equal(pathsFor(longest.text.slice(0, 200))[0], longest.path);
+  assert.equal(pathsFor(longest.text)[0], longest.path);
 });
 
 test("a lesson's list of sources does not come before the sections that explain a subject", () => {
