@@ -3,10 +3,12 @@ import { test } from "node:test";
 import { empirical } from "../core/distributions.ts";
 import { measuredNotes } from "../core/spec/file-notes.ts";
 import { networks } from "../core/spec/networks.ts";
+import { predict } from "../derive/causal/sampling.ts";
 import { settingWarnings } from "../measure/diagnosis/setup.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
 import { slow } from "../slow.fixture.ts";
 import { study } from "../study/study.ts";
+import { defaultModels } from "./default-models.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
 import { specsOf } from "./specs.fixture.ts";
 
@@ -89,6 +91,16 @@ slow("a rare slow mode does not strike twice in a round trip, and the default mo
   const { estimate, prediction } = result.record({}, "commitLatency.p99.9");
   near(estimate, 0.04, 0.01);
   near(prediction, 0.04, 0.01);
+});
+
+slow("a model of a quorum follows a shared route, or does not apply", async () => {
+  const rtt = empirical({ values: [0.01, 0.1], weights: [0.7, 0.3] });
+  const store = study(scenario("quorum-store", { rtt, rate: 1 }));
+  const { commit } = predict(store.systemAt({}), store.workloadAt({}));
+  // The faster of two other replicas is slow with a probability of 0.3^2.
+  near(commit.mean, 0.01 + 0.09 * 0.09, 0.03);
+  const at = { point: {}, system: store.systemAt({}), workload: store.workloadAt({}) };
+  assert.deepEqual(defaultModels([at], ["commitLatency"]), []);
 });
 
 test("a note says if no independent one-way delays add up to the stated round trips", () => {

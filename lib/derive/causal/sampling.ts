@@ -10,6 +10,7 @@ import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
 import { ContinuousDelays } from "../../simulation/timed/network/continuous-delays.ts";
+import { type SlowDelays, slowDelays } from "../../simulation/timed/network/slow-delays.ts";
 import { type Graph, type Graphs, graphsOf } from "./graph.ts";
 import { type ActionCost, costsOf, kindsOf, type Machine, machinesOf } from "./machines.ts";
 import { quickStream } from "./replay.ts";
@@ -87,6 +88,7 @@ class Sampler {
   private readonly links: Distribution[][];
   private readonly softwareDelay: Distribution | undefined;
   private readonly continuous: ContinuousDelays | null;
+  private readonly slow: SlowDelays | null;
   private readonly lastArrival: Float64Array[];
   /** Each disk's latest write, which later records can join until it starts. */
   private readonly disks: { fsync: Distribution | null; start: number; end: number }[];
@@ -98,6 +100,7 @@ class Sampler {
     this.softwareDelay = system.cpu.delay && distributionFrom(system.cpu.delay);
     this.continuous = system.network.jitterMode ? new ContinuousDelays(this.random) : null;
     const length = this.machines.length + groups;
+    this.slow = slowDelays(system.network, length, this.random);
     this.lastArrival = Array.from({ length }, () => new Float64Array(length));
     this.disks = this.machines.map(({ disk }) => ({
       fsync: disk && distributionFrom(disk.fsync),
@@ -162,7 +165,7 @@ class Sampler {
   private travel({ site }: Route, from: number, to: number, time: number): number {
     const { placement, order } = this.network;
     const link = this.links[placement[from] ?? site][placement[to] ?? site];
-    const drawn = link.sample(this.random);
+    const drawn = this.slow?.delayAt(from, to, time, link) ?? link.sample(this.random);
     const key = from * this.lastArrival.length + to;
     const arrival = time + (this.continuous?.delayAt(key, time, drawn, link) ?? drawn);
     if (order === "datagram") return arrival;

@@ -75,7 +75,7 @@ function isOtherHeader({ cells }: SheetRow, above: SheetRow): boolean {
   return cells.length > 1 && replaced.some(isName) && !cells.some(isAmount);
 }
 
-/** Where a sheet's table starts, and how to tell its rows from other lines. */
+/** The start of a sheet's table, and the test that tells its rows from other lines. */
 interface Layout {
   /** Index of the header or, without one, of the first row. */
   readonly start: number;

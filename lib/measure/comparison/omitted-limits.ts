@@ -109,6 +109,13 @@ function keepsStep({ settings }: SystemSpec, { arrivals, clients }: WorkloadSpec
   );
 }
 
+/** Whether a quorum's wait depends much on the two directions of a link being slow together. A chain has no quorum. */
+function routesShapeQuorum({ network, protocol }: SystemSpec, latency: number): boolean {
+  if (!network.sharesRoute || CHAINS.includes(protocol)) return false;
+  const { variance } = distributionFrom(network.oneWay[0][0]);
+  return Math.sqrt(variance) > NOTABLE * latency;
+}
+
 /**
  * Names such an omission, if there is one.
  *
@@ -156,6 +163,8 @@ export function omittedLimit(
   const software = system.cpu.delay === undefined ? 0 : meanOf(system.cpu.delay);
   if (CHAINS.includes(system.protocol) && "oneWay" in inputs && software > NOTABLE * clientLatency)
     return "that a reply to a client has no cpuDelay";
+  if ("oneWay" in inputs && routesShapeQuorum(system, latency))
+    return "that both directions of a link are slow together";
   // `mayFillWindow` tests half of a window, and each location of clients may have its own connections.
   if (omits("TCP window") && mayFillWindow(system, workload, 2 * clients.length * windowOf(system.network)))
     return "a full TCP window";
