@@ -87,7 +87,7 @@ export type { ValidityOptions } from "../analyses/where-it-holds/holds.ts";
 export type { ValidityBoundary, ValidityResult } from "../analyses/where-it-holds/holds-result.ts";
 export type { MissedComponent } from "../analyses/where-it-holds/missed-component.ts";
 export type { Calibration } from "../core/spec/calibration.ts";
-export { type DerivedScope, derivedInputs } from "../derive/derived-inputs.ts";
+export { type DerivedScope, derivedInputs } from "../derive/print/derived-inputs.ts";
 export type { CaseVerdict, ReproducedCase } from "../evidence/published/case.ts";
 export { type ReproduceOptions, reproducePublished } from "../evidence/published/reproduce.ts";
 export { type PlottableTable, publishedTable } from "../evidence/published/table-plot.ts";

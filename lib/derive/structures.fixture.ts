@@ -2,13 +2,13 @@
 
 import { mapValues } from "../core/collections/records.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
-import { type Count, CountFinder, ZERO } from "./counts.ts";
-import type { Form } from "./forms.ts";
-import type { Load, Resource, RoleLoad } from "./load.ts";
-import type { Screened } from "./screening.ts";
-import type { RequestKind, Structure } from "./structure.ts";
-import { type Subject, subjectOf } from "./subject.ts";
+import { type Count, CountFinder, ZERO } from "./laws/fitted-counts.ts";
+import type { Form } from "./laws/forms.ts";
+import type { Load, Resource, RoleLoad } from "./terms/load.ts";
+import type { RequestKind, Structure } from "./terms/structure.ts";
 import { ring } from "./topologies.fixture.ts";
+import type { Screened } from "./trace/screening.ts";
+import { type Subject, subjectOf } from "./trace/subject.ts";
 
 export const constant = (value: number) => ({ distribution: "deterministic", value }) as const;
 

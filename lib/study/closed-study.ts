@@ -5,7 +5,7 @@ import { tailsAmong } from "../analyses/derive/closed/wanted.ts";
 import { withProbeBackend } from "../analyses/derive/probe-backend.ts";
 import { defaultMetricsWithWorkload, withClientLatencies } from "../analyses/sweep/default-metrics.ts";
 import { keysIn } from "../core/collections/records.ts";
-import { LATENCIES } from "../derive/closed/short-forms.ts";
+import { LATENCIES } from "../derive/waits/short-forms.ts";
 import type { Case } from "../measure/comparison/bound-inputs.ts";
 import type { CompareOptions, CompareSpec } from "../measure/comparison/comparison.ts";
 import { readCompare } from "../measure/comparison/read-compare.ts";

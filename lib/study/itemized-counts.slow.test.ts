@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { closedForms as groupsOf } from "../analyses/derive/closed/closed-forms.ts";
-import { collecting, fixedBackup, lawless } from "../derive/items/protocols.fixture.ts";
+import { collecting, fixedBackup, lawless } from "../derive/protocols.fixture.ts";
 import { formula, scenario, study } from "../index.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
 import type { ScenarioSettings } from "../scenario/scenario.ts";

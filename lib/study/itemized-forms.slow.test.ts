@@ -1,7 +1,7 @@
 /** Tests derived formulas, and the lists behind them, against the counts of a paper. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { relayTree, withLearners } from "../derive/items/protocols.fixture.ts";
+import { relayTree, withLearners } from "../derive/protocols.fixture.ts";
 import { formula, scenario, study } from "../index.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";

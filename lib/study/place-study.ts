@@ -15,7 +15,7 @@ import { NoStructure } from "../derive/causal/replay.ts";
 import { hasRandomDelays, predict, STATISTICS, type Statistic } from "../derive/causal/sampling.ts";
 import { type Layout, Scorer } from "../derive/causal/scoring.ts";
 import { type Candidate, compareScores, type Goal, PlacementSearch } from "../derive/causal/search.ts";
-import { type Subject, subjectOf } from "../derive/subject.ts";
+import { type Subject, subjectOf } from "../derive/trace/subject.ts";
 import { fairnessWarnings } from "../measure/diagnosis/fairness.ts";
 import { runCounter } from "../measure/progress/progress.ts";
 import { givenOf, withGiven } from "../protocols/given-settings.ts";

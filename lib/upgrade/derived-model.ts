@@ -1,6 +1,7 @@
 /** Turns the scope in a saved derived model of any version into the present shape. */
-import type { DerivedScope } from "../derive/derived-inputs.ts";
-import { inputName } from "../derive/symbols.ts";
+
+import { inputName } from "../derive/algebra/symbols.ts";
+import type { DerivedScope } from "../derive/print/derived-inputs.ts";
 import { presentSetting, withKeys } from "./renamed-keys.ts";
 
 /**

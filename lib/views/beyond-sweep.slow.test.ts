@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Chart } from "../charts/chart.ts";
-import { relayTree } from "../derive/items/protocols.fixture.ts";
+import { relayTree } from "../derive/protocols.fixture.ts";
 import { defineProtocol, formula, scenario, staticSvg, study } from "../index.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { steadyDemands } from "../derive/closed/traced-costs.ts";
+import { steadyDemands } from "../derive/trace/traced-costs.ts";
 import { beyondSweep, confirmedReach } from "./beyond-sweep.ts";
 
 const FAR = [20, 40, 80, 160, 320, 1000];

@@ -1,13 +1,13 @@
 /** Describes a derivation in sentences, for a terminal and for a notebook. */
 import { latexInMath } from "../../core/latex-text.ts";
 import { formatQuantity } from "../../core/units.ts";
-import { coveredRequests, restrictionOf } from "../../derive/causal/model.ts";
+import { PACKET_INPUTS, PATH_INPUTS } from "../../derive/algebra/symbols.ts";
 import { STATISTICS } from "../../derive/causal/sampling.ts";
-import type { Formula, LoadFormulas, PathFormula, RoleFormulas } from "../../derive/formulas.ts";
-import { SLOW_PATH_SIZE } from "../../derive/measured-paths.ts";
-import type { Typeset } from "../../derive/notation.ts";
-import { PACKET_INPUTS, PATH_INPUTS } from "../../derive/symbols.ts";
-import { LATENCY_TOLERANCE } from "../../derive/validation.ts";
+import type { Formula, LoadFormulas, PathFormula, RoleFormulas } from "../../derive/print/formulas.ts";
+import { coveredRequests, restrictionOf } from "../../derive/print/geography.ts";
+import type { Typeset } from "../../derive/print/notation.ts";
+import { SLOW_PATH_SIZE } from "../../derive/terms/measured-paths.ts";
+import { LATENCY_TOLERANCE } from "../../derive/waits/validation.ts";
 import type { ItemRow } from "../../formula/item-list.ts";
 import type { Derivation, DerivedLatency } from "./derivation.ts";
 import { intervalText, timeText } from "./sites.ts";

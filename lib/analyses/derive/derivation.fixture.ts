@@ -1,8 +1,8 @@
 /** Hand-made validations and derivations. */
-import { definitionOf, modelOf } from "../../derive/definition.ts";
-import { exactEquations } from "../../derive/equations.ts";
+import { definitionOf, modelOf } from "../../derive/print/definition.ts";
 import { structureFor } from "../../derive/structures.fixture.ts";
-import type { CheckedCapacity, CheckedPoint } from "../../derive/validation.ts";
+import { exactEquations } from "../../derive/terms/limits.ts";
+import type { CheckedCapacity, CheckedPoint } from "../../derive/waits/validation.ts";
 import { Derivation } from "./derivation.ts";
 import { validationOf } from "./summary.ts";
 

@@ -8,16 +8,21 @@ import { checkNames, DomainError, show, UsageError } from "../../core/errors.ts"
 import type { TraceMessage } from "../../core/trace.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
-import { criticalPath } from "../../derive/critical-path.ts";
-import type { DerivedDefinition } from "../../derive/definition.ts";
-import type { Equations } from "../../derive/equations.ts";
-import { type Formula, FormulaWriter, type LoadFormulas, type PathFormula } from "../../derive/formulas.ts";
-import { REPLY } from "../../derive/items/ledger.ts";
-import { itemListOf } from "../../derive/items/listing.ts";
-import { modelFile } from "../../derive/model-file.ts";
-import type { Typeset } from "../../derive/notation.ts";
-import type { Structure } from "../../derive/structure.ts";
-import type { CheckedPoint } from "../../derive/validation.ts";
+import { criticalPath } from "../../derive/print/critical-path.ts";
+import type { DerivedDefinition } from "../../derive/print/definition.ts";
+import {
+  type Formula,
+  FormulaWriter,
+  type LoadFormulas,
+  type PathFormula,
+} from "../../derive/print/formulas.ts";
+import { itemListOf } from "../../derive/print/listing.ts";
+import { modelFile } from "../../derive/print/model-file.ts";
+import type { Typeset } from "../../derive/print/notation.ts";
+import type { Equations } from "../../derive/terms/limits.ts";
+import type { Structure } from "../../derive/terms/structure.ts";
+import { REPLY } from "../../derive/trace/ledger.ts";
+import type { CheckedPoint } from "../../derive/waits/validation.ts";
 import type { ItemList } from "../../formula/item-list.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
 import type { Interval } from "../../statistics/interval.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Behavior } from "../../derive/screening.ts";
+import type { Behavior } from "../../derive/trace/screening.ts";
 import { deriveForecast } from "./derive-forecast.ts";
 
 test("a long derivation is announced once, after three steps and six seconds", (t) => {

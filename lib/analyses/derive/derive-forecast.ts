@@ -1,5 +1,5 @@
 /** Tells the user early on if a derivation will take more than a minute. */
-import type { Behavior } from "../../derive/screening.ts";
+import type { Behavior } from "../../derive/trace/screening.ts";
 import { isWorthNotice, longJobNotice, SETTLING_SECONDS } from "../../measure/progress/progress.ts";
 
 /**

@@ -1,8 +1,8 @@
 /** The table that compares protocols by their formulas. */
 import { show, UsageError } from "../../core/errors.ts";
 import { latexText } from "../../core/latex-text.ts";
-import { coveredRequests } from "../../derive/causal/model.ts";
-import type { Formula } from "../../derive/formulas.ts";
+import type { Formula } from "../../derive/print/formulas.ts";
+import { coveredRequests } from "../../derive/print/geography.ts";
 import type { ItemRow, Written } from "../../formula/item-list.ts";
 import { type TableColumn, type TableFileOptions, TextTable } from "../../views/tables/text-table.ts";
 import { Derivation } from "./derivation.ts";

@@ -1,5 +1,5 @@
 /** Gives a derivation the backend of its study. */
-import type { JobBackend, JobResult } from "../../derive/jobs.ts";
+import type { JobBackend, JobResult } from "../../derive/trace/jobs.ts";
 import { studyRuns } from "../../measure/estimation/single-run.ts";
 import { openRunner } from "../../measure/execution/backend.ts";
 import type { JobOptions } from "../../measure/planning/job-options.ts";

@@ -1,8 +1,9 @@
 /** Runs one long probe of a derivation on a worker. */
-import { TAIL_JOB } from "../../derive/closed/tail-probes.ts";
-import { type Job, type JobResult, type PackedJob, runJob } from "../../derive/jobs.ts";
-import { SATURATED_JOB } from "../../derive/load.ts";
-import { CYCLE_JOB, LATENCY_JOB, USERS_JOB } from "../../derive/under-load.ts";
+
+import { SATURATED_JOB } from "../../derive/terms/load.ts";
+import { type Job, type JobResult, type PackedJob, runJob } from "../../derive/trace/jobs.ts";
+import { TAIL_JOB } from "../../derive/trace/tail-probes.ts";
+import { CYCLE_JOB, LATENCY_JOB, USERS_JOB } from "../../derive/trace/under-load.ts";
 import { outcomeOfTask, protocolOf, type SystemTask } from "../../measure/estimation/protocol-run.ts";
 import { withProtocols } from "../../protocols/registry.ts";
 import { loadProtocol } from "../../runs/code/load-protocol.ts";

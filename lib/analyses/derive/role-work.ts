@@ -3,9 +3,9 @@
 import { mean, sum } from "simple-statistics";
 import { DomainError } from "../../core/errors.ts";
 import type { SpaceTime } from "../../core/trace.ts";
-import { busiestAmong } from "../../derive/load.ts";
-import { summarized } from "../../derive/slopes.ts";
-import type { Subject } from "../../derive/subject.ts";
+import { busiestAmong } from "../../derive/terms/load.ts";
+import { summarized } from "../../derive/trace/slopes.ts";
+import type { Subject } from "../../derive/trace/subject.ts";
 import { runTimeLimit } from "../../measure/planning/plan.ts";
 import { defaultLengths } from "../../measure/planning/run-lengths.ts";
 import { seedOfRun } from "../../runs/seeds.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type PackedJob, plainSubject, runJob } from "../../derive/jobs.ts";
-import { screen } from "../../derive/screening.ts";
-import { type Subject, subjectOf } from "../../derive/subject.ts";
+import { type PackedJob, plainSubject, runJob } from "../../derive/trace/jobs.ts";
+import { screen } from "../../derive/trace/screening.ts";
+import { type Subject, subjectOf } from "../../derive/trace/subject.ts";
 import { scenario, study } from "../../index.ts";
 import { slow } from "../../slow.fixture.ts";
 import { SCREEN_JOB, screenedOf } from "./screen-job.ts";

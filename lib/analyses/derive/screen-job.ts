@@ -1,8 +1,8 @@
 /** Screens a large cluster on a worker, so that this thread can report progress and handle signals meanwhile. */
-import { withScaledDurations } from "../../derive/hidden-work.ts";
-import { type Job, type PlainSubject, plainSubject } from "../../derive/jobs.ts";
-import { type Screened, screen } from "../../derive/screening.ts";
-import type { Subject } from "../../derive/subject.ts";
+import { withScaledDurations } from "../../derive/trace/hidden-work.ts";
+import { type Job, type PlainSubject, plainSubject } from "../../derive/trace/jobs.ts";
+import { type Screened, screen } from "../../derive/trace/screening.ts";
+import type { Subject } from "../../derive/trace/subject.ts";
 
 /** Up to this many nodes, screening takes less time than starting a worker. */
 const MAX_NODES_ON_THIS_THREAD = 32;

@@ -1,14 +1,14 @@
 /** Derives shipped protocols whose formulas need more than one broadcast and one queue. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { exactEquations } from "../../derive/equations.ts";
-import { valuesAt } from "../../derive/evaluation.ts";
-import { anywhere } from "../../derive/fitting.ts";
-import { screen } from "../../derive/screening.ts";
-import { type Structure, structureOf } from "../../derive/structure.ts";
-import { subjectOf } from "../../derive/subject.ts";
-import { idleErrorAt } from "../../derive/validation.ts";
-import { waitEquations } from "../../derive/waits.ts";
+import { valuesAt } from "../../derive/terms/evaluation.ts";
+import { anywhere } from "../../derive/terms/in-flight.ts";
+import { exactEquations } from "../../derive/terms/limits.ts";
+import { type Structure, structureOf } from "../../derive/terms/structure.ts";
+import { screen } from "../../derive/trace/screening.ts";
+import { subjectOf } from "../../derive/trace/subject.ts";
+import { waitEquations } from "../../derive/waits/old-waits.ts";
+import { idleErrorAt } from "../../derive/waits/validation.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { scenario } from "../../scenario/scenario.ts";
 import { study } from "../../study/study.ts";

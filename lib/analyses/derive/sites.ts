@@ -3,9 +3,9 @@
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
 import { lastingTargets } from "../../derive/causal/machines.ts";
-import type { GeographyFormula } from "../../derive/causal/model.ts";
 import { type Latencies, type Prediction, STATISTICS, type Statistic } from "../../derive/causal/sampling.ts";
-import { LATENCY_TOLERANCE } from "../../derive/validation.ts";
+import type { GeographyFormula } from "../../derive/print/geography.ts";
+import { LATENCY_TOLERANCE } from "../../derive/waits/validation.ts";
 import type { RunOptions } from "../../measure/planning/options.ts";
 import type { StudyRow } from "../../results/row.ts";
 import { groupMetric, groupsByLocation } from "../../simulation/request-groups.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { CheckedPoint } from "../../derive/validation.ts";
+import type { CheckedPoint } from "../../derive/waits/validation.ts";
 import { capacities, points } from "./derivation.fixture.ts";
 import { percent, validationOf } from "./summary.ts";
 

@@ -6,7 +6,7 @@ import {
   type CheckedPoint,
   type Checks,
   LATENCY_TOLERANCE,
-} from "../../derive/validation.ts";
+} from "../../derive/waits/validation.ts";
 
 /** The test of a derived formula on points that its derivation did not use. */
 export interface Validation {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { textOf, valueAt } from "../../derive/closed/algebra.ts";
-import { termOf } from "../../derive/closed/read-term.ts";
+import { termOf } from "../../derive/algebra/read-term.ts";
+import { textOf, valueAt } from "../../derive/algebra/terms.ts";
 import { formula, scenario, study } from "../../index.ts";
 import { readCompare } from "../../measure/comparison/read-compare.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";

@@ -2,6 +2,7 @@
 import { mapValues } from "../../core/collections/records.ts";
 import { orElse } from "../../core/errors.ts";
 import type { Dimension } from "../../core/units.ts";
+import { termOf } from "../../derive/algebra/read-term.ts";
 import {
   namesIn,
   number,
@@ -13,9 +14,8 @@ import {
   type Term,
   textOf,
   valueAt,
-} from "../../derive/closed/algebra.ts";
-import { termOf } from "../../derive/closed/read-term.ts";
-import type { Values } from "../../derive/inputs.ts";
+} from "../../derive/algebra/terms.ts";
+import type { Values } from "../../derive/trace/inputs.ts";
 import { paperLatex, readEquation } from "../../formula/equation.ts";
 import { BUILT_IN, CONSTANTS, callsOf } from "../../formula/expression.ts";
 import { LITERAL } from "../../formula/model-point.ts";

@@ -1,4 +1,7 @@
 /** Solves an equation that is linear or quadratic in one symbol, once its denominators are cleared. */
+
+import { factorOf, negated, sumOfCounts } from "../../derive/algebra/count-sums.ts";
+import { collected } from "../../derive/algebra/shorten.ts";
 import {
   call,
   isNumber,
@@ -12,10 +15,8 @@ import {
   termsIn,
   textOf,
   valueAt,
-} from "../../derive/closed/algebra.ts";
-import { collected } from "../../derive/closed/shorten.ts";
-import type { Values } from "../../derive/inputs.ts";
-import { factorOf, negated, sumOfCounts } from "../../derive/items/count-sums.ts";
+} from "../../derive/algebra/terms.ts";
+import type { Values } from "../../derive/trace/inputs.ts";
 
 /** Coefficients, with the constant first. */
 type Polynomial = readonly Term[];

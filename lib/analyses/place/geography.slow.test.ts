@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
 import { predict } from "../../derive/causal/sampling.ts";
-import { derivedInputs } from "../../derive/derived-inputs.ts";
+import { derivedInputs } from "../../derive/print/derived-inputs.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
 import type { PlaceOptions } from "../../study/place-study.ts";
 import { study } from "../../study/study.ts";

@@ -1,5 +1,5 @@
 /** Finds positive values at which several costly errors are all zero, by damped Newton steps on a logarithmic scale. */
-import { SubsetFits } from "../../derive/least-squares.ts";
+import { SubsetFits } from "../../derive/algebra/least-squares.ts";
 
 type Vector = readonly number[];
 

@@ -5,9 +5,9 @@
  * `#` is a quorum's rank.
  */
 import type { Symbols } from "../../formula/field-symbols.ts";
-import { type Typeset, typeset } from "../notation.ts";
-import type { Shape } from "../subject.ts";
-import { evaluated } from "../terms.ts";
+import { evaluated } from "../laws/old-terms.ts";
+import { type Typeset, typeset } from "../print/notation.ts";
+import type { Shape } from "../trace/subject.ts";
 import type { Graph } from "./graph.ts";
 
 export interface CausalFormula extends Typeset {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { relayTree } from "../../derive/items/protocols.fixture.ts";
+import { relayTree } from "../../derive/protocols.fixture.ts";
 import { scenario, study } from "../../index.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 

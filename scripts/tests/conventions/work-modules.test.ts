@@ -19,7 +19,7 @@ test("the modules that define worker tasks match WORK_MODULES", () => {
 
 slow("no worker loads mathjs, which would double the time to start it", () => {
   const { inputs } = bundle("all.cjs", WORK_MODULES.map((module) => `import "./${module}.ts";`).join("\n"));
-  assert.ok(inputs.includes(modulePath("lib/derive/jobs")));
+  assert.ok(inputs.includes(modulePath("lib/derive/trace/jobs")));
   assert.deepEqual(
     inputs.filter((path) => path.includes("mathjs")),
     [],

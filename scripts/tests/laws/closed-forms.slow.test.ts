@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sized } from "../../../lib/cases.fixture.ts";
 import { randomStreams } from "../../../lib/core/random/random.ts";
-import { termsIn, valueAt } from "../../../lib/derive/closed/algebra.ts";
-import { termOf } from "../../../lib/derive/closed/read-term.ts";
+import { termOf } from "../../../lib/derive/algebra/read-term.ts";
+import { termsIn, valueAt } from "../../../lib/derive/algebra/terms.ts";
 import { scenario, study } from "../../../lib/index.ts";
 
 const TOLERANCE = 0.15;

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Process, type Sim, scenario, simulation, study } from "protolab";
 import { cases, sized } from "../../../lib/cases.fixture.ts";
-import { idleLatencyAt } from "../../../lib/derive/closed/real-probes.ts";
-import { screen } from "../../../lib/derive/screening.ts";
-import { subjectOf } from "../../../lib/derive/subject.ts";
+import { idleLatencyAt } from "../../../lib/derive/terms/real-probes.ts";
+import { screen } from "../../../lib/derive/trace/screening.ts";
+import { subjectOf } from "../../../lib/derive/trace/subject.ts";
 import { describeSystem } from "../../../lib/lab/explore/catalog.ts";
 import { choices } from "./laws.fixture.ts";
 

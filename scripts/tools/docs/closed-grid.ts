@@ -1,7 +1,7 @@
 /** The grid on which the closed forms of every system are judged, and the table of their results in the manual. */
 import { MAX_EQUATIONS } from "../../../lib/analyses/derive/closed/written-form.ts";
 import { isRejection } from "../../../lib/core/errors.ts";
-import { neededFor } from "../../../lib/derive/definition.ts";
+import { neededFor } from "../../../lib/derive/print/definition.ts";
 import type { AnyModel } from "../../../lib/formula/model-types.ts";
 import { DEFAULT_TOLERANCE, predict } from "../../../lib/measure/comparison/comparison.ts";
 import { referenceText } from "../../../lib/measure/metrics/metrics.ts";

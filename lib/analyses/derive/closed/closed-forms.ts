@@ -1,22 +1,22 @@
 /** Derives closed forms for the points of a sweep, once for each group of points that share a structure. */
 import { DomainError, isRejection, LimitError } from "../../../core/errors.ts";
+import { neededFor } from "../../../derive/algebra/shorten.ts";
+import { namesIn } from "../../../derive/algebra/terms.ts";
 import { breaksCapacity } from "../../../derive/causal/machines.ts";
-import { namesIn } from "../../../derive/closed/algebra.ts";
-import { batchingOf, withoutLimit } from "../../../derive/closed/batching.ts";
+import { batchingOf, withoutLimit } from "../../../derive/terms/batching.ts";
 import {
   coveredPoint,
   describes,
   mostTelling,
   withFreeSize,
   withOneSharing,
-} from "../../../derive/closed/range.ts";
-import type { ShortForms } from "../../../derive/closed/short-forms.ts";
-import { LATENCIES, shortForms } from "../../../derive/closed/short-forms.ts";
-import { neededFor } from "../../../derive/closed/shorten.ts";
-import { type Covered, isClosed } from "../../../derive/closed/situation.ts";
-import type { Screened } from "../../../derive/screening.ts";
-import { structureOf } from "../../../derive/structure.ts";
-import { type Point, type Subject, subjectOf } from "../../../derive/subject.ts";
+} from "../../../derive/terms/range.ts";
+import { type Covered, isClosed } from "../../../derive/terms/situation.ts";
+import { structureOf } from "../../../derive/terms/structure.ts";
+import type { Screened } from "../../../derive/trace/screening.ts";
+import { type Point, type Subject, subjectOf } from "../../../derive/trace/subject.ts";
+import type { ShortForms } from "../../../derive/waits/short-forms.ts";
+import { LATENCIES, shortForms } from "../../../derive/waits/short-forms.ts";
 import type { ItemList } from "../../../formula/item-list.ts";
 import type { EquationModel } from "../../../formula/short-equations.ts";
 import type { Case } from "../../../measure/comparison/bound-inputs.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { textOf } from "../../../derive/closed/algebra.ts";
-import { termOf } from "../../../derive/closed/read-term.ts";
+import { termOf } from "../../../derive/algebra/read-term.ts";
+import { textOf } from "../../../derive/algebra/terms.ts";
 import { near } from "../../../models/queueing/checks.fixture.ts";
 import { fitsColumn, linesOf, partToName, widthOf } from "./column-latex.ts";
 

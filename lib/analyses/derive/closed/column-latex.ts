@@ -1,4 +1,6 @@
 /** Typesets equations so that they fit one column of a paper. */
+
+import type { System } from "../../../derive/algebra/shorten.ts";
 import {
   APPROXIMATE,
   isMarked,
@@ -8,8 +10,7 @@ import {
   termsIn,
   textOf,
   unmarked,
-} from "../../../derive/closed/algebra.ts";
-import type { System } from "../../../derive/closed/shorten.ts";
+} from "../../../derive/algebra/terms.ts";
 import { paperLatex } from "../../../formula/equation.ts";
 import { BUILT_IN } from "../../../formula/expression.ts";
 

@@ -1,6 +1,6 @@
 /** Says what a sweep's closed forms leave out, as far as probes have shown it. */
 import { listed, percent } from "../../../core/words.ts";
-import { LATENCIES, type ShortForms } from "../../../derive/closed/short-forms.ts";
+import { LATENCIES, type ShortForms } from "../../../derive/waits/short-forms.ts";
 
 /** A smaller difference between the idle latency of probes and that of the formula is not worth a sentence. */
 const NOTABLE = 0.05;

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mapValues } from "../../../core/collections/records.ts";
-import { textOf } from "../../../derive/closed/algebra.ts";
-import { coveredPoint, mostTelling, withOneSharing } from "../../../derive/closed/range.ts";
-import { termOf } from "../../../derive/closed/read-term.ts";
-import { symbolsFor } from "../../../derive/definition.ts";
-import type { Values } from "../../../derive/inputs.ts";
-import type { Screened } from "../../../derive/screening.ts";
-import { type Subject, subjectOf } from "../../../derive/subject.ts";
+import { termOf } from "../../../derive/algebra/read-term.ts";
+import { textOf } from "../../../derive/algebra/terms.ts";
+import { symbolsFor } from "../../../derive/print/definition.ts";
+import { coveredPoint, mostTelling, withOneSharing } from "../../../derive/terms/range.ts";
+import type { Values } from "../../../derive/trace/inputs.ts";
+import type { Screened } from "../../../derive/trace/screening.ts";
+import { type Subject, subjectOf } from "../../../derive/trace/subject.ts";
 import { scenario, study } from "../../../index.ts";
 import { type InSettings, inSettings } from "./in-settings.ts";
 

@@ -1,6 +1,9 @@
 /** Rewrites derived equations in the names of a sweep's settings, the way that a paper would print them. */
 import { mapValues } from "../../../core/collections/records.ts";
 import { type Dimension, formatTyped } from "../../../core/units.ts";
+import { listedText } from "../../../derive/algebra/named-counts.ts";
+import { collected, inlined, neededFor, type System } from "../../../derive/algebra/shorten.ts";
+import { inputName } from "../../../derive/algebra/symbols.ts";
 import {
   namesIn,
   number,
@@ -14,12 +17,9 @@ import {
   textOf,
   valueAt,
   withParts,
-} from "../../../derive/closed/algebra.ts";
-import { LATENCIES, type ShortForms } from "../../../derive/closed/short-forms.ts";
-import { collected, inlined, neededFor, type System } from "../../../derive/closed/shorten.ts";
-import { FACTORS, SETUP_INPUTS, TAIL_WAITS, WAITS } from "../../../derive/closed/symbols.ts";
-import { listedText } from "../../../derive/items/named-counts.ts";
-import { inputName } from "../../../derive/symbols.ts";
+} from "../../../derive/algebra/terms.ts";
+import { FACTORS, SETUP_INPUTS, TAIL_WAITS, WAITS } from "../../../derive/waits/old-symbols.ts";
+import { LATENCIES, type ShortForms } from "../../../derive/waits/short-forms.ts";
 import { type Case, inputAt, settingAt } from "../../../measure/comparison/bound-inputs.ts";
 
 /** Inputs that are a multiple of a setting with another name. */

@@ -1,16 +1,16 @@
 /** Writes the lists behind a sweep's closed forms in the names of its settings. */
 import { mapValues } from "../../../core/collections/records.ts";
 import { latexText } from "../../../core/latex-text.ts";
-import { namesIn, number, substituted, symbol, type Term, textOf } from "../../../derive/closed/algebra.ts";
-import { withOwnPackets } from "../../../derive/closed/packets.ts";
-import type { ShortForms } from "../../../derive/closed/short-forms.ts";
-import { collected } from "../../../derive/closed/shorten.ts";
-import { inBytes } from "../../../derive/closed/situation.ts";
-import { BANDWIDTHS } from "../../../derive/costs.ts";
-import { UNLIMITED } from "../../../derive/derived-inputs.ts";
-import { itemListOf, type Printer } from "../../../derive/items/listing.ts";
-import { definitionText, listedText } from "../../../derive/items/named-counts.ts";
-import type { Structure } from "../../../derive/structure.ts";
+import { definitionText, listedText } from "../../../derive/algebra/named-counts.ts";
+import { collected } from "../../../derive/algebra/shorten.ts";
+import { namesIn, number, substituted, symbol, type Term, textOf } from "../../../derive/algebra/terms.ts";
+import { UNLIMITED } from "../../../derive/print/derived-inputs.ts";
+import { itemListOf, type Printer } from "../../../derive/print/listing.ts";
+import { withOwnPackets } from "../../../derive/terms/packets.ts";
+import { inBytes } from "../../../derive/terms/situation.ts";
+import type { Structure } from "../../../derive/terms/structure.ts";
+import { BANDWIDTHS } from "../../../derive/trace/costs.ts";
+import type { ShortForms } from "../../../derive/waits/short-forms.ts";
 import { paperLatex } from "../../../formula/equation.ts";
 import { FIELD } from "../../../formula/field-symbols.ts";
 import type { ItemList } from "../../../formula/item-list.ts";

@@ -1,7 +1,7 @@
 /** Reads which of a sweep's metrics need formulas of their own. */
-import type { NodeMetric } from "../../../derive/closed/role-loads.ts";
-import { LATENCIES } from "../../../derive/closed/short-forms.ts";
-import type { Tail } from "../../../derive/closed/tails.ts";
+import type { NodeMetric } from "../../../derive/waits/role-loads.ts";
+import { LATENCIES } from "../../../derive/waits/short-forms.ts";
+import type { Tail } from "../../../derive/waits/tails.ts";
 import { trafficOfNodes, UTILIZATION } from "../../../measure/metrics/load-metrics.ts";
 import { isLoad, metricIn, metricInfo, quantileOfLabel } from "../../../measure/metrics/metrics.ts";
 import { readNodeSet } from "../../../measure/metrics/node-sets.ts";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { systemFor } from "../../../derive/closed/bases.fixture.ts";
-import { termOf } from "../../../derive/closed/read-term.ts";
-import { CLOSED_SYMBOLS } from "../../../derive/closed/symbols.ts";
-import { namedWaits } from "../../../derive/closed/wait-terms.ts";
-import { symbolsFor } from "../../../derive/definition.ts";
+import { termOf } from "../../../derive/algebra/read-term.ts";
+import { systemFor } from "../../../derive/bases.fixture.ts";
+import { symbolsFor } from "../../../derive/print/definition.ts";
 import { subjectFor } from "../../../derive/structures.fixture.ts";
+import { CLOSED_SYMBOLS } from "../../../derive/waits/old-symbols.ts";
+import { namedWaits } from "../../../derive/waits/wait-terms.ts";
 import { scenario, study } from "../../../index.ts";
 import { type WrittenForm, writtenForm } from "./written-form.ts";
 

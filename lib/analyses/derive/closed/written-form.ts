@@ -3,6 +3,7 @@ import { extent } from "simple-statistics";
 import { keysIn, mapValues } from "../../../core/collections/records.ts";
 import { type Dimension, formatInline, formatTyped } from "../../../core/units.ts";
 import { listed } from "../../../core/words.ts";
+import { neededFor, type System } from "../../../derive/algebra/shorten.ts";
 import {
   isMarked,
   replaced,
@@ -11,9 +12,8 @@ import {
   termsIn,
   textOf,
   unmarked,
-} from "../../../derive/closed/algebra.ts";
-import { LATENCIES, type ShortForms } from "../../../derive/closed/short-forms.ts";
-import { neededFor, type System } from "../../../derive/closed/shorten.ts";
+} from "../../../derive/algebra/terms.ts";
+import { LATENCIES, type ShortForms } from "../../../derive/waits/short-forms.ts";
 import { FIELD } from "../../../formula/field-symbols.ts";
 import type { EquationModel } from "../../../formula/short-equations.ts";
 import { type Case, inputAt } from "../../../measure/comparison/bound-inputs.ts";

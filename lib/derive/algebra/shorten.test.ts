@@ -1,0 +1,69 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { mapValues } from "../../core/collections/records.ts";
+import type { Values } from "../trace/inputs.ts";
+import { termOf } from "./read-term.ts";
+import { collected, inlined, pruned, solved } from "./shorten.ts";
+import { textOf } from "./terms.ts";
+
+function shortened(texts: Record<string, string>, ...points: Values[]): Record<string, string> {
+  const system = mapValues(texts, termOf);
+  const targets = points.map((inputs) => ({
+    inputs,
+    tolerance: 0.01,
+    results: { T: solved(system, inputs)["T"] },
+  }));
+  return mapValues(
+    pruned(system, ["T"], targets, (name) => name === "n" || name === "k"),
+    textOf,
+  );
+}
+
+test("a term is dropped only if it matters at no point", () => {
+  const small = { a: 1, b: 0.009 };
+  assert.deepEqual(shortened({ T: "a + b" }, small), { T: "a" });
+  assert.deepEqual(shortened({ T: "a + b" }, small, { a: 1, b: 0.011 }), { T: "a + b" });
+});
+
+test("the dropped terms together stay within 1%, and the smallest go first", () => {
+  assert.deepEqual(shortened({ T: "a + b + c" }, { a: 1, b: 0.007, c: 0.006 }), { T: "a + b" });
+});
+
+test("a resource that is never the busiest disappears with its equation", () => {
+  const system = { cpu: "2 * c", link: "s / b", T: "max(cpu, link)" };
+  assert.deepEqual(shortened(system, { c: 1, s: 3, b: 1 }), { link: "s / b", T: "link" });
+  assert.deepEqual(shortened(system, { c: 1, s: 3, b: 1 }, { c: 1, s: 3, b: 10 }), system);
+});
+
+test("counts and the distance from saturation stay whole", () => {
+  for (const T of ["(n - 1) * a", "(n + k) * a", "a / (1 - b)"])
+    assert.deepEqual(shortened({ T }, { n: 1000, k: 1, a: 1, b: 0.001 }), { T });
+});
+
+test("an approximate count loses the digits and the growth that do not matter", () => {
+  assert.deepEqual(shortened({ T: "a + abs(0.512 * n) * b" }, { a: 1, b: 0.1, n: 3 }), {
+    T: "a + abs(n / 2) * b",
+  });
+  assert.deepEqual(shortened({ T: "abs(1.273 * n)" }, { n: 2 }), { T: "abs(1.273 * n)" });
+  const sizes = [3, 9].map((n) => ({ a: 1, b: 0.01, n }));
+  assert.deepEqual(shortened({ T: "a + abs(3 + 1 / n) * b" }, ...sizes), { T: "a + abs(3) * b" });
+});
+
+test("an exact fraction is never rounded", () => {
+  for (const T of ["a + (n - 1) * b / 16", "floor(2 * n / 3) * b"])
+    assert.deepEqual(shortened({ T }, { a: 1, b: 1, n: 4 }), { T });
+});
+
+test("summands that differ only in their counts become one", () => {
+  const joined = (text: string): string => textOf(collected(termOf(text), (name) => name === "n"));
+  assert.equal(joined("(n - 2) * r / 2 + a + r / 2"), "(n - 1) * r / 2 + a");
+  assert.equal(joined("(2 * n + 2) * r / 2"), "(n + 1) * r");
+  assert.equal(joined("max(a, n * s / b + s / b)"), "max(a, (n + 1) * s / b)");
+  assert.equal(joined("n * a + n * b"), "n * a + n * b");
+});
+
+test("a symbol that is not kept is written out wherever it is used", () => {
+  const system = mapValues({ x: "a + b", y: "2 * c", T: "x * y + y" }, termOf);
+  const kept = inlined(system, (name, _, uses) => name === "T" || uses.count > 1);
+  assert.deepEqual(mapValues(kept, textOf), { y: "2 * c", T: "(a + b) * y + y" });
+});

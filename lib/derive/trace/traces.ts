@@ -1,0 +1,214 @@
+/** Traces requests that meet no other, and books the uses that each of them causes. */
+
+import { Memo } from "../../core/collections/memo.ts";
+import { average, sum } from "../../core/math/sum.ts";
+import { meanOf } from "../laws/fitted-counts.ts";
+import { type Booked, byCodePoint, chainOf, type Use } from "./ledger.ts";
+import { evenGaps, inTurns, probe, succeeded } from "./probe.ts";
+import { rolesAt } from "./roles.ts";
+import { ifAllowed, type Screened } from "./screening.ts";
+import { quietGap, shrunk } from "./slopes.ts";
+import { type Point, type Shape, turnsAt } from "./subject.ts";
+
+const WARM_UP = 2;
+/** Requests traced at each shape if they differ at random. */
+const VARYING_REQUESTS = 160;
+/** The same if some work is rare. */
+const RARE_REQUESTS = 1000;
+/** Requests that show whether they differ. */
+const FIRST_REQUESTS = 24;
+/** Requests traced at each shape if only their latencies differ. */
+const FEW_REQUESTS = 8;
+/** A cluster of this size hides no random choice, as one with two followers can. */
+const LARGER_CLUSTER = 9;
+/** A trace of requests that differ at random ends after about this many uses, if it has some turns by then. */
+const MAX_USES = 15_000;
+
+/** The gap between many requests is at least this multiple of the time that one takes. */
+const GAP_FACTOR = 6;
+/** Most times that the quiet gap is halved for them. */
+const MAX_HALVINGS = 8;
+/** Few heartbeats fall into this many seconds. */
+const SHORT_TRACE = 0.1;
+
+/** A node is busier than its role's mean if it exceeds that by this fraction, and by this many standard errors. */
+const UNEVEN_FRACTION = 0.05;
+const UNEVEN_ERRORS = 5;
+
+/**
+ * Whether some node has more work in total than turns or chance explain.
+ *
+ * @param work the work of each node in each turn
+ */
+export function isUneven(work: readonly (readonly number[])[]): boolean {
+  if (work.length < 2) return false;
+  const means = work.map((turns) => meanOf(turns, true));
+  const usual = average(means.map(({ value }) => value));
+  const noise = Math.sqrt(average(means.map(({ error }) => error ** 2)));
+  return means.some(({ value }) => value - usual > Math.max(UNEVEN_FRACTION * usual, UNEVEN_ERRORS * noise));
+}
+
+/** Lists the kinds of messages that a request causes. */
+export const kindsOf = ({ uses }: Booked): string[] => [
+  ...new Set(uses.filter(({ activity }) => activity === "delay").map(({ kind }) => kind)),
+];
+
+/** Divides requests into turns, in each of which every location sends one. */
+export const turnsOf = (booked: readonly Booked[], turns: number): Booked[][] =>
+  Array.from({ length: Math.floor(booked.length / turns) }, (_, i) =>
+    booked.slice(i * turns, (i + 1) * turns),
+  );
+
+export class Traces {
+  readonly screened: Screened;
+  readonly reads: number;
+  /** Whether one turn of requests can take longer than the next, and whether it can cause more work in all. */
+  readonly varies: boolean;
+  readonly loadVaries: boolean;
+  /** The roles whose nodes take turns, or are chosen at random. */
+  readonly rotating: ReadonlySet<string>;
+  /** Those of them in which some node has more work over all turns than the others, as a fixed backup has. */
+  readonly uneven: ReadonlySet<string>;
+  /** The uses that one request causes at a cluster size, as far as traces have shown them. */
+  private readonly usesAt = new Map<number, number>();
+  private readonly known = new Memo<Booked[]>(64);
+
+  /** @param reads 1 to trace reads, 0 for writes, or the fraction of reads if they are no separate kind */
+  constructor(screened: Screened, reads: number) {
+    this.screened = screened;
+    this.reads = reads;
+    const { subject, typical } = screened;
+    const larger = Array.from({ length: 4 }, (_, i) => Math.max(LARGER_CLUSTER, typical.shape.nodes + 1) + i);
+    const first = (shape: Shape): [Point, Booked[][]] => {
+      const point = this.loadPoint(shape);
+      const turns = turnsAt(subject, point);
+      return [point, turnsOf(this.traced(point, inTurns(FIRST_REQUESTS, turns, 3)), turns)];
+    };
+    const samples = [first(typical.shape)];
+    for (const nodes of typical.shape.nodes < LARGER_CLUSTER ? larger : []) {
+      const sample = ifAllowed(() => first({ ...typical.shape, nodes }));
+      if (sample !== null && samples.push(sample)) break;
+    }
+    this.rotating = new Set(
+      samples.flatMap(([point, turns]) =>
+        rolesAt(subject, point).filter((_, node) => differ(turns.map((turn) => workOf(turn, node)))),
+      ),
+    );
+    this.uneven = new Set(
+      samples.flatMap(([point, turns]) => {
+        const roles = rolesAt(subject, point);
+        const secondsAt = (node: number): number[] => turns.map((turn) => busyIn(turn, node));
+        return [...this.rotating].filter((role) =>
+          isUneven(roles.flatMap((one, node) => (one === role ? [secondsAt(node)] : []))),
+        );
+      }),
+    );
+    this.loadVaries =
+      screened.hasRareWork || this.uneven.size > 0 || samples.some(([, turns]) => differ(turns.map(loadOf)));
+    this.varies = this.loadVaries || samples.some(([, turns]) => differ(turns.map(latencyOf)));
+  }
+
+  /** Returns the number of requests to trace: one turn if all are alike, and many if keys or rare work decide. */
+  private countAt(point: Point, varies = this.varies): number {
+    const { hasRareWork, dependsOnKeys, subject } = this.screened;
+    const turns = turnsAt(subject, point);
+    if (!varies) return turns;
+    if (!(hasRareWork || this.loadVaries || (dependsOnKeys && subject.workload.keys > 1)))
+      return inTurns(FEW_REQUESTS, turns, 2);
+    const wanted = hasRareWork ? RARE_REQUESTS : VARYING_REQUESTS;
+    return inTurns(
+      Math.min(wanted, Math.max(wanted / 8, MAX_USES / this.usesOfOne(point.shape.nodes))),
+      turns,
+      4,
+    );
+  }
+
+  /** Estimates the uses that one request causes, from their growth between the traced sizes. */
+  usesOfOne(nodes: number): number {
+    const known = [...this.usesAt].sort(([a], [b]) => a - b);
+    const [small, few] = known[0];
+    const [large, many] = known[known.length - 1];
+    const growth = large > small ? Math.log(many / few) / Math.log(large / small) : 2;
+    return many * (nodes / large) ** Math.max(0, growth);
+  }
+
+  private trace(point: Point, count: number, gap: number): Booked[] {
+    const { subject } = this.screened;
+    const gaps = evenGaps(WARM_UP + count, gap);
+    const readAt = [(gaps.length + 63 / 64) * gap];
+    const plan = { gaps, readAt, latency: gap, run: point.shape.nodes, book: { longestTimer: gap } };
+    const { booked, latencies } = probe(subject, point, plan);
+    succeeded(subject, latencies);
+    const measured = booked.slice(-count);
+    this.usesAt.set(point.shape.nodes, Math.max(1, sum(measured.map(({ uses }) => uses.length)) / count));
+    return measured;
+  }
+
+  /** Traces some requests. Many follow each other closely, because heartbeats would fill long gaps. */
+  private traced(point: Point, count: number): Booked[] {
+    const quiet = quietGap(this.screened.subject, point);
+    if (count <= 2 || count * quiet < SHORT_TRACE || this.screened.hasRareWork)
+      return this.trace(point, count, quiet);
+    const spans = this.trace(point, 2, quiet).map(({ start, uses }) =>
+      uses.reduce((last, { end }) => Math.max(last, end - start.end), 0),
+    );
+    const halvings = Math.floor(Math.log2(quiet / Math.max(...spans) / GAP_FACTOR));
+    return this.trace(point, count, quiet / 2 ** Math.min(MAX_HALVINGS, Math.max(0, halvings)));
+  }
+
+  /**
+   * Traces whole turns of requests at a point whose costs are tiny.
+   *
+   * @throws DomainError if the protocol does not allow the point, or no request succeeds
+   */
+  at(point: Point): Booked[] {
+    return this.traced(point, this.countAt(point));
+  }
+
+  /** Traces as many requests as the load needs, which can be fewer than the latency does. */
+  forLoad(point: Point): Booked[] {
+    return this.traced(point, this.countAt(point, this.loadVaries));
+  }
+
+  /** Returns the trace of a shape at typical costs, from which its messages, roles, and load are read. */
+  ofLoad(shape: Shape): { readonly point: Point; readonly booked: readonly Booked[] } {
+    const point = this.loadPoint(shape);
+    return { point, booked: this.known.get(JSON.stringify(shape), () => this.forLoad(point)) };
+  }
+
+  private loadPoint(shape: Shape): Point {
+    const { subject, typical } = this.screened;
+    return shrunk(subject, { ...typical, shape, reads: this.reads, payload: Math.max(1, typical.payload) });
+  }
+
+  /** Returns the commit latencies of such requests, without booking them. */
+  latencies(point: Point): number[] {
+    const { subject } = this.screened;
+    const gap = quietGap(subject, point);
+    const plan = { gaps: evenGaps(WARM_UP + this.countAt(point), gap), latency: gap, run: point.shape.nodes };
+    return succeeded(subject, probe(subject, point, plan).latencies.slice(WARM_UP));
+  }
+}
+
+const differ = (values: readonly string[]): boolean => values.some((one) => one !== values[0]);
+
+const secondsOf = (uses: readonly Use[]): string => sum(uses.map(({ seconds }) => seconds)).toPrecision(5);
+
+const loadOf = (turn: readonly Booked[]): string => secondsOf(turn.flatMap(({ uses }) => uses));
+const latencyOf = (turn: readonly Booked[]): string => secondsOf(turn.flatMap((one) => chainOf(one).uses));
+
+const busyIn = (turn: readonly Booked[], node: number): number =>
+  sum(
+    turn
+      .flatMap(({ uses }) => uses)
+      .map((use) => (use.node === node && !["delay", "timer"].includes(use.activity) ? use.seconds : 0)),
+  );
+
+/** Describes the work of one node in a turn. */
+const workOf = (turn: readonly Booked[], node: number): string =>
+  turn
+    .flatMap(({ uses }) =>
+      uses.filter((use) => use.node === node && use.seconds > 0).map((use) => use.activity + use.kind),
+    )
+    .sort(byCodePoint)
+    .join();

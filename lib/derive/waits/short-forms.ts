@@ -1,0 +1,171 @@
+/** Derives short equations for the latency, the load, and the capacity at the points of a sweep. */
+import { mapValues } from "../../core/collections/records.ts";
+import type { Symbols } from "../../formula/field-symbols.ts";
+import type { Listed } from "../algebra/named-counts.ts";
+import { NEGLIGIBLE, pruned, type System, solved, type Target } from "../algebra/shorten.ts";
+import { namesIn } from "../algebra/terms.ts";
+import { symbolsFor } from "../print/definition.ts";
+import type { DelaySymbols } from "../print/listing.ts";
+import { type Basis, basisOf } from "../terms/basis.ts";
+import type { Batching } from "../terms/batching.ts";
+import { mayNeedDelays } from "../terms/idle.ts";
+import { type Covered, isClosed, situationOf } from "../terms/situation.ts";
+import type { Structure } from "../terms/structure.ts";
+import { BANDWIDTHS } from "../trace/costs.ts";
+import type { Values } from "../trace/inputs.ts";
+import { leftOutOf } from "../trace/subject.ts";
+import { closedLoopOf } from "./closed-loop.ts";
+import { CLOSED_SYMBOLS, FACTORS, TAIL_WAITS } from "./old-symbols.ts";
+import { loadOnlyOf, openLoopOf } from "./open-loop.ts";
+import { type NodeMetric, roleLoadsOf } from "./role-loads.ts";
+import { type Tail, type Tails, tailsOf } from "./tails.ts";
+
+export interface ShortForms {
+  /** The equations, in which sizes and bandwidths have the same unit. */
+  readonly system: System;
+  /** The names of the counts, and the values of those without a law. */
+  readonly counts: readonly string[];
+  readonly listed: Readonly<Record<string, Listed>>;
+  readonly symbols: Symbols;
+  /** The inputs at each covered point, with bandwidths in bit/s. */
+  readonly inputs: readonly Values[];
+  /** The inputs that take the place of the counted delays. */
+  readonly delays?: DelaySymbols;
+  readonly capacityRatio: Basis["capacityRatio"];
+  /** The idle latency of probes over that of the equations, where they differ the most. */
+  readonly idleRatio: number;
+  /** The inputs of the equations before their negligible terms were dropped. */
+  readonly considered: readonly string[];
+  /** The parts of the setup that have no term. */
+  readonly leftOut: readonly string[];
+  /** For each percentile without a formula, the reason. */
+  readonly refused: Tails["refused"];
+  /** Sentences about the loads of roles and nodes that have no formula. */
+  readonly missing?: readonly string[];
+}
+
+export const LATENCIES = ["commitLatency", "clientLatency"];
+const RESULT_NAMES = ["utilization", "capacity", "throughput", ...LATENCIES];
+
+/** Most points at which the effect of dropping a term is evaluated, besides the extremes of each input. */
+const MAX_TARGETS = 100;
+/** In larger clusters and with other values of a setting, the dropped terms may change a result by this fraction. */
+const NEGLIGIBLE_BEYOND = 0.03;
+/** The same for the latency of a single user. */
+const NEGLIGIBLE_ALONE = 0.06;
+
+/** Returns some evenly spaced items, and those with the lowest and the highest value of each input. */
+export function spaced(all: readonly Values[]): Values[] {
+  const stride = Math.ceil(all.length / MAX_TARGETS);
+  const extremes = Object.keys(all[0]).flatMap((name) =>
+    [1, -1].map((sign) => all.reduce((best, one) => (sign * one[name] > sign * best[name] ? one : best))),
+  );
+  return [...new Set([...all.filter((_, i) => i % stride === 0), ...extremes])];
+}
+
+/** Returns the results at some inputs. An overloaded point has no latency, so it counts at a lower rate. */
+export function targetAt(
+  system: System,
+  results: readonly string[],
+  inputs: Values,
+  tolerance: number,
+): Target {
+  const load = inputs["rate"] / solved(system, inputs)["capacity"];
+  const stable = load < 1 || !load ? inputs : { ...inputs, rate: inputs["rate"] / load / 2 };
+  const values = solved(system, stable);
+  return {
+    inputs: stable,
+    tolerance,
+    results: Object.fromEntries(results.map((name) => [name, values[name]])),
+  };
+}
+
+/** @param latencies the latencies that are wanted, the main one first */
+export async function shortForms(
+  given: Structure,
+  batching: Batching | null,
+  covered: readonly Covered[],
+  latencies: readonly string[],
+  tails: readonly Tail[] = [],
+  ofNodes: readonly NodeMetric[] = [],
+): Promise<ShortForms> {
+  // The equations have terms for reads only if their operating point has reads.
+  const { subject: own, point: at } = covered.find(({ point }) => point.reads > 0) ?? covered[0];
+  const subject = { ...given.screened.subject, at, workload: own.workload };
+  const structure = { ...given, screened: { ...given.screened, subject } };
+  const { counts, header, field } = subject;
+  const needsDelays = covered.some(mayNeedDelays);
+  const situations = covered.map((one) =>
+    situationOf({ ...one, subject: { ...one.subject, counts, header, field } }, needsDelays),
+  );
+  const basis = await basisOf(structure, batching, situations, latencies);
+  const complete = isClosed(covered[0]) ? closedLoopOf : latencies.length > 0 ? openLoopOf : loadOnlyOf;
+  const means = await complete(basis);
+  const ofTails = await tailsOf(basis, means.system, tails);
+  const usual = { ...symbolsFor(subject), ...CLOSED_SYMBOLS, ...means.symbols, ...ofTails.symbols };
+  const roles = roleLoadsOf(basis, means.system, usual, ofNodes);
+  const whole = { ...means.system, ...ofTails.system, ...roles.system };
+  const symbols = { ...usual, ...roles.symbols };
+  const hasClientPath = structure.write.toClient !== null;
+  const results = [...RESULT_NAMES, ...[...tails, ...ofNodes].map(({ name }) => name)].filter(
+    (name) => name in whole && (hasClientPath || name !== "clientLatency"),
+  );
+  const largest = Math.max(...covered.map(({ point }) => point.shape.nodes));
+  const shapes = given.beyond
+    .filter((shape) => !given.others?.includes(shape))
+    .map((shape) => counts.at(shape));
+  const beyond = situations.flatMap(({ point, inputs }) =>
+    (point.shape.nodes === largest ? shapes : []).map((shape) => {
+      const before = solved(whole, inputs)["capacity"];
+      const after = solved(whole, { ...inputs, ...shape })["capacity"];
+      return { ...inputs, ...shape, rate: inputs["rate"] * (Math.min(1, after / before) || 1) };
+    }),
+  );
+  // The lower bound on the users' latency must hold even if they saturate the system at every swept point.
+  const alone = isClosed(covered[0]) ? spaced(situations.map(({ inputs }) => inputs)) : [];
+  const targets = [
+    ...alone.map((one) => targetAt(whole, ["aloneLatency"], { ...one, userCount: 1 }, NEGLIGIBLE_ALONE)),
+    ...spaced(situations.map(({ inputs }) => inputs)).map((one) => targetAt(whole, results, one, NEGLIGIBLE)),
+    ...(beyond.length === 0 ? [] : spaced(beyond)).map((one) =>
+      targetAt(whole, results, one, NEGLIGIBLE_BEYOND),
+    ),
+  ];
+  // The size of a batch stays whole, so that the utilization reaches 1 only at the capacity. So do both bounds
+  // on the users' latency, even if the sweep reaches only one.
+  const kept = [
+    "batchRequests",
+    "slots",
+    ...FACTORS,
+    ...TAIL_WAITS,
+    ...(isClosed(covered[0]) ? ["clientLatency", "throughput"] : []),
+  ];
+  const laws = [...counts.all.values()].flatMap(({ name, definition }) =>
+    "law" in definition ? [[name, definition.law]] : [],
+  );
+  const listed = [...counts.all.values()].flatMap(({ name, definition }) =>
+    "listed" in definition ? [[name, definition.listed]] : [],
+  );
+  const short = pruned(whole, results, targets, (name) => symbols[name].dimension === "one", kept);
+  const inIdle = Object.values(basis.idle.system).flatMap(namesIn);
+  return {
+    system: { ...Object.fromEntries(laws), ...short },
+    counts: [...counts.all.keys()],
+    listed: Object.fromEntries(listed),
+    symbols,
+    inputs: situations.map(({ inputs }) =>
+      mapValues(inputs, (value, name) => (BANDWIDTHS.includes(name) ? 8 * value : value)),
+    ),
+    delays: {
+      ...(inIdle.includes("setupPath") && { path: "setupPath" }),
+      ...(inIdle.includes("setupClient") && { client: "setupClient" }),
+    },
+    capacityRatio: basis.capacityRatio,
+    idleRatio: basis.idleGaps.worstRatio(),
+    missing: roles.missing,
+    considered: [...new Set(Object.values(whole).flatMap(namesIn))].filter(
+      (name) => name in situations[0].inputs,
+    ),
+    leftOut: [...new Set(covered.flatMap((one) => leftOutOf(one.subject)))],
+    refused: ofTails.refused,
+  };
+}
