@@ -96,3 +96,25 @@ test("every default of 0 that a protocol replaces is flagged as automatic", () =
     [],
   );
 });
+
+test("a user's protocol may name its roles, and the receivers of its own messages", () => {
+  const definition = { ...HANDLERS, name: "named-roles", messages: { relay(): void {} } };
+  const roleNames = { leader: "primary", "to relay": "relay" };
+  assert.deepEqual(defineProtocol({ ...definition, roleNames }).protocol.roleNames, roleNames);
+  assert.throws(
+    () => defineProtocol({ ...definition, roleNames: { "to rely": "relay" } }),
+    /roleNames: unknown message "rely"/,
+  );
+  assert.throws(
+    () => defineProtocol({ ...definition, roleNames: { leader: "" } }),
+    /must map roles to names/,
+  );
+});
+
+test("a built-in protocol names only the receivers of messages that it handles", () => {
+  for (const [name, { roleNames = {}, messages }] of protocolIndex) {
+    const receivers = Object.keys(messages).map((kind) => `to ${kind}`);
+    const unknown = Object.keys(roleNames).filter((key) => key.startsWith("to ") && !receivers.includes(key));
+    assert.deepEqual(unknown, [], name);
+  }
+});

@@ -244,6 +244,7 @@ const KEYS = [
   "walkLength",
   "conditions",
   "tags",
+  "roleNames",
   "client",
   ...TEXT_FIELDS,
 ];
@@ -326,6 +327,18 @@ function checkDefinition(definition: AnyDefinition): void {
   }
   checkDeclarations(definition);
   checkConditions(definition);
+  checkRoleNames(definition, known);
+}
+
+function checkRoleNames({ name, roleNames = {} }: AnyDefinition, kinds: readonly string[]): void {
+  const isTable = typeof roleNames === "object" && roleNames !== null && !Array.isArray(roleNames);
+  if (!isTable || Object.values(roleNames).some((text) => typeof text !== "string" || text === ""))
+    throw new DomainError(
+      `${name}: roleNames must map roles to names, such as { leader: "primary" }, got ${show(roleNames)}`,
+    );
+  const receivers = Object.keys(roleNames).filter((key) => key.startsWith("to "));
+  const received = receivers.map((key) => key.slice("to ".length));
+  checkNames(`${name}: roleNames`, "message", received, kinds);
 }
 
 function checkConditions({ name, parameters = {}, conditions = {} }: AnyDefinition): void {

@@ -86,6 +86,7 @@ const MEMBERS = {
   commits: { parts: "forwarded", variant: "forwarded" },
   latencyTitle: { parts: "forwarded", variant: "forwarded" },
   firstNodeTitle: { parts: "forwarded", variant: "forwarded" },
+  roleNames: { parts: "forwarded", variant: "forwarded" },
   demands: { parts: "forwarded", variant: "dropped" },
   outage: { parts: "forwarded", variant: "dropped" },
   callsPerRequest: { parts: "forwarded", variant: "dropped" },

@@ -96,4 +96,10 @@ export interface Labels<Node> {
   readonly latencyTitle?: string;
   /** Label for node 0 in the titles of utilization metrics, such as `the load balancer`. */
   readonly firstNodeTitle?: string;
+  /**
+   * The papers' names of roles, for the steps of a derivation, such as `{ follower: "backup" }`. A key is a role
+   * as metrics name it, or `to KIND` for the node that receives a message of that kind. Metrics and selectors
+   * keep their names.
+   */
+  readonly roleNames?: Readonly<Record<string, string>>;
 }

@@ -212,6 +212,7 @@ export const quorumStore: Protocol<
   promises: "a read returns the newest version among the first R replies",
   assumes: "persisted records are durable; last-writer-wins uses the coordinator's clock",
   leavesOut: "sloppy quorums, hinted handoff, Merkle trees",
+  roleNames: { "entry node": "coordinator", "other node": "replica" },
   parameters,
   nodeLimit: "fleetNodes",
   rules: quorumStoreRules,

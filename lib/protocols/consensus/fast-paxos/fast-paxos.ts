@@ -228,6 +228,7 @@ export const fastPaxos: Protocol<
   promises: "no two nodes learn different values for a slot; operations are linearizable",
   assumes: "messages are never forged; persisted records survive crashes",
   leavesOut: "uncoordinated recovery and snapshots",
+  roleNames: { leader: "coordinator", follower: "acceptor" },
   parameters,
   nodeLimit: "groupNodes",
   defaults: LEADERLESS,

@@ -217,6 +217,7 @@ export const multiPaxos: Protocol<
   promises: "no two nodes learn different values for a slot; a chosen value stays chosen",
   assumes: "messages are never forged; persisted records survive crashes",
   leavesOut: "lease-based reads",
+  roleNames: { follower: "acceptor" },
   parameters,
   nodeLimit: "groupNodes",
   rules: multiPaxosRules,

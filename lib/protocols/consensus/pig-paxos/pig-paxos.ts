@@ -390,6 +390,7 @@ export const pigPaxos: Protocol<
   source: SOURCE,
   promises: "the same as Multi-Paxos",
   leavesOut: "relaying of phase 1, heartbeats, and separate commit messages",
+  roleNames: { "to relay": "relay", "to vote": "relay" },
   parameters,
   rules: pigPaxosRules,
   derive(settings, facts) {

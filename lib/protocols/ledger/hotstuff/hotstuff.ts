@@ -356,6 +356,7 @@ export const hotstuff: Protocol<typeof parameters, Replica, Message, Disk, HotSt
   assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
   leavesOut:
     "threshold signatures; membership changes; the size of state snapshots; a random leader order (leaders rotate by node number, so results with crashed nodes depend on which ones crash; try several sets, because the 3-chain rule needs enough consecutive live leaders to commit at all); the costs of a deployed chain (the defaults describe a LAN)",
+  roleNames: { node: "replica", "entry node": "replica", "other node": "replica", "to vote": "next leader" },
   parameters,
   nodeLimit: "fleetNodes",
   ...bftDefaults,

@@ -112,6 +112,7 @@ export const pbft: Protocol<typeof parameters, Replica, Message, Disk, PbftRules
   assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
   leavesOut:
     "the read-only optimization; tentative execution; digests in place of replies; the size of state snapshots",
+  roleNames: { leader: "primary", follower: "backup", "to request": "primary", "to prePrepare": "backup" },
   parameters,
   nodeLimit: "groupNodes",
   ...bftDefaults,

@@ -326,6 +326,7 @@ export const tendermint: Protocol<typeof parameters, Replica, Message, Disk, Ten
   assumes: "signatures cannot be forged; messages may be lost, duplicated, or reordered",
   leavesOut:
     "multi-hop gossip; membership changes; slashing; empty blocks; the size of state snapshots; the costs and limits of a deployed chain (by default, transactions take no time to check and the network is a LAN, so latency is far lower; set checkTime, blockLimit, and rtt)",
+  roleNames: { leader: "proposer", node: "validator", "entry node": "validator", "other node": "validator" },
   parameters,
   nodeLimit: "groupNodes",
   ...bftDefaults,

@@ -294,6 +294,7 @@ export const chain: ChainProtocol = {
     "every object is linearizable as long as one server in its chain survives; each update is applied once",
   assumes: "clock drift is bounded; the master always recovers; persisted records are durable",
   leavesOut: "incremental state transfer; replication of the master",
+  roleNames: { leader: "head", "to update": "successor", "to ack": "predecessor", "to askVersion": "tail" },
   parameters,
   nodeLimit: "groupNodes",
   defaults: ({ chains }) => (Number(chains) > 1 ? { ...LEADERLESS, ...BY_KEY } : {}),

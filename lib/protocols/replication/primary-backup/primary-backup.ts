@@ -415,6 +415,7 @@ export const primaryBackup: Protocol<
   assumes:
     "nodes crash and recover; messages may be lost, duplicated, or reordered, but not forged; clock drift is bounded",
   leavesOut: "removing a failed backup from the group",
+  roleNames: { leader: "primary", follower: "backup" },
   parameters,
   nodeLimit: "fleetNodes",
   rules: primaryBackupRules,

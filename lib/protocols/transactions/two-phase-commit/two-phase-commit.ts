@@ -86,6 +86,13 @@ const own: Own<typeof parameters, TwoPhaseNode, TwoPhaseMessage, Decisions, TwoP
     "no participant commits a transaction that another aborts; a participant that has voted yes can still commit after a leader change",
   assumes: "messages are never forged; persisted records are durable",
   leavesOut: "locks and data (votes are random)",
+  roleNames: {
+    "to beginCommit": "coordinator",
+    "to askVote": "participant",
+    "to castVote": "coordinator",
+    "to decision": "participant",
+    "to done": "coordinator",
+  },
   parameters,
   nodeLimit: "groupNodes",
   rules: twoPhaseRules,
