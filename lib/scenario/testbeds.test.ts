@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { meanOf } from "../core/distributions.ts";
 import { measuredNotes } from "../core/spec/file-notes.ts";
 import { hasClients } from "../core/spec/no-clients.ts";
+import { occupiedSites } from "../core/spec/real-sites.ts";
 import { placeOf } from "../simulation/timed/clients/clients.ts";
 import { splitDesign } from "./designs.ts";
 import type { SimulateInput } from "./input.ts";
@@ -72,10 +73,18 @@ test("a file extends a built-in testbed, and stated settings override both", (t)
 
 test("a testbed gives no clients to a protocol without any, and rejects what it cannot place", () => {
   assert.equal(hasClients(read("swim testbed=zones").workload), false);
-  assert.throws(() => read("block-store testbed=lan"), /cannot place the roles of block-store/);
+  assert.throws(
+    () => read("block-store testbed=zones"),
+    /cannot place the roles of block-store.*clients="every site"/,
+  );
   assert.throws(() => read("raft testbed=region"), /did you mean "?regions/);
   assert.throws(() => read("raft sites=a,b"), /sites has no effect without testbed/);
   assert.throws(() => read("raft testbed=zones place=a=3 nodes=3"), /nodes has no effect with place/);
+});
+
+test("a testbed with one site takes a protocol with roles", () => {
+  const { system } = read("job-scheduler testbed=lan nodes=4");
+  assert.deepEqual([system.network.placement.length, occupiedSites(system.network)], [4, 1]);
 });
 
 test("nodes counts the servers of a system with further roles, and they are spread over the sites", () => {

@@ -3,7 +3,7 @@
 import { deterministic, meanOf } from "../core/distributions.ts";
 import { DomainError, UsageError } from "../core/errors.ts";
 import { networks } from "../core/spec/networks.ts";
-import { numberedNames } from "../core/spec/real-sites.ts";
+import { numberedNames, occupiedSites } from "../core/spec/real-sites.ts";
 import { siteLinksOf } from "../core/spec/site-links.ts";
 import type { NetworkSpec, SystemSpec } from "../core/spec/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
@@ -118,7 +118,7 @@ function withOwnSites(network: NetworkSpec): NetworkSpec {
 /**
  * Notes the roles that `nodes` does not count, and the settings of a testbed's file that have no effect.
  *
- * @throws UsageError if the nodes have several roles, and the protocol does not say which of them are servers
+ * @throws UsageError if the nodes have several roles and sites, and the protocol does not say which are servers
  */
 export function testbedNotes(
   reader: SettingReader,
@@ -128,9 +128,9 @@ export function testbedNotes(
   const { name, role, masters } = protocol;
   const roles = [...new Set(network.placement.map((_, node) => role?.(node, settings)))];
   const servers = serverSetting(protocol);
-  if (servers === undefined && roles.length > 1 && masters === undefined)
+  if (servers === undefined && roles.length > 1 && masters === undefined && occupiedSites(network) > 1)
     throw new UsageError(
-      `${reader.where}: a testbed cannot place the roles of ${name} (${roles.join(", ")}); state the network and clients instead`,
+      `${reader.where}: a testbed cannot place the roles of ${name} (${roles.join(", ")}) at several sites; use testbed=lan, or state the network and clients="every site"`,
     );
   const placed = `${name} places its roles (${roles.join(", ")}) at the sites in turn; nodes sets only its ${servers}`;
   return [...(servers === undefined ? [] : [placed]), ...reader.idle];
