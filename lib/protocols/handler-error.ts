@@ -73,13 +73,21 @@ function handlerOf(protocol: AnyProtocol, name: string): string {
   return names[0] ?? "a handler";
 }
 
+/** Matches the runtime's message for a call of a method that `context.random` lacks. */
+const UNKNOWN_DRAW = /\brandom\.\w+ is not a function$/;
+
+const withHint = ({ message }: Error): string =>
+  UNKNOWN_DRAW.test(message)
+    ? `${message} (its methods are uniform, integer, exponential, and normal)`
+    : message;
+
 /** Formats a handler's error in one line: `my-store.ts:23: messages.put must not throw, got TypeError: …`. */
 export function thrownByHandler(protocol: AnyProtocol, thrown: unknown, files: readonly string[]): string {
   const error = thrown instanceof Error ? thrown : new Error(show(thrown));
   const { place, handler } = locateError(protocol, error, files);
   if (error instanceof ProcessMistake) return `${place}: ${error.message}`;
   if (!profileOf(protocol).hasUserHandlers) return `${place}: ${error.name}: ${error.message}`;
-  return `${place}: ${handler} must not throw, got ${error.name}: ${error.message}`;
+  return `${place}: ${handler} must not throw, got ${error.name}: ${withHint(error)}`;
 }
 
 type Handler = (...given: unknown[]) => unknown;
@@ -98,7 +106,7 @@ export function withErrorLocations(protocol: AnyProtocol, file: string): AnyProt
       } catch (error) {
         if (error instanceof Error && !isRejection(error)) {
           const origin = locateError(protocol, error, [file]);
-          error.message += ` (${origin.handler}, ${origin.place})`;
+          error.message = `${withHint(error)} (${origin.handler}, ${origin.place})`;
         }
         throw error;
       }
