@@ -88,6 +88,10 @@ export function unreadFeatures(
     ...(COVERED_BY[name] ?? []),
     ...(COVERED_BY[settingOfInput(name)] ?? []),
   ]);
+  // On a network of one site, `rtt` is also the distance of the clients.
+  const isEndToEnd = map.some(({ reference }) => reference.measure === "clientLatency");
+  if (isEndToEnd && names.includes("rtt") && system.network.sites.length === 1)
+    covers.push("client distance");
   // In a count of bytes, sizes matter whatever the bandwidth is.
   const sizes = map.some(({ reference }) =>
     ["size", "bandwidth"].includes(String(loadInfo(reference.measure)?.dimension)),
