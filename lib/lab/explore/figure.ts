@@ -32,10 +32,11 @@ function captionsOf({ system, values, seed }: ExploreState, points: readonly Exp
     label: system.axis === "rate" ? `${x}/s` : stepText(system, x),
     warnings,
   }));
+  const warnings = mergeWarnings(labeled);
   return {
     title: system.question,
     subtitle: [...settings, `seed ${seed}`, "drawn by Protolab"].join("; "),
-    warning: warningMessages(mergeWarnings(labeled), 1),
+    warning: warningMessages(warnings, 1),
   };
 }
 
@@ -47,49 +48,63 @@ function withHollowMarkers({ data, ...figure }: Figure): Figure {
   return { ...figure, data: hollow as Figure["data"] };
 }
 
+/** Returns the simulated point to draw, if there is one. A preview has no confidence interval. */
+function markOf({ x, simulated, isPreview }: ExploredPoint) {
+  if (simulated === null) return [];
+  const { mean: y, low, high } = simulated;
+  return [isPreview ? { x, y } : { x, y, low, high }];
+}
+
+const lineOf = ({ points }: Curve) =>
+  points.map(({ rate: x, latency: y, reason }) => (y === null ? { x, unstable: reason } : { x, y }));
+
+function spansWideRange(curves: readonly Curve[]): boolean {
+  const points = curves.flatMap((curve) => curve.points);
+  const predicted = points.flatMap(({ latency }) => latency ?? []);
+  const lowest = Math.min(...predicted);
+  return lowest > 0 && Math.max(...predicted) > LOG_RATIO * lowest;
+}
+
+function xAxisOf({ system }: ExploreState, limits: ReadonlySet<number>) {
+  const { axis: name } = system;
+  if (name !== "rate") return { name, dimension: axisKnob(system)?.dimension ?? "one" } as const;
+  // Without a predicted limit, the simulated rates grow geometrically.
+  const scale = limits.has(Number.POSITIVE_INFINITY) ? "log" : "linear";
+  return { name, dimension: "rate", scale } as const;
+}
+
+const heightFor = (width: number): number => Math.round(Math.max(320, Math.min(500, width * 0.6)));
+
 /** Draws the model's curves and the simulated points as SVG. Returns "" if there is nothing to draw yet. */
 export function exploreFigure(
   { state, curves }: StateWithCurves,
   points: readonly ExploredPoint[],
-  { width, height = Math.round(Math.max(320, Math.min(500, width * 0.6))), titled = false }: FigureOptions,
+  { width, height = heightFor(width), titled = false }: FigureOptions,
 ): string {
   const variants = variantsOf(state);
-  const series = variants
-    .map(({ label }, i) => ({
-      name: label,
-      simulated: points.flatMap(({ variant, x, simulated, isPreview }) =>
-        variant !== i || simulated === null
-          ? []
-          : [{ x, y: simulated.mean, ...(!isPreview && { low: simulated.low, high: simulated.high }) }],
-      ),
-      model: curves[i].points.map(({ rate: x, latency: y, reason }) =>
-        y === null ? { x, unstable: reason } : { x, y },
-      ),
-    }))
-    .filter(({ simulated, model }) => simulated.length + model.length > 0);
+  const allSeries = variants.map(({ label }, i) => {
+    const own = points.filter(({ variant }) => variant === i);
+    return { name: label, simulated: own.flatMap(markOf), model: lineOf(curves[i]) };
+  });
+  const series = allSeries.filter(({ simulated, model }) => simulated.length + model.length > 0);
   if (series.length === 0) return "";
-  const predicted = curves.flatMap((curve) => curve.points.flatMap(({ latency }) => latency ?? []));
-  const lowest = Math.min(...predicted);
-  const highest = Math.max(...predicted);
-  const isWide = variants.length > 1 && lowest > 0 && highest > LOG_RATIO * lowest;
+  const isWide = variants.length > 1 && spansWideRange(curves);
   const limits = new Set(curves.map(({ limit }) => Number(limit.toPrecision(3))));
-  const { axis } = state.system;
+  const finiteLimits = [...limits].filter(Number.isFinite);
+  const captions = titled ? captionsOf(state, points) : ({ title: false } as const);
   const figure = seriesFigure({
-    ...(titled ? captionsOf(state, points) : { title: false }),
-    // Without a predicted limit, the simulated rates grow geometrically.
-    x:
-      axis !== "rate"
-        ? { name: axis, dimension: axisKnob(state.system)?.dimension ?? "one" }
-        : { name: axis, dimension: "rate", scale: limits.has(Number.POSITIVE_INFINITY) ? "log" : "linear" },
+    ...captions,
+    x: xAxisOf(state, limits),
     y: {
       name: measureOf(state),
       dimension: points[0]?.dimension ?? "time",
       scale: isWide ? "log" : "linear",
     },
     series,
-    knees: [...limits].filter(Number.isFinite).map((x) => ({ x, label: "limit" })),
+    knees: finiteLimits.map((x) => ({ x, label: "limit" })),
     width,
     height,
   });
-  return svgWithTips(points.some(({ isPreview }) => isPreview) ? withHollowMarkers(figure) : figure);
+  const hasPreview = points.some(({ isPreview }) => isPreview);
+  return svgWithTips(hasPreview ? withHollowMarkers(figure) : figure);
 }

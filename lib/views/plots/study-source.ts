@@ -87,18 +87,18 @@ export function studySource(given: ResultData, { everyModel = false } = {}): Plo
       ...usual,
       modelTitle: (metric) => usual.modelTitle?.(metric) && "default model",
     };
-    return [
-      ...(chosen.length < result.study.compared.length ? [named] : []),
-      ...chosen.map((spec) => plotRow({ result, row, only: spec })),
-    ];
+    const own = chosen.map((spec) => plotRow({ result, row, only: spec }));
+    const hasDefaults = chosen.length < result.study.compared.length;
+    return hasDefaults ? [named, ...own] : own;
   };
+  const showsRivals = everyModel && chosen.length > 0;
+  const rows = result.rows.map((row): PlotRow => {
+    const plotted = { ...plotRow({ result, row }), warnings: rowWarnings(result, row) };
+    return showsRivals ? { ...plotted, byModel: byModel(row) } : plotted;
+  });
   return {
     title: subjectOf(result),
-    rows: result.rows.map((row) => ({
-      ...plotRow({ result, row }),
-      warnings: rowWarnings(result, row),
-      ...(everyModel && chosen.length > 0 && { byModel: byModel(row) }),
-    })),
+    rows,
     measured: measuredRows(result),
     mainMetric: shownMetric(result),
     level: result.facts.settings.level,
@@ -123,19 +123,18 @@ function estimateAt(row: StudyRow, metric: string, transient = false): PlotEstim
 function measuredRows(result: ResultData): PlotRow[] {
   const { measurements } = result;
   const groups = Map.groupBy(measurements, (one) => `${one.label} ${one.fitted} ${pointKey(one.point)}`);
-  return [...groups.values()].map((own) => ({
-    point: own[0].point,
-    experiment: own[0].label,
-    ...(own[0].fitted && { isFitted: true }),
-    metrics: own.map(({ metric }) => metric),
-    estimate(metric) {
-      if (metric === OFFERED_RATE) return offeredAt(result, own[0].point);
+  return [...groups.values()].map((own): PlotRow => {
+    const [{ point, label, fitted }] = own;
+    const estimate = (metric: string): PlotEstimate | undefined => {
+      if (metric === OFFERED_RATE) return offeredAt(result, point);
       const found = own.find((one) => one.metric === metric);
       if (found === undefined) return undefined;
       const { mean, low, high, count } = found;
       return low === null || high === null ? { mean } : { mean, low, high, count };
-    },
-  }));
+    };
+    const row = { point, experiment: label, metrics: own.map(({ metric }) => metric), estimate };
+    return fitted ? { ...row, isFitted: true } : row;
+  });
 }
 
 const rateOf = ({ arrivals }: StudyRow["workload"]): number | undefined =>
@@ -195,14 +194,12 @@ const storedIn = (row: StudyRow, spec: CompareSpec): Prediction | undefined =>
   row.predictions.find(({ model }) => model === spec.model.id);
 
 /** Whether the table shows a model's prediction at a row. It does not if an earlier default model predicts the metric. */
-const applies = ({ row }: RowOrigin, spec: CompareSpec, metric: string): boolean =>
-  storedIn(row, spec)?.inapplicable === null &&
-  !(
-    spec.protocols &&
-    row.comparisons.some(
-      (one) => one.model === spec.model.id && one.measure === metric && one.verdict === null,
-    )
-  );
+function applies({ row }: RowOrigin, spec: CompareSpec, metric: string): boolean {
+  if (storedIn(row, spec)?.inapplicable !== null) return false;
+  if (spec.protocols === undefined) return true;
+  const own = row.comparisons.filter(({ model, measure }) => model === spec.model.id && measure === metric);
+  return own.every(({ verdict }) => verdict !== null);
+}
 
 /** Finds the first compared model that predicts a metric and applies to a row. */
 const predictorOf = (origin: RowOrigin, metric: string): Predictor | undefined =>
@@ -222,19 +219,18 @@ export function ignoredSettingNotes(
 }
 
 /** States the largest error of a single model, if it exceeds the tolerance. */
-function missNotes(
-  used: readonly { readonly row: StudyRow; readonly model: { readonly id: string } }[],
-  metrics: readonly string[],
-): Note[] {
+function missNotes(used: readonly ModelUse[], metrics: readonly string[]): Note[] {
   const compared = used.flatMap(({ row, model }) =>
     row.comparisons.filter(
       (one) => one.model === model.id && metrics.includes(one.measure) && one.error !== null,
     ),
   );
-  const hasRivals = new Set(used.map(({ row }) => row)).size * metrics.length < used.length;
+  const rows = new Set(used.map(({ row }) => row));
+  const hasRivals = rows.size * metrics.length < used.length;
   if (hasRivals || !compared.some(({ verdict }) => verdict === "differs")) return [];
   const errors = compared.map(({ error }) => Math.abs(error ?? 0));
-  const text = `The simulation is up to ${Number((100 * Math.max(...errors)).toPrecision(2))}% off the model`;
+  const largest = Number((100 * Math.max(...errors)).toPrecision(2));
+  const text = `The simulation is up to ${largest}% off the model`;
   return [{ code: "miss", text, brief: text }];
 }
 
@@ -248,14 +244,12 @@ function coverageNotes(rows: readonly StudyRow[], modeled: readonly StudyRow[]):
 
 /** States the mix of requests behind a latency of reads and writes together. */
 function mixNotes(rows: readonly StudyRow[], plotted: readonly string[]): Note[] {
-  const [reads, ...others] = unique(
-    rows.map(({ workload, point }) => ("kind" in point ? 0 : workload.reads)),
-  );
+  const fractions = rows.map(({ workload, point }) => ("kind" in point ? 0 : workload.reads));
+  const [reads, ...others] = unique(fractions);
+  const isOneMix = others.length === 0 && reads > 0 && reads < 1;
   const isLatency = plotted.some((name) => (LATENCY_NAMES as string[]).includes(metricIn(name)));
   const text = `Reads are ${Number((100 * reads).toPrecision(3))}% of the operations`;
-  return isLatency && others.length === 0 && reads > 0 && reads < 1
-    ? [{ code: "mix", text, brief: text }]
-    : [];
+  return isLatency && isOneMix ? [{ code: "mix", text, brief: text }] : [];
 }
 
 /** Warns that the commit latency can mislead in a study that leads with the client latency. */
@@ -292,28 +286,27 @@ function predictAt(origin: RowOrigin, metric: string, changes: PointShape, evalu
   // Between the swept points, a model that the table omits everywhere must not return.
   const isTaken = (spec: CompareSpec): boolean =>
     isSwept ? applies(origin, spec, metric) : !isHiddenAt(row, spec.model.id);
+  const inputsAt = (spec: CompareSpec): ReturnType<typeof inputsOf> =>
+    inputsOf(spec, isSwept ? row : builtAt(result, point));
   for (const { spec, output, probability } of predictorsOf(origin, metric)) {
     const prediction = isSwept ? storedIn(row, spec) : evaluate(spec, point);
     if (prediction?.inapplicable !== null || !isTaken(spec)) {
       // A model that applies to no row cannot be evaluated, and the next one takes its place.
-      if (prediction === undefined && !isSwept && storedIn(row, spec)?.inapplicable === null)
-        return undefined;
+      const appliesToRow = storedIn(row, spec)?.inapplicable === null;
+      if (prediction === undefined && !isSwept && appliesToRow) return undefined;
       continue;
     }
     if (prediction.outputs === null) {
-      const inputs = (): object => inputsOf(spec, isSwept ? row : builtAt(result, point)) ?? {};
       const isKept = outlastsOverload(metric, [row.system.protocol]);
-      const kept =
-        (metric === "capacity" ? prediction.capacity : undefined) ??
-        (isKept && evaluate(spec, point) ? outputApart(spec.model, output, inputs()) : undefined);
+      let kept = metric === "capacity" ? prediction.capacity : undefined;
+      if (isKept) kept ??= evaluate(spec, point) && outputApart(spec.model, output, inputsAt(spec) ?? {});
       return kept ?? `unstable: ${causeOf(prediction.unstable ?? "")}`;
     }
     if (probability === undefined) return prediction.outputs[output] ?? loadsOf(prediction)[output];
     // The model's own variables may have changed since the study.
     if (isSwept && evaluate(spec, point) === undefined) return undefined;
     try {
-      const plan = isSwept ? row : builtAt(result, point);
-      const evaluation = spec.model.evaluate({ ...inputsOf(spec, plan), probability } as never);
+      const evaluation = spec.model.evaluate({ ...inputsAt(spec), probability } as never);
       return evaluation.stable ? evaluation.outputs[output] : "unstable";
     } catch {
       // A result that was read from a file has no model to evaluate.
@@ -336,6 +329,20 @@ function concerns({ code }: Note, plotted: readonly string[], rows: readonly Stu
   return noteConcerns(code, shownStatistics(references, rows));
 }
 
+/** A model that a figure shows at a row, and its omissions that concern the metric. */
+interface ModelUse {
+  readonly model: ComparableModel;
+  readonly row: StudyRow;
+  readonly ignored: readonly string[];
+}
+
+function useAt(origin: RowOrigin, metric: string): ModelUse | undefined {
+  const spec = predictorOf(origin, metric)?.spec;
+  if (spec === undefined) return undefined;
+  const omitted = ignoredBy(storedIn(origin.row, spec));
+  return { model: spec.model, row: origin.row, ignored: omissionsAbout(omitted, [referenceOf(metric)]) };
+}
+
 /**
  * Describes the runs behind some rows, which may come from several studies, and the limits of their models.
  *
@@ -351,15 +358,7 @@ export function studyNotes(
   const rows = unique(origins.map(({ row }) => row));
   const results = unique(origins.map(({ result }) => result));
   const drawn = new Set(shown.filter(isDrawn).map(({ study }) => study?.row));
-  const used = origins.flatMap((origin) =>
-    metrics.flatMap((metric) => {
-      const model = predictorOf(origin, metric)?.spec.model;
-      if (!model) return [];
-      const all = ignoredBy(origin.row.predictions.find((p) => p.model === model.id));
-      return { model, row: origin.row, ignored: omissionsAbout(all, [referenceOf(metric)]) };
-    }),
-  );
-  const limits = omissionsText(used);
+  const used = origins.flatMap((origin) => metrics.flatMap((metric) => useAt(origin, metric) ?? []));
   // An overlay adds the parameters that name each of its results.
   const labelOf = (result: ResultData): string => {
     const { point, study } = shown.find((row) => row.study?.result === result) as Required<PlotRow>;
@@ -374,31 +373,33 @@ export function studyNotes(
   const showsLosses = rows.some(
     (row) => row.unanswered + row.refused > 0 && (plotted.length === 0 || drawn.has(row)),
   );
-  const setup = mergeSetups(results.map((result) => [labelOf(result), result.facts.setup ?? []]));
+  const setups = results.map((result) => [labelOf(result), result.facts.setup ?? []] as const);
+  const setup = mergeSetups(setups);
+  const isRelevant = (note: Note): boolean => concerns(note, plotted, rows);
+  const unsteady = unsteadyNotes(rows, (row) => drawn.has(row), pointName);
+  const modelsByRow = used.map(({ row, model }) => [row, model.id] as const);
+  const modeled = unique(used.map(({ row }) => row));
+  const usedIds = new Set<string | undefined>(used.map(({ model }) => model.id));
+  const stored = results.flatMap(({ facts }) => facts.notes ?? []);
+  const aboutShown = stored.filter(
+    ({ code, model, metric = "" }) =>
+      plotted.includes(metric) || (["equation", "fit"].includes(code) && usedIds.has(model)),
+  );
+  const failures = failureNotes(rows).filter(isRelevant);
+  const shownFailures = failures.filter(({ code }) => showsLosses || code !== "lost-requests");
   return [
     ...notesOn("downsampled", results.flatMap(downsamplingNotes)),
-    ...runNotes(rows, results).filter((note) => concerns(note, plotted, rows)),
-    ...notesOn(
-      "unsteady",
-      unsteadyNotes(rows, (row) => drawn.has(row), pointName),
-    ),
+    ...runNotes(rows, results).filter(isRelevant),
+    ...notesOn("unsteady", unsteady),
     ...rankingNotes(results, plotted),
     ...mixNotes(rows, plotted),
-    ...ignoredSettingNotes(used.map(({ row, model }) => [row, model.id])),
+    ...ignoredSettingNotes(modelsByRow),
     ...missNotes(used, metrics),
-    ...coverageNotes(rows, unique(used.map(({ row }) => row))),
-    ...notesOn("ignored-features", limits),
-    ...results
-      .flatMap(({ facts }) => facts.notes ?? [])
-      .filter(
-        ({ code, model, metric = "" }) =>
-          plotted.includes(metric) ||
-          (["equation", "fit"].includes(code) && used.some((one) => one.model.id === model)),
-      ),
+    ...coverageNotes(rows, modeled),
+    ...notesOn("ignored-features", omissionsText(used)),
+    ...aboutShown,
     ...results.flatMap(calibrationNotes),
-    ...failureNotes(rows).filter(
-      (note) => concerns(note, plotted, rows) && (showsLosses || note.code !== "lost-requests"),
-    ),
+    ...shownFailures,
     ...notesOn("free-resources", freeResourceClauses(rows)),
     ...originNotes(rows),
     ...statedNotes(setup),
@@ -407,9 +408,11 @@ export function studyNotes(
 }
 
 /** Names the omissions of each model that a figure shows. */
-const omissionsText = (used: readonly { model: ComparableModel; ignored: readonly string[] }[]): string[] =>
-  unique(used.map(({ model }) => model.title)).flatMap((title) => {
-    const own = used.filter(({ model }) => model.title === title);
-    const names = unique(own.flatMap(({ ignored }) => ignored)).map(parameterTitle);
+function omissionsText(used: readonly ModelUse[]): string[] {
+  const byTitle = Map.groupBy(used, ({ model }) => model.title);
+  return [...byTitle].flatMap(([title, own]) => {
+    const ignored = unique(own.flatMap((one) => one.ignored));
+    const names = ignored.map(parameterTitle);
     return names.length === 0 ? [] : `“${title}” ${omissionVerb(own[0].model)} ${names.join(", ")}`;
   });
+}

@@ -30,11 +30,10 @@ const MAX_COMPARED = 20;
 const UNCONFIRMED =
   "The runs were simulated again, and the stored result is too old to confirm that they are the same";
 
+type RunLengths = Pick<KeptRuns, "operations" | "maxSeconds" | "moments">;
+
 /** Infers the lengths of the runs behind a row that did not keep them. */
-function inferredLengths(
-  { facts: { settings } }: ResultData,
-  row: StudyRow,
-): Pick<KeptRuns, "operations" | "maxSeconds" | "moments"> {
+function inferredLengths({ facts: { settings } }: ResultData, row: StudyRow): RunLengths {
   const moments = Object.keys(row.measures).filter((name) => readRecoveryMetric(name)?.never === false);
   const horizon = horizonOf(row.system, moments, settings.horizon ?? settings.duration);
   return {
@@ -46,11 +45,44 @@ function inferredLengths(
 
 /** Returns the user's protocol that a result kept, or else the one that this process defines. */
 function ownOf(where: string, { facts }: ResultData, name: string): KeptProtocol {
-  const own =
-    facts.protocols?.find(({ protocol, isStandIn }) => protocol.name === name && !isStandIn) ??
-    definedProtocol(name);
+  const stored = facts.protocols?.find(({ protocol, isStandIn }) => protocol.name === name && !isStandIn);
+  const own = stored ?? definedProtocol(name);
   if (own !== undefined) return keptProtocol(own);
   throw missingCode(where, name);
+}
+
+/** Rebuilds the task that ran a row, without its seeds. */
+function taskOf(
+  result: ResultData,
+  row: StudyRow,
+  lengths: RunLengths,
+  own: KeptProtocol | undefined,
+): StudyTask {
+  const { system, workload, warmUp, key, batches, replications } = row;
+  const { operations, maxSeconds, moments } = lengths;
+  const { maxEvents, histories } = result.facts.settings;
+  const measured = Object.keys(row.measures).map((measure) => ({ measure, statistic: "mean" }) as const);
+  const load = loadAmong(measured, system.protocol);
+  let task: StudyTask = {
+    kind: "measure",
+    point: key,
+    first: 0,
+    seeds: [],
+    system,
+    workload,
+    attribution: false,
+    histories,
+    warmUp,
+    operations,
+    maxSeconds,
+    moments,
+    maxEvents,
+    ...timesOf(row),
+  };
+  if (batches) task = { ...task, batches: batches / replications };
+  if (load.length > 0) task = { ...task, load };
+  if (own?.code && "text" in own.code) task = { ...task, code: own.code.text };
+  return task;
 }
 
 export class Replayer {
@@ -69,37 +101,16 @@ export class Replayer {
     { result, row: shown }: { readonly result: ResultData; readonly row: StudyRow },
   ) {
     const row = wholeOf(shown);
-    const { system, workload, warmUp, key, kept, batches, replications } = row;
+    const { system, workload, kept, replications } = row;
     refuseLockedCode([system, workload]);
     this.where = where;
     this.result = result;
     this.row = row;
     this.own = protocolIndex.has(system.protocol) ? undefined : ownOf(where, result, system.protocol);
-    const { operations, maxSeconds, moments } = kept ?? this.within(() => inferredLengths(result, row));
-    const { maxEvents, histories } = result.facts.settings;
-    const code = this.own?.code;
-    const measured = Object.keys(row.measures).map((measure) => ({ measure, statistic: "mean" }) as const);
-    const load = loadAmong(measured, system.protocol);
-    this.task = {
-      kind: "measure",
-      point: key,
-      first: 0,
-      seeds: [],
-      system,
-      workload,
-      attribution: false,
-      histories,
-      warmUp,
-      operations,
-      maxSeconds,
-      moments,
-      maxEvents,
-      ...timesOf(row),
-      ...(batches && { batches: batches / replications }),
-      ...(load.length > 0 && { load }),
-      ...(code && "text" in code && { code: code.text }),
-    };
-    this.doubts = kept?.digests || replications === 0 ? [] : this.compareWithRow();
+    const lengths = kept ?? this.within(() => inferredLengths(result, row));
+    this.task = taskOf(result, row, lengths, this.own);
+    const hasDigests = Boolean(kept?.digests);
+    this.doubts = hasDigests || replications === 0 ? [] : this.compareWithRow();
   }
 
   /** The protocol, with its variables as they were before the first run. */
@@ -115,15 +126,15 @@ export class Replayer {
   /** Returns the options of a run, without its batches. A caller that changes its length must call `confirm`. */
   options(index: number): SimulateOptions {
     const { seed, commonRandomNumbers } = this.result.facts.settings;
-    return {
-      ...runOptions(this.task, seedOfRun(seed, commonRandomNumbers ? "" : this.row.key, index), index),
-      history: "off",
-    };
+    const stream = commonRandomNumbers ? "" : this.row.key;
+    const ownSeed = seedOfRun(seed, stream, index);
+    return { ...runOptions(this.task, ownSeed, index), history: "off" };
   }
 
   /** Repeats one run, with further options that only observe it. */
   run(index: number, observers: Partial<SimulateOptions> = {}): RunResult {
-    const { run, digest } = digestedRun(this.protocol, this.task, { ...this.options(index), ...observers });
+    const options = { ...this.options(index), ...observers };
+    const { run, digest } = digestedRun(this.protocol, this.task, options);
     this.check(index, digest);
     return run;
   }
@@ -131,10 +142,14 @@ export class Replayer {
   /** Checks the code before these runs are repeated at another length. One run is enough for code that the result kept. */
   confirm(indexes: readonly number[]): void {
     const count = (this.row.kept?.digests.length ?? 0) / DIGEST_LENGTH;
-    const mayChange =
-      this.own !== undefined && !(this.task.code && this.result.facts.protocols?.includes(this.own));
-    for (const index of count === 0 ? [] : indexes.slice(0, mayChange ? undefined : 1))
-      if (!this.confirmed.has(index % count)) this.run(index % count);
+    if (count === 0) return;
+    const isFixed =
+      this.own === undefined || (this.task.code && this.result.facts.protocols?.includes(this.own));
+    const checked = isFixed ? indexes.slice(0, 1) : indexes;
+    for (const index of checked) {
+      const original = index % count;
+      if (!this.confirmed.has(original)) this.run(original);
+    }
   }
 
   /** Repeats the first runs, and returns all that a study learns from each. */
@@ -142,15 +157,17 @@ export class Replayer {
     const { system, workload } = this.task;
     return this.within(() => {
       const isSaturated = wantsCapacity(this.result.facts.measures, system.protocol);
-      const task = { ...this.task, ...(isSaturated && { saturated: capacityRunOf(system, workload) }) };
-      return Array.from({ length: count }, (_, index) => {
-        const summary = valueIn(
-          runSeed(task, this.options(index).seed, task.isSpread && index),
-        ) as RunSummary;
-        this.check(index, summary.digest);
-        return summary;
-      });
+      const task = isSaturated ? { ...this.task, saturated: capacityRunOf(system, workload) } : this.task;
+      return Array.from({ length: count }, (_, index) => this.summary(task, index));
     });
+  }
+
+  private summary(task: StudyTask, index: number): RunSummary {
+    const { seed } = this.options(index);
+    const outcome = runSeed(task, seed, task.isSpread && index);
+    const summary = valueIn(outcome) as RunSummary;
+    this.check(index, summary.digest);
+    return summary;
   }
 
   private check(index: number, digest: string | undefined): void {
@@ -168,11 +185,12 @@ export class Replayer {
 
   private refusal(): DomainError {
     const at = pointText(this.result, this.row.point);
+    const place = at === "" ? "" : ` at ${at}`;
     const cause = this.own
       ? "its code or a variable has changed, or it uses numbers that do not follow from the seed"
       : "the simulator or the system has changed since then";
     return new DomainError(
-      `${this.where}: ${this.row.system.protocol} no longer repeats the runs of this result${at && ` at ${at}`}, because ${cause}; run the study again`,
+      `${this.where}: ${this.row.system.protocol} no longer repeats the runs of this result${place}, because ${cause}; run the study again`,
     );
   }
 }
