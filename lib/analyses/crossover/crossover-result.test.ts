@@ -53,7 +53,11 @@ test("the headline states how the simulation relates to each crossing", () => {
   );
   assert.match(
     crossed({ status: "undecided", simulated: null }).headline,
-    /is undecided: it finds no such crossover/,
+    /is undecided: the runs were too short to tell; raise operations\.$/,
+  );
+  assert.match(
+    crossed({ status: "contradicted", simulated: null }).headline,
+    /differs: it finds no such crossover/,
   );
   assert.match(
     crossed({ status: "unpredicted", predicted: null }).headline,

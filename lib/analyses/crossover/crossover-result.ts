@@ -39,7 +39,7 @@ export interface Crossing {
   /** The nearest simulated values with opposite winners, or null if the simulation has no such crossing. */
   readonly simulated: { readonly low: number; readonly high: number } | null;
   readonly status: Confirmation;
-  /** The equation of the two formulas there. Absent unless the user wrote both as plain arithmetic. */
+  /** The equation of the two formulas there. Absent unless both are plain arithmetic. */
   readonly equation?: Meeting;
 }
 
@@ -187,7 +187,11 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     const claim = `${beats} ${isCount ? `from ${this.at(predicted)} on` : `above ${this.at(exact)}`}`;
     if (status === "confirmed") return `${claim} (the simulation agrees: its winner changes ${bracket}).`;
     const finding = status === "contradicted" ? "differs" : "is undecided";
-    const located = bracket === null ? "it finds no such crossover" : `its winner changes ${bracket}`;
+    const unlocated =
+      status === "contradicted"
+        ? "it finds no such crossover"
+        : "the runs were too short to tell; raise operations";
+    const located = bracket === null ? unlocated : `its winner changes ${bracket}`;
     return `The models predict that ${claim}, but the simulation ${finding}: ${located}.`;
   }
 
@@ -230,7 +234,10 @@ export class CrossoverResult extends SearchResult implements Result<CrossoverRow
     const all = this.crossings.map(
       ({ predicted, equation = null }) => [this.at(Number(predicted)), equation] as const,
     );
-    return meetingSentences(all, "The two formulas meet", this.found.axis.dimension);
+    const [first, second] = this.sides;
+    const hasIndexes = this.crossings.some(({ equation }) => equation?.hasIndexes);
+    const legend = hasIndexes ? ` (1 is ${first.name}, and 2 is ${second.name})` : "";
+    return meetingSentences(all, `The two formulas${legend} meet`, this.found.axis.dimension);
   }
 
   protected override method(): string {

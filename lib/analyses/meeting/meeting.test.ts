@@ -5,7 +5,9 @@ import { textOf, valueAt } from "../../derive/algebra/terms.ts";
 import { formula, scenario, study } from "../../index.ts";
 import { readCompare } from "../../measure/comparison/read-compare.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
-import { crossingEquation, type Expressed, optimumEquation } from "./meeting.ts";
+import type { Expressed } from "./expansion.ts";
+import { crossingEquation, type Meeting, optimumEquation } from "./meeting.ts";
+import { meetingSentences } from "./meeting-text.ts";
 import { solutionsOf } from "./solve.ts";
 
 const VALUES = { x: 2, a: 3, b: 5, c: 7, n: 13 };
@@ -59,13 +61,15 @@ test("an optimum between two demands has their equation, and its solution withou
   const text =
     "m = (payload + 64 B) / bandwidth; g = ceil((nodes - 1) / groups) - 1; capacity = 1 / max(groups * m, g * m, cpuSend)";
   const found = optimumEquation(expressed(text, GROUPS), AROUND);
-  assert.equal(
-    found?.text,
-    "(ceil((nodes - 1) / groups) - 1) * (payload + 64 B) / bandwidth = groups * (payload + 64 B) / bandwidth",
+  assert.equal(found?.text, "g * m = groups * m");
+  assert.deepEqual(
+    found?.definitions.map(({ text }) => text),
+    ["m = (payload + 64 B) / bandwidth", "g = ceil((nodes - 1) / groups) - 1"],
   );
   assert.deepEqual(found?.solution, {
     text: "groups = (sqrt(4 * nodes - 3) - 1) / 2",
     latex: "\\mathit{groups} = \\frac{\\sqrt{4\\, n-3}-1}{2}",
+    definitions: [],
     value: 5,
     isUnrounded: true,
   });
@@ -107,4 +111,90 @@ test("two capacities cross where their demands do", () => {
   const found = crossingEquation(both, AROUND);
   assert.equal(found?.text, "groups * cpuSend = nodes * cpuSend / groups");
   assert.equal(found?.solution?.text, "groups = sqrt(nodes)");
+});
+
+/** Evaluates the printed solution from its text and the text of all definitions. */
+function printedValue(
+  { definitions, solution }: Meeting,
+  settings: Readonly<Record<string, number>>,
+): number {
+  assert.ok(solution !== null);
+  const values = { ...settings };
+  let last = Number.NaN;
+  for (const { text } of [...definitions, ...solution.definitions, solution]) {
+    const [name, right] = text.split(" = ");
+    last = valueAt(termOf(right), values);
+    values[name] = last;
+  }
+  return last;
+}
+
+const WAIT = "rate * D^2 / (2 * (1 - rate * D))";
+const COSTS = { rtt: 1e-4, cpuSend: 5e-6, cpuReceive: 5e-6 };
+const QUEUES = [
+  `D = 7 * cpuSend / 3; clientLatency = 3 * rtt + 5 * (cpuSend + cpuReceive) + 1.5 * cpuSend + ${WAIT}`,
+  `D = 3 * (cpuSend + cpuReceive); clientLatency = 2 * rtt + 3 * (cpuSend + cpuReceive) + ${WAIT}`,
+];
+const NEAR_SATURATION = { name: "rate", low: 29_000, high: 31_000 };
+
+test("the solution of two queues keeps their demands' names, and evaluates to its number", () => {
+  const found = crossingEquation(
+    QUEUES.map((text) => expressed(text, { ...COSTS, rate: 1 })),
+    NEAR_SATURATION,
+  );
+  assert.ok(found?.solution);
+  const [equation, solution] = meetingSentences([["", found]], "They meet", "rate");
+  assert.match(
+    solution.text,
+    /^rate = \(c - sqrt\(c\^2 - 8 \* b \* a\)\) \/ \(2 \* b\)\n {2}where a = rtt \+ /,
+  );
+  assert.match(solution.latex, /^\\begin\{gathered\}\n.*\\sqrt.* \\\\\na = /);
+  assert.match(
+    equation.text,
+    /\n {2}where D_1 = 7 \* cpuSend \/ 3\n {8}D_2 = 3 \* \(cpuSend \+ cpuReceive\)$/,
+  );
+  assert.equal(found.hasIndexes, true);
+  near(found.solution.value, 29_900, 0.002);
+  near(printedValue(found, COSTS), found.solution.value, 1e-9);
+});
+
+test("a name is shared if it means the same in both formulas, and an index avoids their other names", () => {
+  const both = [
+    "c = 2 * cpuSend; D = 3 * c; D_1 = rtt; commitLatency = D_1 + groups * D",
+    "c = 2 * cpuSend; D = 5 * c; commitLatency = groups * D",
+  ].map((text) => expressed(text, { ...GROUPS, ...COSTS }));
+  const found = crossingEquation(both, AROUND);
+  assert.ok(found !== null);
+  assert.equal(found.text, "D_1 + groups * D_1_1 = groups * D_2");
+  assert.equal(found.definitions.filter(({ text }) => text.startsWith("c")).length, 1);
+  near(printedValue(found, COSTS), 5, 1e-9);
+});
+
+test("an optimum between named demands has their names, and letters for the long parts of its solution", () => {
+  const text = [
+    "D_leader = groups * (3 * cpuSend + 2 * cpuReceive + rtt / 100) + 2 * cpuSend + 4 * cpuReceive + rtt / 50",
+    "D_relay = (nodes - 1) * (2 * cpuSend + 3 * cpuReceive + rtt / 25) / groups + cpuSend",
+    "D_follower = cpuSend + cpuReceive",
+    "capacity = 1 / max(D_leader, D_relay, D_follower)",
+  ].join("; ");
+  const found = optimumEquation(expressed(text, { ...GROUPS, ...COSTS }), AROUND);
+  assert.ok(found?.solution);
+  assert.ok(found.solution.text.length < 80, found.solution.text);
+  assert.equal(found.text, "D_relay = D_leader");
+  // The positive root of 26 g^2 + 27 g - 870, with times in microseconds.
+  near(
+    printedValue(found, { ...COSTS, nodes: 31, groups: 1 }),
+    (Math.sqrt(27 ** 2 + 4 * 26 * 870) - 27) / 52,
+    1e-9,
+  );
+});
+
+test("a solution that stays long is left out", () => {
+  const long = Array.from({ length: 16 }, (_, i) => `cpuSend / nodes^${i + 2}`).join(" + ");
+  const both = [`commitLatency = rtt + ${long}`, "commitLatency = 4 * groups * cpuSend"].map((text) =>
+    expressed(text, { ...GROUPS, ...COSTS }),
+  );
+  const found = crossingEquation(both, AROUND);
+  assert.match(String(found?.text), /= 4 \* groups \* cpuSend$/);
+  assert.equal(found?.solution, null);
 });

@@ -1,11 +1,8 @@
 /** Finds the equation behind an optimum or a crossover: that of the two demands, or the two formulas, that meet there. */
 import { mapValues } from "../../core/collections/records.ts";
-import { orElse } from "../../core/errors.ts";
-import type { Dimension } from "../../core/units.ts";
-import { termOf } from "../../derive/algebra/read-term.ts";
+import { neededFor, type System, solved } from "../../derive/algebra/shorten.ts";
 import {
   namesIn,
-  number,
   partsOf,
   product,
   replaced,
@@ -16,13 +13,10 @@ import {
   valueAt,
 } from "../../derive/algebra/terms.ts";
 import type { Values } from "../../derive/trace/inputs.ts";
-import { paperLatex, readEquation } from "../../formula/equation.ts";
-import { BUILT_IN, CONSTANTS, callsOf } from "../../formula/expression.ts";
+import { paperLatex } from "../../formula/equation.ts";
 import { LITERAL } from "../../formula/model-point.ts";
-import type { AnyModel, NumberInput } from "../../formula/model-types.ts";
-import type { Case } from "../../measure/comparison/bound-inputs.ts";
-import type { CompareSpec } from "../../measure/comparison/comparison.ts";
-import { inputsOf } from "../../measure/comparison/model-answer.ts";
+import { dependsOn, type Expressed, expansionOf, joined, opened, type Scope, scaleOf } from "./expansion.ts";
+import { flattened, NamedParts } from "./named-parts.ts";
 import { solutionsOf, unrounded } from "./solve.ts";
 
 /** An equation in the syntax of `formula`, and typeset. */
@@ -31,70 +25,26 @@ export interface Written {
   readonly latex: string;
 }
 
-/** The equation that holds at an optimum or a crossover. */
-export interface Meeting extends Written {
-  /** Null unless the equation is linear or quadratic in the setting, and its solution matches the number. */
-  readonly solution:
-    | (Written & {
-        /** Its value at this point, in SI units. */
-        readonly value: number;
-        /** Whether the solution ignores a rounding. */
-        readonly isUnrounded: boolean;
-      })
-    | null;
+/** An equation, and the definitions of the names that it introduces. */
+export interface Defined extends Written {
+  /** In the order of evaluation. */
+  readonly definitions: readonly Written[];
 }
 
-/** One output of a model at a point. */
-export interface Expressed {
-  readonly spec: CompareSpec;
-  readonly output: string;
-  readonly at: Case;
-}
-
-/** A setting or a constant. A bandwidth is in bytes per second, as the equations read. */
-interface Known {
-  readonly text: string;
-  readonly tex: string;
-  readonly dimension: Dimension;
+/** An equation's solution for a setting. It may use the equation's definitions. */
+export interface Solution extends Defined {
+  /** Its value at this point, in SI units. */
   readonly value: number;
+  /** Whether the solution ignores a rounding. */
+  readonly isUnrounded: boolean;
 }
 
-interface Expansion {
-  readonly term: Term;
-  readonly symbols: Readonly<Record<string, Known>>;
-}
-
-const scaleOf = (dimension: Dimension): number => (dimension === "bandwidth" ? CONSTANTS.bitsPerByte : 1);
-
-/** Writes an output in terms of settings and named constants. Returns nothing unless it is a user's plain arithmetic. */
-function expansionOf({ spec, output, at }: Expressed): Expansion | undefined {
-  if (spec.model.text === undefined || spec.closedLoop) return undefined;
-  const { id, equations, inputs, between, outputs } = spec.model as unknown as AnyModel;
-  const given = inputsOf(spec, at) as Readonly<Record<string, unknown>>;
-  const rights = new Map(equations.map((text) => readEquation(id, text)).map((one) => [one.target, one]));
-  const symbols: Record<string, Known> = {};
-  const expand = (name: string, constant?: string): Term => {
-    const equation = rights.get(name);
-    if (Object.hasOwn(CONSTANTS, name)) return number(name === "bitsPerByte" ? 1 : CONSTANTS[name]);
-    if (equation !== undefined) {
-      if ([...callsOf(equation.expression)].some((one) => !(one in BUILT_IN)))
-        throw new TypeError("not plain");
-      const term = substituted(termOf(equation.right), { bitsPerByte: number(1) });
-      if (term.kind === "symbol" && term.name.startsWith(LITERAL)) return expand(term.name, name);
-      return replaced(term, (part) => (part.kind === "symbol" ? expand(part.name) : undefined));
-    }
-    const { dimension, tex, meaning, default: usual } = inputs[name] as NumberInput;
-    const isLiteral = name.startsWith(LITERAL);
-    const key = constant ?? (isLiteral ? `${LITERAL}_${meaning.replace(/\W/g, "_")}` : name);
-    symbols[key] = {
-      text: constant ?? (isLiteral ? meaning : name),
-      tex: constant === undefined ? tex : { ...between, ...outputs }[constant].tex,
-      dimension,
-      value: Number(given[name] ?? usual) / scaleOf(dimension),
-    };
-    return symbol(key);
-  };
-  return orElse([TypeError], undefined, () => ({ term: expand(output), symbols }));
+/** The equation that holds at an optimum or a crossover. */
+export interface Meeting extends Defined {
+  /** Whether some names have the index of their side, as `D_1` and `D_2` do. */
+  readonly hasIndexes: boolean;
+  /** Null unless the equation is linear or quadratic in the setting, and its solution is short and matches the number. */
+  readonly solution: Solution | null;
 }
 
 const isChoice = (term: Term): boolean => term.kind === "call" && ["max", "min"].includes(term.name);
@@ -123,81 +73,148 @@ export interface Bracket {
   readonly high: number;
 }
 
-function endsOf(symbols: Expansion["symbols"], { name, low, high }: Bracket): Values[] {
-  const values = mapValues(symbols, ({ value }) => value);
-  return [low, high].map((end) => ({ ...values, [name]: end / scaleOf(symbols[name].dimension) }));
+/** Returns the values of all symbols at both ends of a bracket. */
+function endsOf({ inputs, definitions }: Scope, { name, low, high }: Bracket): Values[] {
+  const values = mapValues(inputs, ({ value }) => value);
+  const scale = scaleOf(inputs[name].dimension);
+  return [low, high].map((end) => solved(definitions, { ...values, [name]: end / scale }));
+}
+
+/** Writes out every definition that depends on a setting. */
+const inSetting = (term: Term, name: string, { definitions }: Scope): Term =>
+  opened(term, definitions, (definition) => dependsOn(definition, name, definitions));
+
+const hasChoice = (term: Term): boolean => isChoice(term) || partsOf(term).some(hasChoice);
+
+/** Writes out the definitions that hide a maximum or a minimum of terms that depend on a setting. */
+function withVisibleChoices(term: Term, name: string, scope: Scope): Term {
+  const { definitions } = scope;
+  const hidesChoice = (definition: Term): boolean =>
+    dependsOn(definition, name, definitions) && hasChoice(inSetting(definition, name, scope));
+  return opened(term, definitions, hidesChoice);
+}
+
+function written(sides: readonly Term[], labels: Scope["labels"]): Written {
+  const notation = { symbol: (one: string) => labels[one].tex, call: () => "" };
+  const hasUnits = sides.flatMap(namesIn).some((one) => one.startsWith(LITERAL));
+  const named = mapValues(labels, ({ text }) => symbol(text));
+  return {
+    text: sides.map((term) => textOf(substituted(term, named))).join(" = "),
+    latex: sides.map((term) => paperLatex(textOf(term), notation, hasUnits)).join(" = "),
+  };
+}
+
+function defined(sides: readonly Term[], definitions: System, labels: Scope["labels"]): Defined {
+  const needed = Object.entries(neededFor(definitions, sides.flatMap(namesIn)));
+  return {
+    ...written(sides, labels),
+    definitions: needed.map(([name, term]) => written([symbol(name), term], labels)),
+  };
 }
 
 /** A rounding can move a meeting by this fraction of its value, or by one whole step. */
 const ROUNDING = 0.1;
+/** A solution of up to this many characters needs no names for its parts. */
+const MAX_PLAIN = 80;
+/** Most characters on the right sides of a solution and of its named parts. */
+const MAX_SOLUTION = 200;
 
-function meetingOf(given: readonly [Term, Term], symbols: Expansion["symbols"], bracket: Bracket): Meeting {
+/** The right side of a solution, and the parts that it names. */
+interface Root {
+  readonly term: Term;
+  readonly parts: System;
+  readonly value: number;
+}
+
+const lengthOf = ({ term, parts }: Root): number =>
+  [term, ...Object.values(parts)].map(textOf).join("").length;
+
+/** Solves an equation with and without names for its parts. Returns the more readable of the roots in a bracket. */
+function rootIn(sides: readonly [Term, Term], scope: Scope, bracket: Bracket): Root | undefined {
   const { name, low, high } = bracket;
-  const [values] = endsOf(symbols, bracket);
-  const write = (terms: readonly Term[]): Written => {
-    const notation = { symbol: (one: string) => symbols[one].tex, call: () => "" };
-    const hasUnits = terms.flatMap(namesIn).some((one) => one.startsWith(LITERAL));
-    const named = mapValues(symbols, ({ text }) => symbol(text));
-    return {
-      text: terms.map((term) => textOf(substituted(term, named))).join(" = "),
-      latex: terms.map((term) => paperLatex(textOf(term), notation, hasUnits)).join(" = "),
-    };
+  const { inputs, labels } = scope;
+  const [values] = endsOf(scope, bracket);
+  const isCount = (one: string): boolean => inputs[one]?.dimension === "one";
+  const among = (terms: readonly Term[], named: System): Root | undefined => {
+    const roots = terms.map((term): Root => {
+      const parts = neededFor(named, namesIn(term));
+      const value = valueAt(term, solved(parts, values)) * scaleOf(inputs[name].dimension);
+      return { term, parts, value };
+    });
+    return roots.find(({ value }) => value >= low && value <= high);
   };
+  const plain = among(solutionsOf(sides, name, values, isCount), {});
+  if (plain === undefined || lengthOf(plain) <= MAX_PLAIN) return plain;
+  const parts = new NamedParts(name, Object.values(labels));
+  const shortSides = parts.inEquation(sides);
+  const withParts = solved(parts.definitions, values);
+  const terms = solutionsOf(shortSides, name, withParts, isCount, (coefficient) =>
+    parts.named(flattened(coefficient)),
+  );
+  const short = among(terms, parts.definitions);
+  return short !== undefined && lengthOf(short) <= MAX_SOLUTION ? short : plain;
+}
+
+function solutionOf(sides: readonly Term[], scope: Scope, { name, low, high }: Bracket): Solution | null {
+  const exact = sides.map((side) => inSetting(side, name, scope));
+  const [left, right] = exact.map((side) => unrounded(side, name));
+  const isUnrounded = textOf(left) !== textOf(exact[0]) || textOf(right) !== textOf(exact[1]);
+  const step = scope.inputs[name].dimension === "one" ? 1 : 0;
+  const slack = isUnrounded ? Math.max(step, ROUNDING * high) : 1e-9 * high;
+  const root = rootIn([left, right], scope, { name, low: low - slack, high: high + slack });
+  if (root === undefined || lengthOf(root) > MAX_SOLUTION) return null;
+  const letters = mapValues(root.parts, (_, letter) => ({ text: letter, tex: letter }));
+  const labels = { ...scope.labels, ...letters };
+  return { ...defined([symbol(name), root.term], root.parts, labels), value: root.value, isUnrounded };
+}
+
+/** @param indexed the symbols that have the index of their side */
+function meetingOf(
+  given: readonly Term[],
+  scope: Scope,
+  bracket: Bracket,
+  indexed: readonly string[],
+): Meeting {
   // Two capacities meet where their demands do.
   const areInverses = given.every(
     (one) => one.kind === "product" && one.over.length === 0 && one.under.length > 0,
   );
   const sides = areInverses ? given.map((one) => product([], [one])) : given;
-  const [left, right] = sides.map((one) => unrounded(one, name));
-  const isUnrounded = String([left, right].map(textOf)) !== String(sides.map(textOf));
-  const slack = isUnrounded
-    ? Math.max(symbols[name].dimension === "one" ? 1 : 0, ROUNDING * high)
-    : 1e-9 * high;
-  const solution = solutionsOf([left, right], name, values, (one) => symbols[one].dimension === "one")
-    .map((term) => ({ term, value: valueAt(term, values) * scaleOf(symbols[name].dimension) }))
-    .find(({ value }) => value >= low - slack && value <= high + slack);
+  const isUsed = (name: string): boolean => sides.some((side) => dependsOn(side, name, scope.definitions));
   return {
-    ...write(sides),
-    solution: solution
-      ? { ...write([symbol(name), solution.term]), value: solution.value, isUnrounded }
-      : null,
+    ...defined(sides, scope.definitions, scope.labels),
+    hasIndexes: indexed.some(isUsed),
+    solution: solutionOf(sides, scope, bracket),
   };
 }
 
 /** Returns the equation of the two terms that take over from each other at an optimum, if that is its cause. */
 export function optimumEquation(expressed: Expressed, bracket: Bracket): Meeting | null {
+  const { name } = bracket;
   const found = expansionOf(expressed);
-  if (found === undefined || !(bracket.name in found.symbols)) return null;
-  const [low, high] = endsOf(found.symbols, bracket);
-  const sides = switchIn(found.term, low, high);
+  if (found === undefined || !(name in found.inputs)) return null;
+  const term = withVisibleChoices(found.term, name, found);
+  const [low, high] = endsOf(found, bracket);
+  const sides = switchIn(term, low, high);
   const [before, after] = [low, high].map((end) => {
-    const smooth = unrounded(resolved(found.term, end), bracket.name);
+    const smooth = unrounded(inSetting(resolved(term, end), name, found), name);
     return Math.sign(valueAt(smooth, high) - valueAt(smooth, low));
   });
-  return sides === undefined || before === after ? null : meetingOf(sides, found.symbols, bracket);
+  return sides === undefined || before === after ? null : meetingOf(sides, found, bracket, []);
 }
 
-/** Returns the equation of two formulas that cross. A setting in which the systems differ gets a number or an index. */
+/** Returns the equation of two formulas that cross. */
 export function crossingEquation(both: readonly Expressed[], bracket: Bracket): Meeting | null {
   const found = both.flatMap((one) => expansionOf(one) ?? []);
   if (found.length < 2) return null;
-  const symbols: Record<string, Known> = {};
-  const terms = found.map((own, i) => {
-    const by = mapValues(own.symbols, (known, name) => {
-      const isShared = known.value === (found[1 - i].symbols[name] ?? known).value;
-      if (!isShared && known.dimension === "one") return number(known.value);
-      const key = isShared ? name : `${name}_${i + 1}`;
-      symbols[key] = isShared ? known : { ...known, text: key, tex: `{${known.tex}}^{(${i + 1})}` };
-      return symbol(key);
-    });
-    return substituted(own.term, by);
-  });
-  if (!(bracket.name in symbols)) return null;
-  const ends = endsOf(symbols, bracket);
+  const scope = joined(found);
+  if (!(bracket.name in scope.inputs)) return null;
+  const terms = scope.terms.map((term) => withVisibleChoices(term, bracket.name, scope));
+  const ends = endsOf(scope, bracket);
   const [before, after] = ends.map((end) => Math.sign(valueAt(terms[0], end) - valueAt(terms[1], end)));
   // The winner also changes where one system saturates.
   if (before === after) return null;
   const areRates = both[0].spec.model.outputs[both[0].output].dimension === "rate";
-  const [left, right] = terms.map((term) => resolved(areRates ? product([], [term]) : term, ends[1]));
-  return meetingOf([left, right], symbols, bracket);
+  const sides = terms.map((term) => resolved(areRates ? product([], [term]) : term, ends[1]));
+  return meetingOf(sides, scope, bracket, scope.indexed);
 }

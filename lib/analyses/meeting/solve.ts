@@ -111,12 +111,14 @@ function withoutCommonFactors(left: Term, right: Term): Term[] {
  *
  * @param values those of all symbols near the solution. They decide the signs, and which terms cancel.
  * @param isCount whether a symbol has no unit
+ * @param named may replace a coefficient of a full quadratic with a symbol
  */
 export function solutionsOf(
   [left, right]: readonly [Term, Term],
   name: string,
   values: Values,
   isCount: (name: string) => boolean,
+  named = (coefficient: Term): Term => coefficient,
 ): Term[] {
   const [first, second] = withoutCommonFactors(left, right).map((side) => ratioOf(side, name));
   if (first === undefined || second === undefined) return [];
@@ -133,6 +135,10 @@ export function solutionsOf(
   if (a === undefined) return [withPlainSums(product([minusC], [b]))];
   if (powers.length === 2)
     return [1, -1].map((one) => product([number(one), call("sqrt", [product([minusC], [a])])]));
-  const root = call("sqrt", [tidy(sum([squared(b), product([number(4), a, minusC])]))]);
-  return [root, negated(root)].map((one) => product([sum([one, negated(b)])], [number(2), a]));
+  // A paper writes b - sqrt(…), and not -sqrt(…) - b with a negative b.
+  const isFalling = valueAt(b, values) < 0;
+  const [square, linear, constant] = [a, isFalling ? tidy(negated(b)) : b, minusC].map(named);
+  const root = call("sqrt", [tidy(sum([squared(linear), product([number(4), square, constant])]))]);
+  const topWith = (one: Term): Term => sum(isFalling ? [linear, one] : [one, negated(linear)]);
+  return [root, negated(root)].map((one) => product([topWith(one)], [number(2), square]));
 }

@@ -33,7 +33,8 @@ const FORMULA = "text, latex, exact";
 const PATH = `{ ${FORMULA}, critical, messageDelays, syncs }`;
 const LOAD =
   "{ messages, busiestBytes, roles: [{ role, uniform, bytesSent, bytesReceived, cpuTime, workerTime, syncs }] }";
-const EQUATION = "{ text, latex, solution: { text, latex, value, isUnrounded } }";
+const EQUATION =
+  "{ text, latex, definitions: [{ text, latex }], hasIndexes, solution: { text, latex, definitions: [{ text, latex }], value, isUnrounded } }";
 const AT_VALUE = "value, predicted, simulated: { mean, low, high }";
 const CROSSOVER_SIDE = "{ predicted, simulated: { mean, low, high }, overloaded }";
 
