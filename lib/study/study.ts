@@ -373,7 +373,8 @@ export class Study<P extends PointShape = NumericPoint> extends StudyGrid<P> {
    * @throws UsageError unless the study sweeps two systems with the same workload
    */
   crossover(options: Seedless<CrossoverOptions>): Promise<CrossoverResult> {
-    return this.now(() => this.analyses.crossover(withRowUnits(options)));
+    const all = this.parts.toDerive ? { model: DERIVED, ...options } : options;
+    return this.now(() => this.with({ toDerive: undefined }).analyses.crossover(withRowUnits(all)));
   }
 
   /**

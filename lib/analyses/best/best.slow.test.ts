@@ -90,6 +90,28 @@ test("a crossover of two written formulas has their equation and its solution", 
   assert.match(String(result), /The solution gives 62\.5 kB: payload = rtt \* bandwidth \/ 2$/m);
 });
 
+test("a crossover derives one formula for each side", async () => {
+  const designs = {
+    near: "multi-paxos rtt=1ms bandwidth=100Mbit/s",
+    far: "multi-paxos rtt=5ms bandwidth=1Gbit/s",
+  };
+  const settings = { nodes: 3, transport: "ideal", rate: 0.1, operations: 20, warmUp: 5 };
+  const both = study(scenario(designs, settings)).compareWith("derived");
+  const result = await both.crossover({
+    ...RUN,
+    over: { payload: "10kB:100kB" },
+    grid: 2,
+    refine: 1,
+    runs: 5,
+  });
+  const [{ above, status, predicted, equation }] = result.crossings;
+  assert.deepEqual([above, status], ["far", "confirmed"]);
+  // A write crosses the client's link and one follower's, which must make up for 4 ms.
+  const payload = 0.004 / (2 * (8 / 1e8 - 8 / 1e9));
+  near(Number(predicted), payload, 0.01);
+  near(Number(equation?.solution?.value), payload, 0.01);
+});
+
 const raft = study(scenario("raft", { nodes: 5, payload: "100 B", clients: "leader" }));
 
 test("the range of a count grows until the metric levels off", async () => {

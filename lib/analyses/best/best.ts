@@ -16,10 +16,7 @@ import { SHARED_RUN_KEYS } from "../../measure/planning/analysis-options.ts";
 import { checkListeners, JOB_KEYS } from "../../measure/planning/job-options.ts";
 import { MIN_RUNS } from "../../measure/planning/options.ts";
 import { type PointShape, pointKey } from "../../measure/planning/points.ts";
-import { stopSignal } from "../../measure/progress/stop-signal.ts";
 import { factsSince, withResultOrigin } from "../../results/origin.ts";
-import { yieldToEventLoop } from "../../runs/yielding.ts";
-import { withProbeBackend } from "../derive/probe-backend.ts";
 import { optimumEquation } from "../meeting/meeting.ts";
 import type { Span } from "../where-it-holds/axis.ts";
 import { requireRate } from "../where-it-holds/capacity.ts";
@@ -27,7 +24,14 @@ import { checkFraction, type SearchOptions, settingsOf, withSimulator } from "..
 import { caseAt, predictorOf, type Subject } from "../where-it-holds/subject.ts";
 import { BestResult, type Solved } from "./best-result.ts";
 import { candidatesAt, WHERE } from "./candidates.ts";
-import { type Choice, type Formulas, formulasOf, predictedBy, type Question } from "./formulas.ts";
+import {
+  type Choice,
+  type Formulas,
+  formulasOf,
+  predictedBy,
+  type Question,
+  withProbing,
+} from "./formulas.ts";
 import { optimumIn } from "./open-end.ts";
 import { withOptimum } from "./optimum.ts";
 import { searchFrom } from "./search.ts";
@@ -156,14 +160,9 @@ export async function findBest(from: Subject, span: Span, options: BestOptions):
   if (isCapacity) for (const { point } of cases) requireRate(WHERE, from, point);
   const measured = isCapacity ? readMetric(WHERE, "clientLatency") : reference;
   const settings = settingsOf(WHERE, { level: 0.95, ...options }, measured, MIN_RUNS, cases[0].system);
-  const signal = stopSignal(options.signal);
   const question = { from, name, reference, choices };
-  const pause = async (): Promise<void> => {
-    await yieldToEventLoop();
-    signal?.throwIfAborted();
-  };
-  const solved = await withProbeBackend(WHERE, protocols, options, (backend) =>
-    solveAll(question, span, goal, (asked) => formulasOf(asked, options.model, { pause, backend })),
+  const solved = await withProbing(WHERE, protocols, options, (probing) =>
+    solveAll(question, span, goal, (asked) => formulasOf(asked, options.model, probing)),
   );
   requireOptimum(question, solved);
   const pointsOf = ({ point }: Solved, values: readonly number[]): PointShape[] =>

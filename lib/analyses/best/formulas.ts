@@ -5,8 +5,12 @@ import { type Case, settingAt } from "../../measure/comparison/bound-inputs.ts";
 import { type ComparableModel, type CompareSpec, predict } from "../../measure/comparison/comparison.ts";
 import { readCompare } from "../../measure/comparison/read-compare.ts";
 import { isLatency, type MeasureReference, referenceText } from "../../measure/metrics/metrics.ts";
+import type { JobOptions } from "../../measure/planning/job-options.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
+import { stopSignal } from "../../measure/progress/stop-signal.ts";
+import { yieldToEventLoop } from "../../runs/yielding.ts";
 import { closedForms, type Group, type Request } from "../derive/closed/closed-forms.ts";
+import { withProbeBackend } from "../derive/probe-backend.ts";
 import { modeledCapacity } from "../where-it-holds/capacity.ts";
 import { caseAt, predictorOf, type Subject, specOf } from "../where-it-holds/subject.ts";
 import { type Candidates, WHERE } from "./candidates.ts";
@@ -16,11 +20,14 @@ export interface Choice extends Candidates {
   readonly point: PointShape;
 }
 
-export interface Question {
+/** A point, and the values of the setting at which its formula must hold. */
+type Line = Pick<Choice, "point" | "values">;
+
+export interface Question<Asked extends Line = Choice> {
   readonly from: Subject;
   readonly name: string;
   readonly reference: MeasureReference;
-  readonly choices: readonly Choice[];
+  readonly choices: readonly Asked[];
 }
 
 /** For each choice, the formula of a value, where it has one. */
@@ -54,16 +61,36 @@ const thinned = (values: readonly number[]): number[] =>
       );
 
 /** Returns the value at which to trace requests: the user's, unless it is the lowest, which often turns a step off. */
-function tracedValue({ from, name }: Question, { point, values }: Choice): number {
+function tracedValue({ from, name }: Question<Line>, { point, values }: Line): number {
   const own = name in point ? undefined : settingAt(caseAt(from, point), name, from.unitOf(name));
   const usable = values.slice(1);
   return usable.find((value) => value === own) ?? usable[Math.floor(Math.sqrt(usable.length)) - 1];
 }
 
 /** Where a derivation runs its probes, and how it is interrupted. */
-type Probing = Pick<Request, "pause" | "backend">;
+export type Probing = Pick<Request, "pause" | "backend">;
 
-async function derivedFormulas(question: Question, probing: Probing): Promise<Formulas> {
+/** Calls a function that may derive formulas, with the backend and the signal that the options select. */
+export function withProbing<Result>(
+  where: string,
+  protocols: readonly string[],
+  options: JobOptions,
+  derive: (probing: Probing) => Promise<Result>,
+): Promise<Result> {
+  const signal = stopSignal(options.signal);
+  const pause = async (): Promise<void> => {
+    await yieldToEventLoop();
+    signal?.throwIfAborted();
+  };
+  return withProbeBackend(where, protocols, options, (backend) => derive({ pause, backend }));
+}
+
+/** @throws DomainError if no derived formula gives the metric */
+export async function derivedFormulas(
+  where: string,
+  question: Question<Line>,
+  probing: Probing,
+): Promise<Formulas> {
   const { from, name, reference, choices } = question;
   const metric = referenceText(reference);
   const traced = new Set<Case>();
@@ -88,7 +115,7 @@ async function derivedFormulas(question: Question, probing: Probing): Promise<Fo
   if (specs.size === 0) {
     const [reason = ""] = groups.flatMap(({ missing }) => missing);
     throw new DomainError(
-      `${WHERE}: no derived formula gives ${metric}; pass your own as the model. ${reason}`.trim(),
+      `${where}: no derived formula gives ${metric}; pass your own as the model. ${reason}`.trim(),
     );
   }
   return asked.map((own) => (value) => {
@@ -105,7 +132,7 @@ export async function formulasOf(
 ): Promise<Formulas> {
   const { from, name, reference, choices } = question;
   if (stated === DERIVED || (stated === undefined && from.compared.length === 0))
-    return derivedFormulas(question, probing);
+    return derivedFormulas(WHERE, question, probing);
   const given = stated === undefined ? from.compared : [specOf(WHERE, stated, from.units, reference.measure)];
   const usable = given.filter((spec) => isCapacity(reference) || predictorOf(spec, reference));
   if (usable.length === 0)

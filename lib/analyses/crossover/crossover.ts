@@ -10,6 +10,7 @@ import { DIRECTIONS } from "../../core/general-metrics.ts";
 import { differingField } from "../../core/spec/workloads.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
+import { DERIVED } from "../../formula/solvers.ts";
 import { CAPACITY_LEVEL } from "../../measure/capacity/saturation-search.ts";
 import { valueIn } from "../../measure/estimation/estimates.ts";
 import {
@@ -25,9 +26,10 @@ import type { PointShape } from "../../measure/planning/points.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import { factsSince, withResultOrigin } from "../../results/origin.ts";
 import { profileOf } from "../../simulation/profile.ts";
+import { withProbing } from "../best/formulas.ts";
 import { crossingEquation, type Meeting } from "../meeting/meeting.ts";
 import { mainMetricOf } from "../sweep/default-metrics.ts";
-import { type Fineness, LOADS, quantityText, type Span } from "../where-it-holds/axis.ts";
+import { type Axis, type Fineness, LOADS, quantityText, type Span } from "../where-it-holds/axis.ts";
 import { FIRST_RATE, requireRate, simulatedCapacity } from "../where-it-holds/capacity.ts";
 import { searchLine } from "../where-it-holds/line-search.ts";
 import {
@@ -46,6 +48,7 @@ import type { Winner } from "./duel.ts";
 import { capacityDuel, type Duel, pairedDuel } from "./duel.ts";
 import {
   checkModels,
+  derivedModelOf,
   modelOf,
   readSides,
   type Side,
@@ -66,9 +69,11 @@ export interface CrossoverOptions extends SearchOptions {
   /** Whether the `lower` or the `higher` value wins. Defaults to the metric's own direction. */
   readonly better?: Direction;
   /**
-   * The model of each side, by its value of `between`: a model, or the name of a shipped one. Defaults to the
-   * compared model that applies to the side, or else to the scenario's default model.
+   * The model of both sides: a model, the name of a shipped one, or `"derived"`. Defaults to the compared model
+   * that applies to a side, or else to the scenario's default model.
    */
+  readonly model?: SideModels[string];
+  /** The model of each side, by its value of `between`. It takes precedence over `model`. */
   readonly models?: SideModels;
   /** Relative distance from a crossing at which the simulation confirms it. Defaults to 0.1. */
   readonly margin?: number;
@@ -88,7 +93,7 @@ interface Prepared {
   /** Undefined for a quantity of processes without a direction, whose lower value is reported. */
   readonly better: Direction | undefined;
   readonly sides: ReturnType<typeof readSides>;
-  readonly models: ReturnType<typeof modelOf>[];
+  readonly models: (SideModel | typeof DERIVED)[];
   /** The points of the first grid, for both sides. */
   readonly points: PointShape[];
 }
@@ -97,7 +102,7 @@ const pointsOf = (sides: Prepared["sides"], name: string, value: number): PointS
   sides.map(({ point }) => ({ ...point, [name]: value }));
 
 export function prepare(from: Subject, given: Span, options: CrossoverOptions): Prepared {
-  checkOptions(WHERE, options, ["between", "models", "margin", "better"]);
+  checkOptions(WHERE, options, ["between", "model", "models", "margin", "better"]);
   const fineness = readFineness(WHERE, options, { grid: 5, refine: 32 });
   const margin = checkFraction(WHERE, "margin", options.margin ?? 0.1);
   const sides = readSides(from, given.name, options.between);
@@ -119,10 +124,29 @@ export function prepare(from: Subject, given: Span, options: CrossoverOptions): 
   const better = directionOf(reference, options.better, protocolsOf(systems.map((system) => ({ system }))));
   checkWorkloads(from, sides, pointsAt(grid[0]), isAuto || reference === null);
   const models = sides.map((side, i) => {
+    const model = stated[side.key] ?? options.model;
     const own = grid.map((value) => pointsAt(value)[i]);
-    return modelOf(from, side, own, reference, stated[side.key]);
+    return model === DERIVED ? DERIVED : modelOf(from, side, own, reference, model);
   });
   return { fineness, margin, reference, better, sides, models, points: grid.flatMap(pointsAt) };
+}
+
+/** Returns the model of each side, after deriving those that the call asks for. */
+async function modelsOn(
+  axis: Axis,
+  from: Subject,
+  { sides, models, reference, points }: Prepared,
+  options: CrossoverOptions,
+): Promise<SideModel[]> {
+  const stated = models.filter((model) => model !== DERIVED);
+  if (stated.length === models.length) return stated;
+  const protocols = protocolsOf(points.map((point) => caseAt(from, point)));
+  return withProbing(WHERE, protocols, options, async (probing) => {
+    const all: SideModel[] = [];
+    for (const [i, model] of models.entries())
+      all.push(model === DERIVED ? await derivedModelOf(from, sides[i], axis, reference, probing) : model);
+    return all;
+  });
 }
 
 /** The models' crossing lies within this fraction of the value that was solved. */
@@ -160,7 +184,8 @@ export async function findCrossover(
   options: CrossoverOptions,
 ): Promise<CrossoverResult> {
   const started = new Date();
-  const { fineness, margin, reference, better, sides, models, points } = prepare(from, given, options);
+  const prepared = prepare(from, given, options);
+  const { fineness, margin, reference, better, sides, points } = prepared;
   const pointsAt = (value: number): PointShape[] => pointsOf(sides, given.name, value);
   const bases = sides.map(({ point }) => point);
   const measured = reference ?? readMetric(WHERE, "clientLatency");
@@ -168,6 +193,7 @@ export async function findCrossover(
   return withSimulator({ where: WHERE, from, points, settings, options }, async (on) => {
     const span = given.values.length === 0 ? await upToCapacity(on, from, given, bases) : given;
     const [axis, fine] = [fineness, MODEL_FINENESS].map((one) => axisAt(WHERE, from, bases, span, one));
+    const models = await modelsOn(fine, from, prepared, options);
     const warnings =
       reference === null ? [] : await checkMeaning(on, sides, models, pointsAt(axis.grid[0]), reference);
     const predictions = new Map<number, (number | null)[]>();

@@ -3,6 +3,8 @@ import { checkNames, DomainError, show, UsageError, unknownName } from "../../co
 import { type ComparableModel, type CompareSpec, predict } from "../../measure/comparison/comparison.ts";
 import { type MeasureReference, referenceText } from "../../measure/metrics/metrics.ts";
 import type { PointShape, PointValue } from "../../measure/planning/points.ts";
+import { derivedFormulas, type Probing } from "../best/formulas.ts";
+import type { Axis } from "../where-it-holds/axis.ts";
 import { modeledCapacity } from "../where-it-holds/capacity.ts";
 import type { Predictor } from "../where-it-holds/subject.ts";
 import {
@@ -15,6 +17,8 @@ import {
 } from "../where-it-holds/subject.ts";
 
 export const WHERE = "crossover";
+
+const CAPACITY: MeasureReference = { measure: "capacity", statistic: "mean" };
 
 /** One of the two systems. */
 export interface Side {
@@ -106,6 +110,28 @@ export function modelOf(
     throw new DomainError(
       `${WHERE}: ${side.name} needs a model that applies in this range: ${reasonAt(own[0], points[0])}`,
     );
+  return sideModelOf(from, spec, reference);
+}
+
+/**
+ * Derives a side's formula. It does not apply at values that its traced requests do not describe.
+ * @param reference the metric, or null for capacity
+ */
+export async function derivedModelOf(
+  from: Subject,
+  { point }: Side,
+  { name, grid }: Axis,
+  reference: MeasureReference | null,
+  probing: Probing,
+): Promise<SideModel> {
+  const question = { from, name, reference: reference ?? CAPACITY, choices: [{ point, values: grid }] };
+  const [specAt] = await derivedFormulas(WHERE, question, probing);
+  const [spec] = grid.flatMap((value) => specAt(value) ?? []);
+  const model = sideModelOf(from, spec, reference);
+  return { ...model, valueAt: (at) => (specAt(Number(at[name])) === spec ? model.valueAt(at) : null) };
+}
+
+function sideModelOf(from: Subject, spec: CompareSpec, reference: MeasureReference | null): SideModel {
   if (reference !== null) return metricModel(from, spec, reference);
   const valueAt = (point: PointShape): number | null => {
     const capacity = modeledCapacity(spec, from, point);
@@ -113,7 +139,7 @@ export function modelOf(
   };
   return {
     spec,
-    predictor: predictorOf(spec, { measure: "capacity", statistic: "mean" }),
+    predictor: predictorOf(spec, CAPACITY),
     usesCommitLatency: false,
     valueAt,
   };

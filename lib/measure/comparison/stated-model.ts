@@ -20,7 +20,7 @@ import { functionNamed } from "./formula-functions.ts";
 import { calledModel } from "./model-call.ts";
 import { shippedModel, shippedModels } from "./protocol-formulas.ts";
 
-export const ONLY_RUN_DERIVES = `study: only a sweep's run derives closed forms; call compareWith("${DERIVED}") before run, and pass result.closedForms[0].text to other analyses`;
+export const ONLY_RUN_DERIVES = `study: only run, best, and crossover derive closed forms; call compareWith("${DERIVED}") before run, and pass result.closedForms[0].text to other analyses`;
 
 /** Whether a text is the path of a file that exports a model. */
 export const isModelFile = (text: string): boolean =>

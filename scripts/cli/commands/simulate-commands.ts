@@ -231,7 +231,7 @@ export function addValidity(add: Add, choose: Choose): void {
     )
     .option(
       "--model <system=name|file>",
-      "the model of one system, such as raft=./my-model.ts (default: as in simulate); repeatable",
+      "the model of one system, such as raft=./my-model.ts, or of both, such as derived (default: as in simulate); repeatable",
       collect,
       [],
     )

@@ -88,18 +88,24 @@ export async function crossover(
   const over = readOver("crossover", flags, "payload=1KiB:1MiB");
   checkOutputFile(flags.out);
   const models: Record<string, unknown> = {};
-  // An equation without a system's name applies to both systems.
-  const isShared = (text: string): boolean =>
-    splitModel(text, [...given, ...names]).system === undefined &&
-    [text.split(/[.=(]/)[0].trim()].some((name) => metricNamed(name) !== undefined || isLoad(name));
-  const stated = flags.model.flatMap((text) =>
-    isShared(text) ? names.map((name) => `${name}=${text}`) : text,
-  );
+  // A model or an equation without a system's name applies to both systems.
+  const isShared = (text: string): boolean => {
+    if (splitModel(text, [...given, ...names]).system !== undefined) return false;
+    const target = text.split(/[.=(]/)[0].trim();
+    return !text.includes("=") || metricNamed(target) !== undefined || isLoad(target);
+  };
+  const [shared, another] = flags.model.filter(isShared);
+  if (another !== undefined)
+    throw new UsageError(
+      `crossover: --model must give one model for both systems, got ${show([shared, another])}`,
+    );
+  const stated = flags.model.filter((text) => !isShared(text));
   for (const [system, text] of Object.entries(readSettings("crossover", "--model", stated)))
     models[names[given.indexOf(system)] ?? system] = await modelArgument(text);
   const options = {
     over,
-    models: flags.model.length > 0 ? models : undefined,
+    model: shared === undefined ? undefined : await modelArgument(shared),
+    models: stated.length > 0 ? models : undefined,
     grid: numberOf("crossover: --grid", flags.grid),
     measure: flags.capacity && "capacity",
     better: flags.better,
