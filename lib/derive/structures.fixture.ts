@@ -2,7 +2,10 @@
 
 import { mapValues } from "../core/collections/records.ts";
 import type { SystemSpec, WorkloadSpec } from "../core/spec/system.ts";
-import { type Count, CountFinder, ZERO } from "./laws/fitted-counts.ts";
+import { sumOfCounts } from "./algebra/count-sums.ts";
+import { termOf } from "./algebra/read-term.ts";
+import { approximate, number, product, type Term, ZERO } from "./algebra/terms.ts";
+import { CountFinder } from "./laws/fitted-counts.ts";
 import type { Form } from "./laws/forms.ts";
 import type { Load, Resource, RoleLoad } from "./terms/load.ts";
 import type { RequestKind, Structure } from "./terms/structure.ts";
@@ -70,14 +73,12 @@ export const finderFor = (...sizes: number[]): CountFinder =>
 export const FINDER = finderFor(5, 3, 4, 6, 7, 9, 12);
 
 /** An exact count, from the factor of each term. */
-export const count = (factors: Readonly<Record<string, number>>): Count => ({
-  parts: Object.entries(factors).map(([term, factor]) => ({ factor, term })),
-  isExact: true,
-});
-export const roughly = (factor: number): Count => ({ ...count({ 1: factor }), isExact: false });
+export const count = (factors: Readonly<Record<string, number>>): Term =>
+  sumOfCounts(Object.entries(factors).map(([text, factor]) => product([number(factor), termOf(text)])));
+export const roughly = (factor: number): Term => approximate(number(factor));
 
 /** Each count is a constant, a term, or a whole count. */
-export type Counts = Readonly<Record<string, number | string | Count>>;
+export type Counts = Readonly<Record<string, number | string | Term>>;
 export const form = (counts: Counts = {}): Form =>
   mapValues(counts, (one) =>
     typeof one === "object" ? one : count(typeof one === "number" ? { 1: one } : { [one]: 1 }),

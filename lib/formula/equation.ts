@@ -1,7 +1,8 @@
 /** Parses, typesets, and differentiates equations. This is the only file that calls mathjs. */
+
 import type { MathNode, SymbolNode } from "mathjs";
 import { DomainError, messageOf, show } from "../core/errors.ts";
-import { CONSTANTS, type Expression, expressionOf, symbolsOf } from "./expression.ts";
+import { CONSTANTS, type Expression, expressionOf, LISTED, symbolsOf } from "./expression.ts";
 import { loadMathjs } from "./mathjs.ts";
 import { PREPARED } from "./prepared-formulas.ts";
 
@@ -101,6 +102,12 @@ const withoutParentheses = (node: MathNode): MathNode =>
 const isScientific = (node: MathNode): boolean =>
   node.type === "ConstantNode" && node.toTex().includes("10^");
 
+/** Typesets listed values, as in `2, 3 at n = 5, 9`. */
+function listedLatex([size, ...pairs]: readonly string[]): string {
+  const every = (start: number): string => pairs.filter((_, i) => i % 2 === start).join(", ");
+  return `${every(1)} \\text{ at } ${size} = ${every(0)}`;
+}
+
 /** Returns the LaTeX for one side of an equation. */
 export function latexOf(tree: MathNode, notation: Notation): string {
   const options: { parenthesis: "auto"; handler?: unknown } = { parenthesis: "auto" };
@@ -123,11 +130,10 @@ export function latexOf(tree: MathNode, notation: Notation): string {
       return `\\left(-${operands(node, "-")?.[0].toTex({ ...options, parenthesis: "keep" })}\\right)`;
     if (node.type !== "FunctionNode") return undefined;
     const call = expressionOf("latex", node);
-    if (call.kind !== "call") return undefined;
-    const own = notation.call(call.name);
+    const own = call.kind === "call" ? notation.call(call.name) : LISTED;
     if (own === "") return undefined;
     const args = (node as unknown as { args: MathNode[] }).args.map((arg) => arg.toTex(options));
-    return `${own}\\left(${args.join(",\\, ")}\\right)`;
+    return own === LISTED ? listedLatex(args) : `${own}\\left(${args.join(",\\, ")}\\right)`;
   };
   // mathjs emits no space after \cdot, so a letter that follows would become part of the command name.
   return tree

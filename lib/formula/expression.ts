@@ -110,8 +110,33 @@ export function expressionOf(where: string, node: MathNode): Expression {
 function callOf(where: string, node: FunctionNode): Expression {
   const callee = node.fn as unknown as SymbolNode | string;
   const name = typeof callee === "string" ? callee : callee.name;
-  return { kind: "call", name, args: node.args.map((arg) => expressionOf(where, arg)) };
+  const args = node.args.map((arg) => expressionOf(where, arg));
+  return name === LISTED ? listedValues(where, args) : { kind: "call", name, args };
 }
+
+/** The function that has values only at some sizes, as in `listed(nodes, 5, 2, 9, 3)`. */
+export const LISTED = "listed";
+
+const NO_VALUE: Expression = { kind: "number", value: Number.NaN };
+
+function listedValues(where: string, [size, ...pairs]: readonly Expression[]): Expression {
+  if (pairs.length === 0 || pairs.length % 2 === 1)
+    throw new DomainError(
+      `${where} must call listed with a size and then pairs, as in listed(nodes, 5, 2, 9, 3)`,
+    );
+  let rest = NO_VALUE;
+  for (let i = pairs.length - 2; i >= 0; i -= 2)
+    rest = {
+      kind: "choose",
+      when: { kind: "compare", op: "==", left: size, right: pairs[i] },
+      yes: pairs[i + 1],
+      no: rest,
+    };
+  return rest;
+}
+
+/** Whether an expression is a call of `listed`. */
+export const isListed = (e: Expression): boolean => e === NO_VALUE || (e.kind === "choose" && isListed(e.no));
 
 function operatorOf(where: string, node: OperatorNode): Expression {
   const op: string = node.op;

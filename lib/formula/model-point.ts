@@ -6,6 +6,7 @@ import { withUnitTexts } from "../core/cell-units.ts";
 import { checkNames, DomainError, show, UnstableError, UsageError } from "../core/errors.ts";
 import { domainText, readParameter } from "../core/settings/parameters.ts";
 import type { Notation } from "./equation.ts";
+import { isListed } from "./expression.ts";
 import type { PointFunction } from "./model-code.ts";
 import { type AnyDefinition, isNumberInput, type Program, showMeasure } from "./model-program.ts";
 import type { ModelAnswer, ModelInput, Quantity } from "./model-types.ts";
@@ -95,7 +96,17 @@ export function evaluateValues(w: Workings, values: Values): ModelAnswer<Readonl
 
 function notFinite(w: Workings, name: string, value: number, values: Values): DomainError {
   const at = w.names.map((input, i) => `${input} ${show(values[i])}`).join(", ");
-  return new DomainError(`${w.definition.id}: ${name} must be finite, got ${show(value)} (at ${at})`);
+  return new DomainError(
+    `${w.definition.id}: ${name} must be finite, got ${show(value)} (at ${at})${listedHint(w, value)}`,
+  );
+}
+
+/** Names the listed values of a model, which leave it without a result at any other size. */
+function listedHint({ program }: Workings, value: number): string {
+  const listed = program.statements.find((one) => one.does === "assign" && isListed(one.equation.expression));
+  return Number.isNaN(value) && listed?.does === "assign"
+    ? `; ${listed.equation.text} has no value at other sizes`
+    : "";
 }
 
 /**
@@ -118,7 +129,9 @@ export function failedCondition(
     throw new DomainError(`${w.definition.id}: ${leftText} ${show(left)} must be ${op} ${limit}`);
   }
   if (!Number.isFinite(left))
-    throw new DomainError(`${w.definition.id}: ${leftText} must be finite, got ${show(left)}`);
+    throw new DomainError(
+      `${w.definition.id}: ${leftText} must be finite, got ${show(left)}${listedHint(w, left)}`,
+    );
   const limit =
     condition.expression.right.kind === "number" ? rightText : `${rightText} ${showMeasure(right)}`;
   return {

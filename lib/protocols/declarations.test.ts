@@ -113,7 +113,7 @@ test("a user's protocol may name its roles, and the receivers of its own message
 
 test("a built-in protocol names only the receivers of messages that it handles", () => {
   for (const [name, { roleNames = {}, messages }] of protocolIndex) {
-    const receivers = Object.keys(messages).map((kind) => `to ${kind}`);
+    const receivers = [...Object.keys(messages), "request"].map((kind) => `to ${kind}`);
     const unknown = Object.keys(roleNames).filter((key) => key.startsWith("to ") && !receivers.includes(key));
     assert.deepEqual(unknown, [], name);
   }

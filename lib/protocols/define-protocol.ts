@@ -338,7 +338,7 @@ function checkRoleNames({ name, roleNames = {} }: AnyDefinition, kinds: readonly
     );
   const receivers = Object.keys(roleNames).filter((key) => key.startsWith("to "));
   const received = receivers.map((key) => key.slice("to ".length));
-  checkNames(`${name}: roleNames`, "message", received, kinds);
+  checkNames(`${name}: roleNames`, "message", received, [...kinds, "request"]);
 }
 
 function checkConditions({ name, parameters = {}, conditions = {} }: AnyDefinition): void {

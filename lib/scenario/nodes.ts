@@ -10,12 +10,15 @@ import { buildSystem } from "../protocols/system.ts";
 import type { AnyProtocol } from "../simulation/protocol.ts";
 import { sharedSettingsOf } from "../simulation/shared-settings.ts";
 
+const MAX_TRIED_NODES = 200;
+
 /** Whether the protocol accepts these settings with this node count. */
 function accepts(protocol: AnyProtocol, own: Settings, nodes: number): boolean {
   // A scenario's defaults may follow the settings, as a store's key space follows its servers.
   const usual = Object.entries(sharedSettingsOf(protocol, own)).filter(([key]) => key in protocol.parameters);
   const texts = Object.fromEntries(usual.map(([key, value]) => [key, String(value)]));
-  return succeeds([DomainError], () =>
+  // A user's `check` often throws a plain `Error`.
+  return succeeds([protocol.isUserDefined ? Error : DomainError], () =>
     buildSystem(protocol, { network: networks.lan({ nodes, rtt: 0 }), ...texts, ...own }, true),
   );
 }
@@ -30,7 +33,8 @@ function accepts(protocol: AnyProtocol, own: Settings, nodes: number): boolean {
 export function nodesFor(protocol: AnyProtocol, own: Settings, defaultCount: number): number {
   const keys = Object.keys(protocol.parameters).filter((key) => hasFlag(protocol, key, "countsNodes"));
   const stated = keys.filter((name) => Object.hasOwn(own, name));
-  if (stated.length === 0 || accepts(protocol, own, defaultCount)) return defaultCount;
+  const mayNeedMore = stated.length > 0 || (protocol.isUserDefined && keys.length > 0);
+  if (!mayNeedMore || accepts(protocol, own, defaultCount)) return defaultCount;
   const given = stated.map((name) => Number(own[name]));
   const all = keys.map((key) => Number(own[key] ?? protocol.parameters[key].default));
   const sums = given.flatMap((a) => [
@@ -38,7 +42,9 @@ export function nodesFor(protocol: AnyProtocol, own: Settings, defaultCount: num
     a + 1,
     ...all.flatMap((b) => [a + b, a + b + 1, a * b, a * b + 1, a + 2 * b + 1, b + 2 * a + 1]),
   ]);
-  const counts = [...new Set(sums)].filter((n) => Number.isInteger(n) && n >= 1 && n <= 1e6);
+  // The roles of a user's protocol may add up in any way.
+  const small = Array.from({ length: protocol.isUserDefined ? MAX_TRIED_NODES : 0 }, (_, i) => i + 1);
+  const counts = [...new Set([...sums, ...small])].filter((n) => Number.isInteger(n) && n >= 1 && n <= 1e6);
   const distance = (n: number): number => (n >= defaultCount ? n - defaultCount : 1e6 + defaultCount - n);
   counts.sort((a, b) => distance(a) - distance(b));
   // If no count is valid, take one that fits the first counts in the settings, or else one above the limit.

@@ -20,13 +20,10 @@ import { NoStructure } from "../derive/causal/replay.ts";
 import { type Prediction, predict } from "../derive/causal/sampling.ts";
 import { definitionOf, modelOf } from "../derive/print/definition.ts";
 import { causalDefinition, geographyFormula, isUneven, withoutSyncWait } from "../derive/print/geography.ts";
-import { valuesAt } from "../derive/terms/evaluation.ts";
-import { withOwnFraming } from "../derive/terms/framing.ts";
-import { allEquations, anywhere, inFlightLimit } from "../derive/terms/in-flight.ts";
-import { type Equations, exactEquations, UNLIMITED_RATE } from "../derive/terms/limits.ts";
-import { type Structure, structureOf } from "../derive/terms/structure.ts";
+import { UNLIMITED_RATE } from "../derive/terms/limits.ts";
 import type { JobBackend } from "../derive/trace/jobs.ts";
 import { type Subject, subjectOf } from "../derive/trace/subject.ts";
+import { type GeneralForms, generalBasis, generalForms, ownValues } from "../derive/waits/general-forms.ts";
 import { LATENCY_TOLERANCE, validate } from "../derive/waits/validation.ts";
 import type { AnyModel } from "../formula/model-types.ts";
 import type { IdlePart } from "../measure/planning/idle-machines.ts";
@@ -236,21 +233,21 @@ function learnCausal(subject: Subject): { readonly causal: Causal | null; readon
 
 /** Builds the model, and compares it with the simulation of the user's own system. */
 function checkedModel(
-  structure: Structure,
-  equations: Equations,
+  forms: GeneralForms,
   evidence: string,
   causal: Causal | null,
   own: Awaited<ReturnType<typeof simulated>> | null,
 ): Pick<DerivationParts, "definition" | "model" | "at" | "geography"> {
+  const { structure } = forms.basis;
   const { subject } = structure.screened;
-  const { system, workload, at: point } = subject;
+  const { system, workload } = subject;
   const formulas = kindsOf(workload).flatMap(([kind]) =>
     causal ? geographyFormula(subject, causal.graphs, kind, structure.near) : [],
   );
   const rate = "rate" in workload.arrivals ? workload.arrivals.rate : null;
-  const framed = withOwnFraming(system, causal ? withoutSyncWait(equations) : equations);
-  const values = valuesAt(structure, framed, point, rate ?? 0);
-  const { capacity, utilization } = values;
+  const values = ownValues(causal ? withoutSyncWait(forms) : forms);
+  const { capacity } = values;
+  const utilization = (rate ?? 0) / capacity;
   const wait = utilization < 1 ? values["wait"] : Infinity;
   const latency = causal ? causal.prediction.commit.mean + wait : values["commitLatency"];
   const predicted = rate === null || utilization >= 1 || latency === Infinity ? null : latency;
@@ -263,9 +260,7 @@ function checkedModel(
     simulated: own?.latency ?? null,
     error: own?.latency && predicted ? own.latency.mean / predicted - 1 : null,
   };
-  const definition = causal
-    ? causalDefinition(structure, equations, evidence, formulas)
-    : definitionOf(structure, equations, evidence);
+  const definition = causal ? causalDefinition(forms, evidence, formulas) : definitionOf(forms, evidence);
   const parts = { definition, model: modelOf(definition), at };
   if (causal === null) return parts;
   const { prediction } = causal;
@@ -309,22 +304,18 @@ export async function deriveFrom(
         : await simulated(system, workload, seed, options, watch, runs);
     const screened = await screenedOf(subject);
     ahead.idle(screened.behavior);
-    const structure = await structureOf(screened);
+    const basis = await generalBasis(screened);
     ahead.loaded();
-    const equations = await allEquations(
-      structure,
-      exactEquations(structure, await inFlightLimit(structure)),
-      anywhere(structure, rate ?? 0),
-    );
-    const validation = validationOf(await validate(structure, equations));
-    const parts = checkedModel(structure, equations, validation.text, causal, own);
+    const forms = await generalForms(basis);
+    const validation = validationOf(await validate(forms));
+    const parts = checkedModel(forms, validation.text, causal, own);
     const warnings = [
       ...[parts.geography?.miss ?? [], caveats].flat().map((message) => warningOf("formula-caveat", message)),
       ...(breaksCapacity(system) ? [UNKNOWN_CAPACITY] : []),
       ...warningsOf(parts.at, validation, ignoredFeatures(parts.model, system, workload)),
       ...(own?.warnings ?? []),
     ];
-    const result = new Derivation({ ...parts, structure, equations, validation, warnings, seed });
+    const result = new Derivation({ ...parts, forms, validation, warnings, seed });
     counter.finished(100);
     return withResultOrigin(result, {
       name: "derivation",

@@ -26,8 +26,8 @@ test("a tree has two round trips and the work of its relays, at any size and num
   assert.match(form.text, /^commitLatency = 2 \* rtt \+ /m);
   assert.doesNotMatch(form.text, /log|sqrt/);
   assert.deepEqual(rowsOf(form, /^At other costs/).slice(0, 2), [
-    "leader → relay: propose, the copy that the reply needs (leader first waits for request on its incoming link and receives request): rtt / 2 + ((ceil(relays / 2) + 1) * payload + ceil(relays / 2) * h) / bandwidth + cpuSend + cpuReceive",
-    "relay → leaf: forward, after all copies (relay first receives propose): rtt / 2 + k_forward * (payload + h) / bandwidth + cpuSend + cpuReceive",
+    "leader → relays: propose, the copy that the reply needs: rtt / 2 + ((ceil(relays / 2) + 1) * payload + ceil(relays / 2) * h) / bandwidth + cpuSend + cpuReceive",
+    "relay → leaves: forward, after all copies: rtt / 2 + k_forward * (payload + h) / bandwidth + cpuSend + cpuReceive",
   ]);
   assert.ok(
     rowsOf(form, /relay per write/).includes("in all, its CPU: (k_forward + 1) * (cpuSend + cpuReceive)"),
@@ -91,7 +91,7 @@ test("derive checks the formula that it prints, and --per-request has the same c
   const derived = await subject.derive(options);
   assert.match(derived.latency.write.critical.text, /^2R \+ /);
   assert.doesNotMatch(String(derived), /Not confirmed|δ/);
-  assert.match(String(derived), /relay → leaf: forward.*k_forward = ⌈\(n − 1\)\/relays⌉ − 1/s);
+  assert.match(String(derived), /relay → leaves: forward.*k_forward = ⌈\(n − 1\)\/relays⌉ − 1/s);
   const { rows } = await subject.perRequest(options);
   const sent = rows.find(({ role, quantity }) => role === "relay" && quantity === "messages sent");
   assert.deepEqual([sent?.formula?.text, sent?.predicted], ["k_forward + 1", 4]);

@@ -27,7 +27,7 @@ test("the loads and the lists count the headers of each small message's own pack
       1e-6,
     );
   const text = String(result.closedForms);
-  assert.match(text, /leaf → relay: vote .*: +rtt \/ 2 \+ \(h \+ h_packet\) \/ bandwidth/);
+  assert.match(text, /leaf → relay: vote: +rtt \/ 2 \+ \(h \+ h_packet\) \/ bandwidth/);
   assert.match(
     text,
     /its incoming link: +\(\(payload \+ h\) \* packetFactor \+ k_forward \* \(h \+ h_packet\)\) \/ bandwidth$/m,

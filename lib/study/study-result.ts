@@ -38,7 +38,6 @@ import { warmUpText } from "../measure/planning/run-lengths.ts";
 import { asRun, viewsAsRun } from "../results/as-run.ts";
 import { timesIn } from "../results/breakdowns.ts";
 import { withFitted } from "../results/calibration.ts";
-import type { ClosedForm } from "../results/closed-forms.ts";
 import { measuredScope } from "../results/measured/measurement-columns.ts";
 import {
   addMeasurements,
@@ -52,7 +51,7 @@ import type { RowAttribution, StudyRow } from "../results/row.ts";
 import { warningsOf } from "../results/row-warnings.ts";
 import { setupNotes } from "../results/setup.ts";
 import { measuredPoints } from "../results/unsimulated.ts";
-import { shownClosedForms } from "../views/closed-forms.ts";
+import { type ShownClosedForms, shownClosedForms } from "../views/closed-forms.ts";
 import { BaseResult, type Result } from "../views/common.ts";
 import { type Calibrations, savable } from "../views/export/calibration-file.ts";
 import { type ExportedFiles, type ExportOptions, exportResult } from "../views/export/result-export.ts";
@@ -154,7 +153,7 @@ export class StudyResult<P extends PointShape = PointShape>
   }
 
   /** The formulas of `compareWith("derived")`. A cell that ends with them shows them typeset, with their verdicts. */
-  get closedForms(): readonly ClosedForm[] {
+  get closedForms(): ShownClosedForms {
     return shownClosedForms(this);
   }
 

@@ -31,13 +31,21 @@ function resultWith(verdicts: string[], forms: ClosedForm[] = [FORM]): ResultDat
   return { rows, facts: { closedForms: forms } } as unknown as ResultData;
 }
 
-test("the text counts a formula's own verdicts, and a refutation comes before the equations", () => {
+test("the text counts a formula's own verdicts, and shows a refuted one only on request", () => {
   const textOf = (...verdicts: string[]): string => closedFormsText(resultWith(verdicts));
   assert.match(textOf("agrees", "agrees"), /\nThe formula for commitLatency agrees at 2 of 2 points\.\n/);
   assert.match(textOf("agrees", "undecided"), /agrees at 1 of 2 points and is undecided at 1\./);
   assert.match(
     textOf("agrees", "differs"),
-    /^Closed forms of Raft:\nNo short formula holds .* at 1 of 2 points, which is overloaded only in the model\.\n {2}wait/,
+    /^Closed forms of Raft:\nNo short formula holds .* at 1 of 2 points, which is overloaded only in the model\.\nRange/,
+  );
+  assert.match(
+    closedFormsText(resultWith(["differs"]), { verbose: true }),
+    /\nNo short formula holds .*\n {2}wait/,
+  );
+  assert.match(
+    closedFormsMarkdown(resultWith(["differs"])),
+    /No short formula holds .*\n\n<details>.*\n\n\$\$/,
   );
   assert.match(textOf(), /does not measure commitLatency/);
 });

@@ -1,12 +1,14 @@
 /** Shows the closed forms of a sweep, with their range and their verdicts, as text, Markdown, HTML, and LaTeX. */
+
 import { inspect, RICH_DISPLAY } from "../charts/display-symbols.ts";
 import { withPrintUnits } from "../charts/text.ts";
 import { escapeHtml } from "../core/html-text.ts";
 import { fontComments, latexText } from "../core/latex-text.ts";
 import { counted } from "../core/words.ts";
+import { usedNames, wordsIn } from "../formula/item-list.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
 import type { ResultData } from "../results/result-data.ts";
-import { itemsHtml, itemsLatex, itemsMarkdown, itemsText, plainMarkdown } from "./item-list.ts";
+import { itemsHtml, itemsLatex, itemsMarkdown, itemsText, mainItems, plainMarkdown } from "./item-list.ts";
 import { causesText, largestErrorText } from "./largest-error.ts";
 
 const ORIGIN =
@@ -122,17 +124,53 @@ function commentedText({ text, symbols, metrics }: ClosedForm): string {
   return text && [...lines, ...ofSetup].join("\n");
 }
 
-/** @param options.isBrief whether to leave out the verdicts that agree, the range, and the origin */
-export const closedFormsText = (result: ResultData, { isBrief = false } = {}): string =>
+/** Removes the equations that only refuted metrics need. A refuted load takes the capacity and the latencies with it. */
+function withoutRefuted(form: ClosedForm, refuted: readonly string[]): ClosedForm {
+  if (refuted.length === 0) return form;
+  const holding = refuted.includes("utilization")
+    ? []
+    : form.metrics.filter((metric) => !refuted.includes(metric));
+  const equations = form.text.split("\n").filter((line) => / [=≈] /.test(line));
+  const rows = equations.map((text) => ({ label: "", text, latex: "" }));
+  const kept = usedNames(
+    holding.map((text) => ({ text, latex: "" })),
+    rows,
+  );
+  const used = wordsIn(kept);
+  return {
+    ...form,
+    text: kept.map(({ text }) => text).join("\n"),
+    symbols: form.symbols.filter(({ name }) => used.has(name)),
+  };
+}
+
+export interface ClosedTextOptions {
+  /** Whether to leave out the lists, the verdicts that agree, the range, and the origin. */
+  readonly isBrief?: boolean;
+  /** Whether to add the refuted formulas, the other paths, and the work of every role. */
+  readonly verbose?: boolean;
+}
+
+const ON_REQUEST = "More: --verbose, or closedForms.toString({ verbose: true })";
+
+export const closedFormsText = (
+  result: ResultData,
+  { isBrief = false, verbose = false }: ClosedTextOptions = {},
+): string =>
   each(
     result,
-    (form, { before, after }) => [
-      `${headingOf(form)}:`,
-      before,
-      commentedText(form).replace(/^(?=.)/gm, "  "),
-      form.items && !isBrief ? itemsText(form.items) : "",
-      ...(isBrief ? form.missing : after),
-    ],
+    (form, { before, after, refuted }) => {
+      const shown = verbose ? form : withoutRefuted(form, refuted);
+      const items = form.items && (verbose ? form.items : mainItems(form.items));
+      return [
+        `${headingOf(form)}:`,
+        before,
+        commentedText(shown).replace(/^(?=.)/gm, "  "),
+        items && !isBrief && shown.text !== "" ? itemsText(items) : "",
+        ...(isBrief ? form.missing : after),
+        shown !== form || (items !== form.items && !isBrief) ? ON_REQUEST : "",
+      ];
+    },
     "\n",
   );
 
@@ -151,17 +189,28 @@ const symbolsText = (
 
 const inDollars = (tex: string): string => `$${tex}$`;
 
-export const closedFormsMarkdown = (result: ResultData): string => {
-  const plain = plainMarkdown;
-  return each(result, (form, { before, after }) => [
-    `**${plain(headingOf(form))}**`,
-    plain(before),
-    form.latex && `$$\n${form.latex}\n$$`,
-    symbolsText(form, inDollars, plain),
-    form.items ? itemsMarkdown(form.items) : "",
-    ...after.map(plain),
-  ]);
-};
+const foldedMarkdown = (title: string, parts: readonly string[]): string =>
+  `<details><summary>${title}</summary>\n\n${parts.filter(Boolean).join("\n\n")}\n\n</details>`;
+
+const REFUTED = "The formulas, including the refuted one";
+
+export const closedFormsMarkdown = (result: ResultData): string =>
+  each(result, (form, { before, after, refuted }) => {
+    const { latex, items } = form;
+    const main = items && mainItems(items);
+    const formulas = [
+      latex && `$$\n${latex}\n$$`,
+      symbolsText(form, inDollars, plainMarkdown),
+      main ? itemsMarkdown(main) : "",
+    ];
+    return [
+      `**${plainMarkdown(headingOf(form))}**`,
+      plainMarkdown(before),
+      ...(refuted.length > 0 ? [foldedMarkdown(REFUTED, formulas)] : formulas),
+      items && items !== main ? foldedMarkdown("All paths and roles", [itemsMarkdown(items)]) : "",
+      ...after.map(plainMarkdown),
+    ];
+  });
 
 /** Turns LaTeX into HTML. `text` says the same in plain text. */
 export type Typeset = (latex: string, isDisplay: boolean, text: string) => string;
@@ -173,7 +222,10 @@ const MAX_OPEN = 2;
 export function closedFormsHtml(result: ResultData, typeset: Typeset): string {
   const note = (html: string): string => html && `<p class="note">${html}</p>`;
   const sets = (result.facts.closedForms ?? []).map((form) => {
-    const { before, after } = sentencesOf(result, form);
+    const { before, after, refuted } = sentencesOf(result, form);
+    const formulas =
+      form.latex &&
+      `<div style="overflow-x:auto;white-space:pre-line">${typeset(form.latex, true, form.text)}</div>`;
     const symbols = symbolsText(form, (tex, name) => typeset(tex, false, name), escapeHtml);
     const folded = [
       note(symbols),
@@ -184,8 +236,7 @@ export function closedFormsHtml(result: ResultData, typeset: Typeset): string {
     return [
       `<p style="margin:0.8em 0 0"><b>${escapeHtml(headingOf(form))}</b></p>`,
       before && `<p>${escapeHtml(before)}</p>`,
-      form.latex &&
-        `<div style="overflow-x:auto;white-space:pre-line">${typeset(form.latex, true, form.text)}</div>`,
+      refuted.length > 0 ? `<details><summary>${REFUTED}</summary>${formulas}</details>` : formulas,
       note(escapeHtml(form.missing.join(" "))),
       form.items
         ? `<details><summary>Steps and work</summary>${itemsHtml(form.items, (latex, text) => typeset(latex, false, text))}</details>`
@@ -243,17 +294,21 @@ export function closedFormsLatex(result: ResultData): string {
   return `% For \\input. The document needs \\usepackage{amsmath}. The comments have the verdicts, and the equations as text for formula.\n${fonts}${body}\n`;
 }
 
+export type ShownClosedForms = readonly ClosedForm[] & {
+  toString(options?: Pick<ClosedTextOptions, "verbose">): string;
+};
+
 /** Returns a result's closed forms as an array that consoles print and notebooks typeset. */
-export function shownClosedForms(result: ResultData): readonly ClosedForm[] {
-  const text = (): string =>
-    closedFormsText(result) || 'No closed forms; run the study with compareWith("derived")';
+export function shownClosedForms(result: ResultData): ShownClosedForms {
+  const text = (options?: Pick<ClosedTextOptions, "verbose">): string =>
+    closedFormsText(result, options) || 'No closed forms; run the study with compareWith("derived")';
   const rich = (): object => ({
     "text/markdown": closedFormsMarkdown(result) || text(),
     "text/plain": text(),
   });
   return Object.defineProperties([...(result.facts.closedForms ?? [])], {
     toString: { value: text },
-    [inspect.custom]: { value: text },
+    [inspect.custom]: { value: () => text() },
     [RICH_DISPLAY]: { value: rich },
   });
 }

@@ -1,7 +1,9 @@
 /** Shows the lists behind a derived formula as text, Markdown, HTML, and LaTeX. */
+
 import { escapeHtml } from "../core/html-text.ts";
 import { latexText } from "../core/latex-text.ts";
 import type { ItemList, ItemSection } from "../formula/item-list.ts";
+import { usedNames } from "../formula/item-list.ts";
 
 const sectionsOf = ({ sections, counts }: ItemList): readonly ItemSection[] =>
   counts.length === 0 ? sections : [...sections, { title: "Names", rows: counts }];
@@ -20,6 +22,17 @@ const notesOf = (
   ].join(" ");
 
 const inDollars = (latex: string): string => `$${latex}$`;
+
+/** Keeps the steps that are critical at the user's settings, the busiest role's work, and the names that they use. */
+export function mainItems(list: ItemList): ItemList {
+  const sections = list.sections.filter(({ isDetail }) => !isDetail);
+  if (sections.length === list.sections.length) return list;
+  const counts = usedNames(
+    sections.flatMap(({ rows }) => rows),
+    list.counts,
+  );
+  return { ...list, sections, counts };
+}
 
 /** Returns each title with its rows indented below it, and then the notes. */
 export const itemsText = (list: ItemList): string =>
@@ -59,7 +72,7 @@ export function itemsHtml(list: ItemList, math: (latex: string, text: string) =>
 export function itemsLatex(list: ItemList): string {
   const plain = (text: string): string =>
     text
-      .split(/(→|≥)/)
+      .split(/(→|≥|≤)/)
       .map((part) => MATH[part] ?? latexText(part))
       .join("");
   const sections = sectionsOf(list).flatMap(({ title, rows }) => [
@@ -69,4 +82,4 @@ export function itemsLatex(list: ItemList): string {
   return `{\\raggedright\\small\n${sections.join("\n")}\n\\smallskip\\noindent ${notesOf(list, inDollars, plain)}\\par}`;
 }
 
-const MATH: Readonly<Record<string, string>> = { "→": "$\\to$", "≥": "$\\geq$" };
+const MATH: Readonly<Record<string, string>> = { "→": "$\\to$", "≥": "$\\geq$", "≤": "$\\leq$" };

@@ -20,11 +20,11 @@ const summary = (changes: Parameters<typeof structureFor>[0]): string =>
 
 test("a plain summary has no caveats", () => {
   const text = summary({});
-  assert.match(text, /\nLatency = R \+ W\n\nPer request: n messages between nodes/);
+  assert.match(text, /\nLatency = R \+ W\n.*\nPer request:\n {2}messages between nodes: {2}n\n/s);
   assert.match(text, /Capacity = min.*\n.*the leader's CPU limits it to 400\/s/);
   assert.match(
     text,
-    /Symbols: n number of nodes;.*; T_write latency of a write in an idle system; C [^;]+\.$/,
+    /Symbols: n number of nodes;.*; T_write latency of a write in an idle system; ρ [^;]+\.$/,
   );
   assert.doesNotMatch(text, /≈|full batches|Conflicting write|n ≥|Per read/);
   assert.deepEqual(derivationOf().assumptions.slice(2), [
@@ -33,7 +33,7 @@ test("a plain summary has no caveats", () => {
 });
 
 test("reads are part of the mean only if the workload has them", () => {
-  assert.match(summary({ read: READ }), /Write latency = R \+ W\n\nIdle read latency = t_recv\n/);
+  assert.match(summary({ read: READ }), /Write latency = R \+ W\n.*\nIdle read latency = t_recv\n/s);
   assert.match(summary({ read: WRITE }), /Read latency: the same formula/);
   assert.match(summary(MIXED), /Read latency = t_recv \+ W.*Per read/s);
   const read = { ...READ, paths: [form({ delay: roughly(1) })] };
@@ -51,12 +51,16 @@ test("reads are part of the mean only if the workload has them", () => {
 test("batches, a slow path, and other paths are stated where they exist", () => {
   assert.match(
     summary({ write: BATCHED }),
-    /Per request:.*\n.*sends.*\n\nPer request in full batches:.*\n {2}The leader uses t_recv/,
+    /Per request:.*bytes sent.*\nPer request in full batches:\n.*\n {2}leader, CPU time: {2}t_recv\n/s,
   );
   assert.doesNotMatch(summary({ write: { ...WRITE, alone: null } }), /full batches/);
   assert.match(summary({ slow: form({ delay: roughly(4) }) }), /Conflicting write ≈ 2R\n/);
+  const twoPaths = derivationOf(
+    structureFor({ write: { ...WRITE, paths: [...WRITE.paths, form({ fsync: 1 })] } }),
+  );
+  assert.match(String(twoPaths), /\nLatency = R \+ W, at your settings\n/);
   assert.match(
-    summary({ write: { ...WRITE, paths: [...WRITE.paths, form({ fsync: 1 })] } }),
+    twoPaths.toString({ verbose: true }),
     /critical at your settings\. .* = max\(R, t_fsync\) \+ W/,
   );
 });
@@ -68,12 +72,22 @@ test("each role lists only the work that it does", () => {
     { ...role("relay", { worker: { cpuSend: 1 } }, 3), isUniform: false },
     role("witness", {}),
   ];
-  const { text, latex } = derivationOf(structureFor({ write: kind({ roles, messages: roughly(1) }) })).load;
-  assert.equal(
-    text,
-    "≈ 1 message between nodes. The entry node receives ≈ 2(s + h) bytes and syncs once. Each follower syncs twice. The busiest relay works for t_send and syncs 3 times.",
+  const text = summary({ write: kind({ roles, messages: roughly(1) }) });
+  assert.deepEqual(
+    text
+      .split("Per request:\n")[1]
+      .split("\n\n")[0]
+      .split("\n")
+      .map((line) => line.trim()),
+    [
+      "messages between nodes:  ≈ 1",
+      "entry node, bytes received:  ≈ 2(s + h)",
+      "entry node, fsyncs:  1",
+      "follower, fsyncs:  2",
+      "busiest relay, worker time:  t_send",
+      "busiest relay, fsyncs:  3",
+    ],
   );
-  assert.match(latex, /messages} &\\approx 1.*follower, fsyncs} &= 2/s);
 });
 
 test("the operating point states which side has no steady state", () => {

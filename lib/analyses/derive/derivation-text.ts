@@ -1,14 +1,13 @@
 /** Describes a derivation in sentences, for a terminal and for a notebook. */
-import { latexInMath } from "../../core/latex-text.ts";
+
 import { formatQuantity } from "../../core/units.ts";
-import { PACKET_INPUTS, PATH_INPUTS } from "../../derive/algebra/symbols.ts";
 import { STATISTICS } from "../../derive/causal/sampling.ts";
-import type { Formula, LoadFormulas, PathFormula, RoleFormulas } from "../../derive/print/formulas.ts";
+import type { Formula, LoadFormulas, PathFormula } from "../../derive/print/formulas.ts";
 import { coveredRequests, restrictionOf } from "../../derive/print/geography.ts";
-import type { Typeset } from "../../derive/print/notation.ts";
 import { SLOW_PATH_SIZE } from "../../derive/terms/measured-paths.ts";
 import { LATENCY_TOLERANCE } from "../../derive/waits/validation.ts";
-import type { ItemRow } from "../../formula/item-list.ts";
+import type { ItemRow, Written } from "../../formula/item-list.ts";
+import { nameOf, usedNames, wordsIn } from "../../formula/item-list.ts";
 import type { Derivation, DerivedLatency } from "./derivation.ts";
 import { intervalText, timeText } from "./sites.ts";
 import { percent } from "./summary.ts";
@@ -29,85 +28,32 @@ export function latencyFormula(
 
 /** How a summary writes its formulas and headings. */
 interface Style {
-  math(formula: Typeset): string;
+  math(formula: Written): string;
   heading(text: string): string;
 }
 
 const PLAIN: Style = { math: ({ text }) => text, heading: (text) => text };
 const MARKDOWN: Style = { math: ({ latex }) => `$${latex}$`, heading: (text) => `**${text}**` };
 
-const isZero = ({ text }: Typeset): boolean => text === "0";
-const about = (style: Style, formula: Formula): string =>
-  `${formula.exact ? "" : "≈ "}${style.math(formula)}`;
-
-function roleText(
-  style: Style,
-  { role, uniform, bytesSent, bytesReceived, cpuTime, workerTime, syncs }: RoleFormulas,
-): string {
-  const times = syncs.text === "1" ? "once" : syncs.text === "2" ? "twice" : `${about(style, syncs)} times`;
-  const parts = [
-    [bytesSent, `sends ${about(style, bytesSent)} bytes`],
-    [bytesReceived, `receives ${about(style, bytesReceived)} bytes`],
-    [cpuTime, `uses ${about(style, cpuTime)} of CPU time`],
-    [workerTime, `works for ${about(style, workerTime)}`],
-    [syncs, `syncs ${times}`],
-  ] as const;
-  const done = parts.flatMap(([formula, text]) => (isZero(formula) ? [] : [text]));
-  const isOne = role === "leader" || role === "entry node";
-  const list = new Intl.ListFormat("en").format(done);
-  return done.length === 0 ? "" : `${isOne ? "The" : uniform ? "Each" : "The busiest"} ${role} ${list}.`;
-}
-
-const loadSentences = (
-  style: Style,
-  { messages, roles }: LoadFormulas,
-  none = "no messages between nodes.",
-): string[] => [
-  isZero(messages)
-    ? none
-    : `${about(style, messages)} ${messages.text === "1" ? "message" : "messages"} between nodes.`,
-  ...roles.map((role) => roleText(style, role)).filter((text) => text !== ""),
-];
-
-/** Describes the work per request, as text and as a LaTeX `aligned` environment. */
-export function loadFormula(load: LoadFormulas): Typeset {
-  const row = (name: string, { latex, exact }: Formula): string =>
-    `\\text{${latexInMath(name)}} &${exact ? "=" : "\\approx"} ${latex}`;
-  const rows = load.roles.flatMap(({ role, bytesSent, bytesReceived, cpuTime, workerTime, syncs }) =>
-    Object.entries({
-      "bytes sent": bytesSent,
-      "bytes received": bytesReceived,
-      "CPU time": cpuTime,
-      "worker time": workerTime,
-      fsyncs: syncs,
-    })
-      .filter(([, formula]) => !isZero(formula))
-      .map(([name, formula]) => row(`${role}, ${name}`, formula)),
-  );
-  return {
-    text: loadSentences(PLAIN, load).join(" "),
-    latex: `\\begin{aligned}\n${[row("messages", load.messages), ...rows].join(" \\\\\n")}\n\\end{aligned}`,
-  };
-}
-
-/** A formula with more characters than this is left out of the summary. */
-const LONGEST_FORMULA = 220;
-
 /** A line of the summary, and the lines that are indented below it. */
 type Paragraph = readonly string[];
 
-function pathParagraph(style: Style, name: string, path: PathFormula, wait: boolean): Paragraph {
-  const withWait = ({ text, latex }: Typeset): string =>
+/** Writes the path that is critical at the user's settings and, on request, the maximum over all paths. */
+function pathLines(
+  style: Style,
+  name: string,
+  path: PathFormula,
+  wait: boolean,
+  isVerbose: boolean,
+): Paragraph {
+  const withWait = ({ text, latex }: Written): string =>
     style.math(wait ? { text: `${text} + W`, latex: `${latex} + W` } : { text, latex });
   const line = (formula: Formula): string => `${formula.exact ? "=" : "≈"} ${withWait(formula)}`;
-  const general =
-    path.text.length > LONGEST_FORMULA
-      ? "The model takes the maximum over this path and others."
-      : `Over all costs that were probed, the latency ${line(path)}`;
-  return [
-    `${style.heading(name)} ${line(path.critical)}`,
-    ...(path.text === path.critical.text ? [] : [`That path is critical at your settings. ${general}`]),
-  ];
+  const first = `${style.heading(name)} ${line(path.critical)}`;
+  if (path.text === path.critical.text) return [first];
+  return isVerbose
+    ? [first, `That path is critical at your settings. Over all probed costs, it ${line(path)}`]
+    : [`${first}, at your settings`];
 }
 
 function atSentence({ at, geography }: Derivation): string[] {
@@ -181,92 +127,140 @@ function geographyParagraphs(style: Style, result: Derivation): Paragraph[] {
   ];
 }
 
-/** Says what the model adds to the sizes that the formulas show. */
-function packetSentence({ model }: Derivation): string[] {
-  const [data, headers] = ["packetPayload", "packetHeaders"].map((name) => {
-    const input = model.inputs[name];
-    return input && "default" in input ? Number(input.default) : 0;
-  });
-  return headers > 0
-    ? [`On a link, the model and its figures add ${headers} B of headers to each packet of up to ${data} B.`]
-    : [];
-}
-
-const itemParagraph = (style: Style, title: string, rows: readonly ItemRow[]): Paragraph => [
+const itemParagraph = (
+  style: Style,
+  title: string,
+  rows: readonly (ItemRow & Partial<Formula>)[],
+): Paragraph => [
   style.heading(`${title}:`),
-  ...rows.map((row) => `${row.label}:  ${style.math(row)}`),
+  ...rows.map((row) => `${row.label}:  ${row.exact === false ? "≈ " : ""}${style.math(row)}`),
 ];
 
-function paragraphsOf(style: Style, result: Derivation): Paragraph[] {
-  const { request, latency, load, capacity, items } = result;
-  const loadParagraph = (name: string, own: LoadFormulas | null, none?: string): Paragraph[] => {
-    if (own === null) return [];
-    const [first, ...rest] = loadSentences(style, own, none);
-    return [[`${style.heading(`${name}:`)} ${first}`, ...rest]];
-  };
+function latencyParagraphs(style: Style, result: Derivation, isVerbose: boolean): Paragraph[] {
+  const { write, read, slowPath, wait } = result.latency;
   const hasReads = result.symbols.some(({ name }) => name === "readShare");
-  const [wait, ...terms] = latency.wait.map((equation) => style.math(equation));
-  const unprinted = ["unsplitPayload", ...PACKET_INPUTS, ...PATH_INPUTS.map(({ input }) => input)];
-  const inputs = result.model
-    .symbols()
-    .filter(({ role, name }) => role === "input" && !unprinted.includes(name))
-    .map(({ name }) => name);
-  const mentioned = [capacity, ...latency.wait].map(({ text }) => text).join();
-  const symbols = result.symbols.filter(
-    ({ name, text }) =>
-      inputs.includes(name) || (/Latency$|^capacity$/.test(name) && text !== "T" && mentioned.includes(text)),
-  );
+  const meanings = new Map(result.symbols.map(({ text, meaning }) => [text, meaning]));
+  const explained = (equation: Written): string => {
+    const [name] = equation.text.split(" = ");
+    const meaning = name === "W" ? result.latency.waitMeaning : name.startsWith("W_") && meanings.get(name);
+    return meaning ? `${style.math(equation)}: ${meaning}` : style.math(equation);
+  };
+  const isWait = ({ text }: Written): boolean => /^W\b|^W_/.test(text);
+  const others = wait.filter((one) => !isWait(one)).map(style.math);
+  const ofWait = [...wait.filter(isWait).map(explained), ...(others.length > 0 ? [others.join("; ")] : [])];
+  const paragraphs = [
+    [
+      ...pathLines(style, result.request === "write" ? "Write latency" : "Latency", write, true, isVerbose),
+      ...ofWait,
+    ],
+  ];
+  if (slowPath !== null)
+    paragraphs.push([
+      ...pathLines(style, "Conflicting write", slowPath, false, isVerbose),
+      `It is the idle latency of the slower of two simultaneous writes to one key at different nodes, for n ≥ ${SLOW_PATH_SIZE}. More conflicts can take longer.`,
+    ]);
+  if (read?.text === write.text) paragraphs.push([`${style.heading("Read latency:")} the same formula.`]);
+  else if (read !== null)
+    paragraphs.push([
+      ...pathLines(style, hasReads ? "Read latency" : "Idle read latency", read, hasReads, isVerbose),
+    ]);
+  return paragraphs;
+}
+
+function workParagraphs(
+  style: Style,
+  { request, load, items, symbols }: Derivation,
+  isVerbose: boolean,
+): Paragraph[] {
+  const ofLoad = (name: string, own: LoadFormulas | null): Paragraph[] =>
+    own === null
+      ? []
+      : [itemParagraph(style, name, [{ label: "messages between nodes", ...own.messages }, ...own.work])];
+  const batched = ofLoad(`Per ${request} in full batches`, load.batched);
+  const hasReads = symbols.some(({ name }) => name === "readShare");
+  if (items === null)
+    return [
+      ...ofLoad(`Per ${request}`, load.write),
+      ...batched,
+      ...ofLoad("Per read", hasReads ? load.read : null),
+    ];
+  const sections = items.sections.filter(({ isDetail }) => isVerbose || !isDetail);
   return [
-    ...leadingMiss(style, result),
-    ...geographyParagraphs(style, result),
-    pathParagraph(style, request === "write" ? "Write latency" : "Latency", latency.write, true),
-    ...(latency.slowPath === null
-      ? []
-      : [
-          [
-            ...pathParagraph(style, "Conflicting write", latency.slowPath, false),
-            `It is the idle latency of the slower of two simultaneous writes to one key at different nodes, for n ≥ ${SLOW_PATH_SIZE}. More conflicts can take longer.`,
-          ],
-        ]),
-    ...(latency.read === null
-      ? []
-      : [
-          latency.read.text === latency.write.text
-            ? [`${style.heading("Read latency:")} the same formula.`]
-            : pathParagraph(style, hasReads ? "Read latency" : "Idle read latency", latency.read, hasReads),
-        ]),
-    ...(items?.sections ?? []).map(({ title, rows }) => itemParagraph(style, title, rows)),
-    ...(items?.counts.length ? [itemParagraph(style, "Counts", items.counts)] : []),
-    ...(items ? [[items.notes.join(" ")]] : loadParagraph(`Per ${request}`, load.write)),
-    ...loadParagraph(`Per ${request} in full batches`, load.batched, "a negligible fraction of a message."),
-    ...loadParagraph("Per read", hasReads && items === null ? load.read : null),
-    [
-      `${style.heading("Capacity")} ${capacity.exact ? "=" : "≈"} ${style.math(capacity)}`,
-      capacitySentence(result),
-      ...(load.fromNodes === null ? [] : [`The formulas hold for n ≥ ${load.fromNodes}.`]),
-    ],
-    [
-      `${style.heading("Validation:")} ${result.validation.text}`,
-      ...(result.geography ? [] : atSentence(result)),
-    ],
-    [`${style.heading("Wait under load, with fitted factors:")} ${wait}`, ...terms],
-    [
-      `${style.heading("Symbols:")} ${symbols.map((symbol) => `${style.math(symbol)} ${symbol.meaning}`).join("; ")}.`,
-      ...packetSentence(result),
-    ],
-    ...result.warnings.map(({ message }) => [`${style.heading("Warning:")} ${message}.`]),
+    ...sections.map(({ title, rows }) => itemParagraph(style, title, rows)),
+    ...(isVerbose ? batched : []),
   ];
 }
 
-export const summaryOf = (result: Derivation): string =>
-  [
-    `${result.title}, derived from simulation`,
-    ...paragraphsOf(PLAIN, result).map((lines) => lines.join("\n  ")),
-  ].join("\n\n");
+/** Lists the blocks of the summary, which are its formulas, their parts, and their evidence. */
+function blocksOf(style: Style, result: Derivation, isVerbose: boolean): Paragraph[][] {
+  const { load, capacity, items, validation, warnings } = result;
+  const formulasIn = (own: Style): Paragraph[] => [
+    ...latencyParagraphs(own, result, isVerbose),
+    [
+      `${own.heading("Capacity")} ${capacity.exact ? "=" : "≈"} ${own.math(capacity)}`,
+      [
+        capacitySentence(result),
+        ...(load.fromNodes === null ? [] : [`The formulas hold for n ≥ ${load.fromNodes}.`]),
+      ].join(" "),
+    ],
+  ];
+  // A first pass collects the formulas that the summary shows.
+  const shown: Written[] = [];
+  const collecting: Style = { ...PLAIN, math: (formula) => String(shown.push(formula)) };
+  formulasIn(collecting);
+  workParagraphs(collecting, result, isVerbose);
+  const counts = usedNames(shown, result.items?.counts);
+  const words = wordsIn([...shown, ...counts]);
+  const defined = [...result.latency.wait.filter(({ text }) => /^W\b|^W_/.test(text)), ...counts].map(nameOf);
+  const symbols = result.symbols.filter(({ text }) => words.has(text) && !defined.includes(text));
+  const meanings = [
+    ...new Map(symbols.map((one) => [one.text, `${style.math(one)} ${one.meaning}`])).values(),
+  ];
+  const evidence = [
+    [`${style.heading("Validation:")} ${validation.text}`, ...(result.geography ? [] : atSentence(result))],
+    [`${style.heading("Symbols:")} ${meanings.join("; ")}.`],
+    ...(items ? [[items.notes.join(" ")]] : []),
+    ...warnings.map(({ message }) => [`${style.heading("Warning:")} ${message}.`]),
+  ];
+  const names = counts.map((row) => [`${style.math(row)}: ${row.label}`]);
+  const blocks = [
+    leadingMiss(style, result),
+    geographyParagraphs(style, result),
+    formulasIn(style),
+    [...workParagraphs(style, result, isVerbose), ...names],
+    evidence,
+  ];
+  return blocks.filter((block) => block.length > 0);
+}
 
-export const markdownOf = (result: Derivation): string =>
-  paragraphsOf(MARKDOWN, result)
+const MORE =
+  "More: --verbose, or toString({ verbose: true }), for the other paths and the work of every role";
+
+export function summaryOf(result: Derivation, isVerbose = false): string {
+  const blocks = blocksOf(PLAIN, result, isVerbose).map((block) =>
+    block.map((lines) => lines.join("\n  ")).join("\n"),
+  );
+  const hasMore = !isVerbose && result.items?.sections.some(({ isDetail }) => isDetail);
+  return `${result.title}, derived from simulation\n${blocks.join("\n\n")}${hasMore ? `\n${MORE}` : ""}`;
+}
+
+const markdownText = (blocks: readonly Paragraph[][]): string =>
+  blocks
+    .flat()
     .map(([first, ...rest]) =>
       [first, ...(rest.length === 0 ? [] : ["", ...rest.map((line) => `- ${line}`)])].join("\n"),
     )
     .join("\n\n");
+
+export function markdownOf(result: Derivation): string {
+  const summary = markdownText(blocksOf(MARKDOWN, result, false));
+  const details = result.items?.sections.filter(({ isDetail }) => isDetail) ?? [];
+  if (details.length === 0) return summary;
+  const counts = usedNames(
+    details.flatMap(({ rows }) => rows),
+    result.items?.counts,
+  );
+  const sections = [...details, ...(counts.length > 0 ? [{ title: "Names", rows: counts }] : [])];
+  const folded = markdownText([sections.map(({ title, rows }) => itemParagraph(MARKDOWN, title, rows))]);
+  return `${summary}\n\n<details><summary>Other paths and roles</summary>\n\n${folded}\n\n</details>`;
+}

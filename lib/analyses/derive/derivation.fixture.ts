@@ -1,7 +1,7 @@
 /** Hand-made validations and derivations. */
+import { formsFor } from "../../derive/bases.fixture.ts";
 import { definitionOf, modelOf } from "../../derive/print/definition.ts";
 import { structureFor } from "../../derive/structures.fixture.ts";
-import { exactEquations } from "../../derive/terms/limits.ts";
 import type { CheckedCapacity, CheckedPoint } from "../../derive/waits/validation.ts";
 import { Derivation } from "./derivation.ts";
 import { validationOf } from "./summary.ts";
@@ -53,15 +53,10 @@ export const AT: Parts["at"] = {
 };
 
 export function derivationOf(structure = structureFor(), changes: Partial<Parts> = {}): Derivation {
-  const equations = {
-    ...exactEquations(structure, null),
-    wait: "writeLatency * utilization",
-    commitLatency: "writeLatency + wait",
-  };
-  const definition = definitionOf(structure, equations, "It was validated.");
+  const forms = formsFor(structure);
+  const definition = definitionOf(forms, "It was validated.");
   return new Derivation({
-    structure,
-    equations,
+    forms,
     definition,
     model: modelOf(definition),
     validation: PASSED,

@@ -133,7 +133,10 @@ test("bad input is rejected before anything is simulated", async () => {
 
 test("fixed handler time, a stated quorum, and a restriction to odd sizes are derived", async () => {
   const derived = await study(scenario(voting, { nodes: 7, votes: 3 })).derive(QUIET);
-  assert.equal(derived.latency.write.critical.text, "R + (votes + 1)(s + h)/b + 3(t_send + t_recv) + t_work");
+  assert.equal(
+    derived.latency.write.critical.text,
+    "R + (votes + 1)(s + h)·k/b + 3(t_send + t_recv) + t_work",
+  );
   assert.equal(derived.capacity.bottleneck, "the follower's CPU");
   near(derived.at.capacity, 1 / 210e-6, 1e-9);
   assert.ok(derived.rows.every(({ inputs }) => inputs["nodes"] % 2 === 1));

@@ -8,22 +8,25 @@ import { checkNames, DomainError, show, UsageError } from "../../core/errors.ts"
 import type { TraceMessage } from "../../core/trace.ts";
 import { formatQuantity } from "../../core/units.ts";
 import type { Warning } from "../../core/warning.ts";
+import { ROUND_TRIP_SYMBOL } from "../../derive/algebra/notation.ts";
+import { isZero } from "../../derive/algebra/terms.ts";
 import { criticalPath } from "../../derive/print/critical-path.ts";
 import type { DerivedDefinition } from "../../derive/print/definition.ts";
 import {
   type Formula,
   FormulaWriter,
   type LoadFormulas,
+  meaningAt,
   type PathFormula,
 } from "../../derive/print/formulas.ts";
 import { itemListOf } from "../../derive/print/listing.ts";
 import { modelFile } from "../../derive/print/model-file.ts";
-import type { Typeset } from "../../derive/print/notation.ts";
-import type { Equations } from "../../derive/terms/limits.ts";
-import type { Structure } from "../../derive/terms/structure.ts";
+import { ALONE, mixesReads } from "../../derive/terms/limits.ts";
 import { REPLY } from "../../derive/trace/ledger.ts";
+import { paperName } from "../../derive/trace/roles.ts";
+import { type GeneralForms, ownValues } from "../../derive/waits/general-forms.ts";
 import type { CheckedPoint } from "../../derive/waits/validation.ts";
-import type { ItemList } from "../../formula/item-list.ts";
+import type { ItemList, Written } from "../../formula/item-list.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { verdict } from "../../statistics/verdict.ts";
@@ -31,7 +34,7 @@ import { BaseResult, type Result } from "../../views/common.ts";
 import { saveTable } from "../../views/export/save-table.ts";
 import { type FigureWords, WORD_KEYS } from "../../views/plots/figure-text.ts";
 import { quantityInterval, TextTable } from "../../views/tables/text-table.ts";
-import { latencyFormula, loadFormula, markdownOf, summaryOf } from "./derivation-text.ts";
+import { latencyFormula, markdownOf, summaryOf } from "./derivation-text.ts";
 import type { Geography } from "./sites.ts";
 import { percent, type Validation } from "./summary.ts";
 
@@ -57,11 +60,13 @@ export interface DerivedLatency extends Formula {
   /** The idle latency of the slower of two simultaneous writes to one key at different nodes. */
   readonly slowPath: PathFormula | null;
   /** The equation of W, followed by those of its symbols. */
-  readonly wait: readonly Typeset[];
+  readonly wait: readonly Written[];
+  /** What W stands for. */
+  readonly waitMeaning: string;
 }
 
-/** The work per request. `text` and `latex` describe a write. */
-export interface DerivedLoad extends Typeset {
+/** The work per request. */
+export interface DerivedLoad {
   readonly write: LoadFormulas;
   readonly read: LoadFormulas | null;
   /** The work per write at saturation, if batching makes it lower than that of a lone write. */
@@ -71,8 +76,7 @@ export interface DerivedLoad extends Typeset {
 }
 
 export interface DerivationParts {
-  readonly structure: Structure;
-  readonly equations: Equations;
+  readonly forms: GeneralForms;
   readonly definition: DerivedDefinition;
   readonly model: AnyModel;
   readonly validation: Validation;
@@ -121,41 +125,40 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
 
   constructor(parts: DerivationParts) {
     super();
-    const { equations, definition } = parts;
-    const { structure } = parts;
+    const { forms, definition } = parts;
+    const { structure, packets } = forms.basis;
     const { write, read, slow } = structure;
-    const writer = new FormulaWriter(structure);
+    const writer = new FormulaWriter(forms);
     this.#parts = parts;
     this.protocol = structure.screened.subject.protocol.name;
     this.title = structure.screened.subject.title;
     this.request = read === null ? "request" : "write";
     const paths = {
-      write: writer.paths(write.paths),
-      read: read && writer.paths(read.paths),
-      slowPath: slow && writer.paths([slow]),
+      write: writer.paths(write),
+      read: read && writer.paths(read),
+      slowPath: slow && writer.paths(write, [slow]),
     };
     this.latency = {
-      ...latencyFormula(paths, "idleLatency" in equations),
+      ...latencyFormula(paths, mixesReads(structure)),
       ...paths,
-      wait: writer.wait(equations),
+      wait: writer.wait(),
+      waitMeaning: writer.waitMeaning(),
     };
     const least = Number(definition.inputs["nodes"]?.min);
-    const lone = writer.load(write.alone ?? write.saturated);
     this.load = {
-      ...loadFormula(lone),
-      write: lone,
+      write: writer.load(ALONE(write)),
       fromNodes: structure.others?.some(({ nodes }) => nodes < least) ? least : null,
-      read: read && writer.load(read.alone ?? read.saturated),
+      read: read && writer.load(ALONE(read)),
       batched: write.alone === null || write.alone === write.saturated ? null : writer.load(write.saturated),
     };
-    this.capacity = writer.capacity(equations);
-    this.items = itemListOf(structure, (text) => writer.formula(text));
-    this.symbols = Object.keys({ ...definition.inputs, ...definition.between, ...definition.outputs }).map(
-      (name) => {
-        const { text, tex, meaning } = writer.symbols[name];
-        return { name, text, latex: tex, meaning };
-      },
-    );
+    this.capacity = writer.capacity();
+    this.items = itemListOf(structure, (term) => writer.formula(packets.alone(term)));
+    const values = ownValues(forms);
+    const names = Object.keys({ ...definition.inputs, ...definition.between, ...definition.outputs });
+    this.symbols = names.map((name) => {
+      const one = name === "delay" ? ROUND_TRIP_SYMBOL : forms.symbols[name];
+      return { name, text: one.text, latex: one.tex, meaning: meaningAt(name, one, values) };
+    });
     this.validation = parts.validation;
     this.geography = parts.geography ?? null;
     this.at = parts.at;
@@ -208,19 +211,21 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
     checkNames("diagram", "option", Object.keys(options), ["of", "width"]);
     const { of = "write", ...size } = options;
     checkNames("diagram", "kind of request", [of], ["write", "read"]);
-    const { structure } = this.#parts;
+    const { forms } = this.#parts;
+    const { structure, packets } = forms.basis;
     if (of === "read" && structure.read === null)
       throw new DomainError(
         `diagram: ${this.protocol} has no separate formula for reads, so there is none to draw`,
       );
     const reads = of === "read" ? 1 : structure.read === null ? structure.screened.subject.at.reads : 0;
     const { trace, steps } = criticalPath(structure, reads);
-    const writer = new FormulaWriter(structure);
-    const labeled = steps.filter(({ term, waits }) => waits || term !== "0");
+    const writer = new FormulaWriter(forms);
+    const labeled = steps.filter(({ term, waits }) => waits || !isZero(term));
     const terms = labeled.map(({ term, waits }) =>
-      [...(waits ? ["wait for a timer"] : []), ...(term === "0" ? [] : [writer.formula(term).text])].join(
-        " + ",
-      ),
+      [
+        ...(waits ? ["wait for a timer"] : []),
+        ...(isZero(term) ? [] : [writer.formula(packets.alone(term)).text]),
+      ].join(" + "),
     );
     const marks = labeled.map(({ message, hop }, i) => {
       const { from, to, sent, arrived } = trace.messages[message];
@@ -228,8 +233,9 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
       const place = isAtServer ? { process: from, time: sent } : { process: to, time: arrived as number };
       return { ...place, kind: "step" as const, label: `${i + 1}: ${terms[i]}` };
     });
+    const nameOf = (role: string): string => paperName(structure.screened.subject.protocol, role);
     const note = labeled
-      .map(({ hop }, i) => `${i + 1}. ${hop.from} → ${hop.to}, ${hop.kind}: ${terms[i]}`)
+      .map(({ hop }, i) => `${i + 1}. ${nameOf(hop.from)} → ${nameOf(hop.to)}, ${hop.kind}: ${terms[i]}`)
       .join("; ");
     return spaceTime(
       {
@@ -311,8 +317,9 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
     });
   }
 
-  override toString(): string {
-    return summaryOf(this);
+  /** Returns the summary. With `verbose`, it also has the other paths, and the work of every role. */
+  override toString({ verbose = false }: { readonly verbose?: boolean } = {}): string {
+    return summaryOf(this, verbose);
   }
 
   override [inspect.custom](): string {

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { termOf } from "../../derive/algebra/read-term.ts";
+import { approximate } from "../../derive/algebra/terms.ts";
 import {
   BATCHED,
   copies,
@@ -76,9 +78,9 @@ test("each row defines the named counts that it needs, even if another row uses 
 });
 
 test("a fitted count is printed as the model has it, with its mark", () => {
-  const curve = { parts: [{ factor: 0.808, term: "nodes" }], isExact: false };
+  const curve = approximate(termOf("0.808 * nodes"));
   const mine = derivationOf(structureFor({ write: kind(load(role("leader", { cpu: { cpuSend: curve } }))) }));
-  assert.match(String(mine), /uses ≈ 0\.808n·t_send/);
+  assert.match(String(mine), /Capacity ≈ 1\/\(0\.808n·t_send\).*CPU time: {2}≈ 0\.808n·t_send/s);
   assert.match(mine.source(), /0\.808 \* nodes/);
 });
 

@@ -1,9 +1,11 @@
 /** The table that compares protocols by their formulas. */
+
 import { show, UsageError } from "../../core/errors.ts";
 import { latexText } from "../../core/latex-text.ts";
 import type { Formula } from "../../derive/print/formulas.ts";
 import { coveredRequests } from "../../derive/print/geography.ts";
-import type { ItemRow, Written } from "../../formula/item-list.ts";
+import type { ItemRow } from "../../formula/item-list.ts";
+import { nameOf, usedNames, wordsIn } from "../../formula/item-list.ts";
 import { type TableColumn, type TableFileOptions, TextTable } from "../../views/tables/text-table.ts";
 import { Derivation } from "./derivation.ts";
 
@@ -75,19 +77,6 @@ class FormulaTable extends TextTable {
   }
 }
 
-const wordsIn = (formulas: readonly Written[]): Set<string> =>
-  new Set(formulas.flatMap(({ text }) => text.match(/\p{L}[\p{L}\d_]*/gu) ?? []));
-
-const nameOf = ({ text }: ItemRow): string => text.split(" = ")[0];
-
-/** Returns the named counts that some formulas need. A count's law uses only earlier counts. */
-function countsIn(formulas: readonly Written[], { items }: Derivation): ItemRow[] {
-  const needed: ItemRow[] = [];
-  for (const count of items?.counts.toReversed() ?? [])
-    if (wordsIn([...formulas, ...needed]).has(nameOf(count))) needed.unshift(count);
-  return needed;
-}
-
 /** States a protocol's formulas for any geography in LaTeX, with the requests and sizes that they cover. */
 const geographySentences = (name: string, { geography, latency }: Derivation): string[] =>
   (geography?.formulas ?? []).map(({ kind, latex, parts, share, nodes }) => {
@@ -126,7 +115,7 @@ export function formulaTable(
     ],
   );
   // Two protocols may give one name to different counts, so each row defines its own.
-  const counts = named.map(([, one], i) => countsIn(rows[i][1], one));
+  const counts = named.map(([, one], i) => usedNames(rows[i][1], one.items?.counts));
   const laws = (write: (count: ItemRow) => string, plain = (text: string): string => text): string =>
     counts
       .flatMap((own, i) =>

@@ -3,16 +3,18 @@
 import { isRejection } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
-import { definitionText } from "../../derive/algebra/named-counts.ts";
-import { type Count, ZERO } from "../../derive/laws/fitted-counts.ts";
-import { isExact } from "../../derive/laws/forms.ts";
-import { type Formula, FormulaWriter } from "../../derive/print/formulas.ts";
-import { valuesAt } from "../../derive/terms/evaluation.ts";
-import { call, countText, FormWriter } from "../../derive/terms/form-terms.ts";
-import { withOwnFraming } from "../../derive/terms/framing.ts";
-import { limitsOf, mixed } from "../../derive/terms/limits.ts";
+import { definingTerm } from "../../derive/algebra/named-counts.ts";
+import { typeset } from "../../derive/algebra/notation.ts";
+import { solved } from "../../derive/algebra/shorten.ts";
+import { call, sum, type Term, type Values, valueAt, ZERO } from "../../derive/algebra/terms.ts";
+import { type Formula, formulaOf, meaningAt, ratesOf } from "../../derive/print/formulas.ts";
+import { FormTerms } from "../../derive/terms/form-terms.ts";
+import { ALONE, mixed } from "../../derive/terms/limits.ts";
 import type { RoleLoad } from "../../derive/terms/load.ts";
-import { loadStructureOf, type RequestKind, type Structure } from "../../derive/terms/structure.ts";
+import { packetInputs, packetsAnywhere } from "../../derive/terms/packets.ts";
+import { costInputs } from "../../derive/terms/situation.ts";
+import { loadStructureOf, type Structure } from "../../derive/terms/structure.ts";
+import { symbolsFor } from "../../derive/trace/inputs.ts";
 import { rolesAt } from "../../derive/trace/roles.ts";
 import { screen } from "../../derive/trace/screening.ts";
 import type { Subject } from "../../derive/trace/subject.ts";
@@ -39,68 +41,51 @@ export interface PerRequestRow {
 /** The result of `Study.perRequest`. */
 export type PerRequest = Result<PerRequestRow> & { readonly title: string };
 
-/** An expression over the symbols of a derivation, and whether its counts are exact. */
-type Expression = readonly [text: string, exact: boolean];
-
-function expressionOf({ finder }: Structure, load: RoleLoad | undefined, name: WorkQuantity): Expression {
-  if (load === undefined) return ["0", true];
+function countOf({ finder }: Structure, load: RoleLoad | undefined, name: WorkQuantity): Term {
+  if (load === undefined) return ZERO;
   const { cpu, egress, ingress } = load.busy;
-  if (name === "bytes sent" || name === "bytes received") {
-    const form = name === "bytes sent" ? egress : ingress;
-    return [new FormWriter(finder).bytes(form), isExact(form)];
-  }
+  if (name === "disk writes") return load.syncs;
+  if (name === "bytes sent" || name === "bytes received")
+    return new FormTerms(finder).bytes(name === "bytes sent" ? egress : ingress);
   // A node pays one of these costs for each message.
   const costs = name === "messages sent" ? ["cpuSend", "cpuReply"] : ["cpuReceive", "cpuRequest"];
-  const counts: Count[] = name === "disk writes" ? [load.syncs] : costs.flatMap((cost) => cpu[cost] ?? []);
-  return [
-    (counts.length > 0 ? counts : [ZERO]).map(countText).join(" + "),
-    counts.every((count) => count.isExact),
-  ];
+  return sum(costs.flatMap((cost) => cpu[cost] ?? []));
+}
+
+/** Returns the inputs at the user's settings, with the factors of the packets. */
+function valuesOf({ screened: { subject } }: Structure): Values {
+  const { network } = subject.system;
+  return solved(packetsAnywhere(network).system, {
+    ...costInputs(subject, subject.at, 0),
+    ...packetInputs(network),
+  });
 }
 
 function rowOf(
   structure: Structure | null,
-  expression: Expression | null,
+  term: Term | null,
   row: Pick<PerRequestRow, "role" | "quantity" | "simulated">,
 ): PerRequestRow {
-  if (structure === null || expression === null)
-    return { ...row, formula: null, predicted: null, error: null };
-  const { system, at } = structure.screened.subject;
-  const isCapacity = row.quantity === "capacity";
-  const equations = isCapacity
-    ? withOwnFraming(system, { capacity: expression[0] })
-    : { count: expression[0] };
-  const predicted = valuesAt(structure, equations, at, 0)[isCapacity ? "capacity" : "count"];
+  if (structure === null || term === null) return { ...row, formula: null, predicted: null, error: null };
+  const predicted = valueAt(term, valuesOf(structure));
   const error = predicted > 0 ? row.simulated.mean / predicted - 1 : null;
-  return { ...row, formula: new FormulaWriter(structure).formula(...expression), predicted, error };
+  return { ...row, formula: formulaOf(term, symbolsFor(structure.screened.subject)), predicted, error };
 }
 
-function roleExpression(structure: Structure, role: string, name: WorkQuantity): Expression {
-  const of = ({ alone, saturated }: RequestKind): Expression =>
-    expressionOf(
+const roleCount = (structure: Structure, role: string, name: WorkQuantity): Term =>
+  mixed(structure, (kind) =>
+    countOf(
       structure,
-      (alone ?? saturated).roles.find((one) => one.role === role),
+      ALONE(kind).roles.find((one) => one.role === role),
       name,
-    );
-  return [mixed(structure, (kind) => of(kind)[0]), of(structure.write)[1]];
-}
+    ),
+  );
 
 function capacityRow({ system, workload }: Subject, structure: Structure | null): PerRequestRow {
   const saturation = saturationOf(system, workload);
-  const rates =
-    structure === null ? [] : limitsOf(structure, ({ saturated }) => saturated).map(({ rate }) => rate);
-  const exact =
-    structure?.write.saturated.roles.every(({ busy }) => Object.values(busy).every(isExact)) ?? false;
-  const simulated = boundsOf(saturation);
-  return rowOf(
-    structure,
-    rates.length === 0 || saturation.limit === null ? null : [call("min", rates), exact],
-    {
-      role: "system",
-      quantity: "capacity",
-      simulated,
-    },
-  );
+  const rates = structure === null ? [] : ratesOf(structure, packetsAnywhere(system.network));
+  const term = rates.length === 0 || saturation.limit === null ? null : call("min", rates);
+  return rowOf(structure, term, { role: "system", quantity: "capacity", simulated: boundsOf(saturation) });
 }
 
 /** Explains the rows whose formulas miss. */
@@ -140,8 +125,9 @@ function tableOf(
     formula === null ? "" : `${formula.exact ? "" : "≈ "}${formula.text}`,
   ]);
   const used = new Set(rows.flatMap(({ formula }) => formula?.text.match(/\p{L}[\p{L}\d_]*/gu) ?? []));
-  const writer = structure && new FormulaWriter(structure);
-  const symbols = Object.values(writer?.symbols ?? {}).filter(({ text }) => used.has(text));
+  const all = structure ? symbolsFor(structure.screened.subject) : {};
+  const symbols = Object.entries(all).filter(([, { text }]) => used.has(text));
+  const values = structure ? valuesOf(structure) : {};
   const counts = [...(structure?.screened.subject.counts.all.values() ?? [])].filter(({ name }) =>
     used.has(name),
   );
@@ -151,14 +137,19 @@ function tableOf(
     cells,
     rows,
     [
-      "± 95% confidence intervals, at the busiest node of each role. Messages include those of clients. Bytes and formulas omit packet headers, but the predicted capacity counts them. Bytes besides the payload are in units of h.",
+      "± 95% confidence intervals, at the busiest node of each role. Messages include those of clients. Bytes omit packet headers, but the capacity counts them. Bytes besides the payload are in units of h.",
       ...(rows.some(({ formula }) => formula?.exact === false)
         ? ["Formulas with ≈ have a count without a law."]
         : []),
-      ...counts.map((one) => `${one.name} = ${writer?.formula(definitionText(one)).text}.`),
+      ...counts.map(
+        (one) =>
+          `${one.name} ${one.definition.kind === "bound" ? "≤" : "="} ${typeset(definingTerm(one.definition), all).text}.`,
+      ),
       ...(symbols.length === 0
         ? []
-        : [`Symbols: ${symbols.map(({ text, meaning }) => `${text} ${meaning}`).join("; ")}.`]),
+        : [
+            `Symbols: ${symbols.map(([name, one]) => `${one.text} ${meaningAt(name, one, values)}`).join("; ")}.`,
+          ]),
       ...warnings.map(({ message }) => `Warning: ${message}.`),
     ],
   );
@@ -185,7 +176,7 @@ export async function perRequestOf(subject: Subject): Promise<PerRequest> {
   const rows = [...roles].flatMap(([role, nodes]) => {
     return quantities.map((quantity) => {
       const { mean, low, high } = workAt(nodes, quantity);
-      return rowOf(structure, structure && roleExpression(structure, role, quantity), {
+      return rowOf(structure, structure && roleCount(structure, role, quantity), {
         role,
         quantity,
         simulated: { mean, low, high },

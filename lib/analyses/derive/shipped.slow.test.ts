@@ -1,34 +1,35 @@
 /** Derives shipped protocols whose formulas need more than one broadcast and one queue. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { valuesAt } from "../../derive/terms/evaluation.ts";
-import { anywhere } from "../../derive/terms/in-flight.ts";
-import { exactEquations } from "../../derive/terms/limits.ts";
-import { type Structure, structureOf } from "../../derive/terms/structure.ts";
+import { solved } from "../../derive/algebra/shorten.ts";
+import type { Basis } from "../../derive/terms/basis.ts";
+import { countedSituation } from "../../derive/terms/situation.ts";
 import { screen } from "../../derive/trace/screening.ts";
 import { subjectOf } from "../../derive/trace/subject.ts";
-import { waitEquations } from "../../derive/waits/old-waits.ts";
+import { ANYWHERE, generalBasis } from "../../derive/waits/general-forms.ts";
+import { withBatches } from "../../derive/waits/open-loop.ts";
 import { idleErrorAt } from "../../derive/waits/validation.ts";
+import { waitInputsOf } from "../../derive/waits/wait-inputs.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { scenario } from "../../scenario/scenario.ts";
 import { study } from "../../study/study.ts";
 
-function structureOfShipped(name: string): Promise<Structure> {
+function basisOfShipped(name: string): Promise<Basis> {
   const one = study(scenario(name, { clients: "leader", keys: 1, transport: "ideal" }));
   const subject = subjectOf(one.systemAt({}), one.workloadAt({}), { seed: 2, pause: async () => {} });
-  return structureOf(screen(subject));
+  return generalBasis(screen(subject));
 }
 
 test("ABD's idle latency holds whichever cost limits each of its two rounds", async (t) => {
-  const structure = await structureOfShipped("abd");
+  const { structure } = await basisOfShipped("abd");
   const { at } = structure.screened.subject;
-  const equations = exactEquations(structure, null);
   await t.test("the paths give the latency", () => {
     const changes = [{ cpuSend: 20e-6 }, { cpuSend: 15e-6, bandwidth: 25e-9 }, { cpuReceive: 20e-6 }];
     for (const nodes of [15, 31])
       for (const costs of changes) {
         const point = { ...at, shape: { nodes }, costs: { ...at.costs, ...costs } };
-        const error = Number(idleErrorAt(structure, equations, point));
+        const error = Number(idleErrorAt(structure, point));
         assert.ok(Math.abs(error) < 0.01, `${error} with ${nodes} nodes and ${JSON.stringify(costs)}`);
       }
   });
@@ -45,12 +46,13 @@ test("ABD's idle latency holds whichever cost limits each of its two rounds", as
 });
 
 test("PigPaxos waits behind its relays too", async (t) => {
-  const structure = await structureOfShipped("pig-paxos");
-  const { at } = structure.screened.subject;
-  const exact = exactEquations(structure, null);
+  const basis = await basisOfShipped("pig-paxos");
+  const { structure } = basis;
+  const { subject } = structure.screened;
+  const { at } = subject;
   await t.test("a relay's burst is the work for its whole group", () => {
     const point = { ...at, shape: { nodes: 13, groups: 2 } };
-    const values = valuesAt(structure, { ...exact, ...waitEquations(structure, exact) }, point, 1000);
+    const values = solved(waitInputsOf(basis), countedSituation(subject, point, 1000).inputs);
     near(values["cpuBurst"], 6 * (at.costs["cpuSend"] + at.costs["cpuReceive"]));
     near(values["linkBurst"], (5 * (1024 + 64) + 64) * at.costs["bandwidth"]);
   });
@@ -58,8 +60,8 @@ test("PigPaxos waits behind its relays too", async (t) => {
     const isShorter = ({ nodes, groups }: Readonly<Record<string, number>>): boolean =>
       nodes === 5 && groups === 3;
     assert.ok(structure.sampled.some(isShorter));
-    const probes = anywhere(structure, 1000).probes(exact);
-    assert.ok(!probes.some(([{ shape }]) => isShorter(shape)));
+    const probes = ANYWHERE.probes(basis, withBatches(basis, undefined));
+    assert.ok(!probes.some(({ near }) => isShorter(near.point.shape)));
   });
 });
 
@@ -70,7 +72,7 @@ test("a derivation over TCP counts packet headers, and does not warn about them"
   });
   assert.deepEqual(derived.warnings, []);
   near(Number(derived.at.capacity), 12.5e6 / (2 * 1088 * (1 + 90 / 1448)));
-  assert.match(String(derived), /add 90 B of headers to each packet of up to 1448 B/);
+  assert.match(String(derived), /k_full bytes on the wire [^;]* \(1\.062\)/);
 });
 
 test("PigPaxos's model rejects so many groups that relays alone can make the majority", async () => {

@@ -1,4 +1,5 @@
 /** Finds the equation behind an optimum or a crossover: that of the two demands, or the two formulas, that meet there. */
+
 import { mapValues } from "../../core/collections/records.ts";
 import { neededFor, type System, solved } from "../../derive/algebra/shorten.ts";
 import {
@@ -10,9 +11,9 @@ import {
   symbol,
   type Term,
   textOf,
+  type Values,
   valueAt,
 } from "../../derive/algebra/terms.ts";
-import type { Values } from "../../derive/trace/inputs.ts";
 import { paperLatex } from "../../formula/equation.ts";
 import { LITERAL } from "../../formula/model-point.ts";
 import { dependsOn, type Expressed, expansionOf, joined, opened, type Scope, scaleOf } from "./expansion.ts";

@@ -14,9 +14,9 @@ import {
   type Term,
   termsIn,
   textOf,
+  type Values,
   valueAt,
 } from "../../derive/algebra/terms.ts";
-import type { Values } from "../../derive/trace/inputs.ts";
 
 /** Coefficients, with the constant first. */
 type Polynomial = readonly Term[];
@@ -53,7 +53,8 @@ function ratioOf(term: Term, name: string): Ratio | undefined {
   if (!namesIn(term).includes(name)) return [[term], ONE];
   if (term.kind === "symbol") return [[number(0), number(1)], ONE];
   const parts = partsOf(term).flatMap((part) => [ratioOf(part, name)].filter((one) => one !== undefined));
-  if (term.kind === "call" || parts.length < partsOf(term).length) return undefined;
+  if (term.kind === "call" || term.kind === "approximate" || parts.length < partsOf(term).length)
+    return undefined;
   if (term.kind === "sum") return parts.reduce(added);
   if (term.kind === "product") {
     // A divisor without the symbol stays in its coefficient.

@@ -45,3 +45,5 @@ export function sumOfCounts(counts: readonly Term[]): Term {
 }
 
 export const negated = (term: Term): Term => product([number(-1), term]);
+
+export const difference = (whole: Term, part: Term): Term => sumOfCounts([whole, negated(part)]);

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mapValues } from "../../core/collections/records.ts";
-import type { Values } from "../trace/inputs.ts";
+import { systemFor } from "../bases.fixture.ts";
 import { termOf } from "./read-term.ts";
 import { collected, inlined, pruned, solved } from "./shorten.ts";
-import { textOf } from "./terms.ts";
+import { textOf, type Values } from "./terms.ts";
 
 function shortened(texts: Record<string, string>, ...points: Values[]): Record<string, string> {
-  const system = mapValues(texts, termOf);
+  const system = systemFor(texts);
   const targets = points.map((inputs) => ({
     inputs,
     tolerance: 0.01,
@@ -41,12 +41,12 @@ test("counts and the distance from saturation stay whole", () => {
 });
 
 test("an approximate count loses the digits and the growth that do not matter", () => {
-  assert.deepEqual(shortened({ T: "a + abs(0.512 * n) * b" }, { a: 1, b: 0.1, n: 3 }), {
-    T: "a + abs(n / 2) * b",
+  assert.deepEqual(shortened({ T: "a + about(0.512 * n) * b" }, { a: 1, b: 0.1, n: 3 }), {
+    T: "a + ≈(n / 2) * b",
   });
-  assert.deepEqual(shortened({ T: "abs(1.273 * n)" }, { n: 2 }), { T: "abs(1.273 * n)" });
+  assert.deepEqual(shortened({ T: "about(1.273 * n)" }, { n: 2 }), { T: "≈(1.273 * n)" });
   const sizes = [3, 9].map((n) => ({ a: 1, b: 0.01, n }));
-  assert.deepEqual(shortened({ T: "a + abs(3 + 1 / n) * b" }, ...sizes), { T: "a + abs(3) * b" });
+  assert.deepEqual(shortened({ T: "a + about(3 + 1 / n) * b" }, ...sizes), { T: "a + ≈(3) * b" });
 });
 
 test("an exact fraction is never rounded", () => {

@@ -1,9 +1,9 @@
 /** Shortens a system of equations by dropping whatever does not matter at some points. */
+
 import { mapValues } from "../../core/collections/records.ts";
-import type { Values } from "../trace/inputs.ts";
 import { sumOfCounts } from "./count-sums.ts";
 import {
-  APPROXIMATE,
+  approximate,
   call,
   isNumber,
   namesIn,
@@ -15,6 +15,7 @@ import {
   type Term,
   termsIn,
   textOf,
+  type Values,
   valueAt,
   withParts,
 } from "./terms.ts";
@@ -62,20 +63,16 @@ function shorter(term: Term, isWhole: (sum: Term) => boolean, typical: Values, i
             )
           : [];
   const inner = parts.flatMap((part, i) =>
-    shorter(
-      part,
-      isWhole,
-      typical,
-      term.kind === "call" ? term.name === APPROXIMATE : isFitted && term.kind === "sum",
-    ).map((one) =>
-      withParts(
-        term,
-        parts.map((other, j) => (j === i ? one : other)),
-      ),
+    shorter(part, isWhole, typical, term.kind === "approximate" || (isFitted && term.kind === "sum")).map(
+      (one) =>
+        withParts(
+          term,
+          parts.map((other, j) => (j === i ? one : other)),
+        ),
     ),
   );
-  const grows = term.kind === "call" && term.name === APPROXIMATE && !isNumber(parts[0]);
-  const constant = grows ? [call(APPROXIMATE, [number(Math.round(valueAt(term, typical)))])] : [];
+  const grows = term.kind === "approximate" && !isNumber(term.of);
+  const constant = grows ? [approximate(number(Math.round(valueAt(term, typical))))] : [];
   return [...own, ...constant, ...inner];
 }
 

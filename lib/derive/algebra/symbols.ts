@@ -9,8 +9,92 @@ export const PATH_INPUTS = (["commit", "client"] as const).flatMap((metric) =>
   }),
 );
 
-/** The inputs that describe packets. Only the model has them, and the printed formulas do not. */
-export const PACKET_INPUTS = ["packetPayload", "packetHeaders", "packetAck", "sharesPackets"] as const;
+/** The inputs that are symbols of the setup. A protocol may have a setting of the public name, so they have their own. */
+export const SETUP_INPUTS = {
+  setupPath: "pathDelay",
+  setupClient: "clientDelay",
+  setupSpread: "delaySpread",
+  setupPackets: "packetFactor",
+  setupWindow: "windowDelay",
+  setupIdleCpu: "idleCpu",
+  setupIdleLink: "idleLink",
+} as const;
+
+/** The names of the parts of the wait. Their symbols and meanings depend on which terms were chosen. */
+export const WAITS = ["wait1", "wait2", "wait3"];
+
+/** The names of the waits of the percentiles. */
+export const TAIL_WAITS = ["tailWait1", "tailWait2", "tailWait3"];
+
+/** The letters of the fitted factors: those of the mean, and those of each percentile. */
+const FACTOR_LETTERS = ["a", "u", "v", "z"];
+
+/** The names of the fitted factors. Each wait has one for each of its parts. */
+export const FACTORS = FACTOR_LETTERS.flatMap((_, i) =>
+  WAITS.map((__, j) => `fitted${i * WAITS.length + j + 1}`),
+);
+
+/** The kinds of queues, by the prefix of their symbols. */
+export const QUEUE_TITLES: Readonly<Record<string, string>> = {
+  cpu: "CPU",
+  link: "link",
+  worker: "worker",
+  disk: "disk",
+};
+
+const renamed = (text: string, [, ...others]: SymbolCells): SymbolCells => [text, ...others];
+
+const ofQueue = ([queue, title]: readonly [string, string]): Record<string, SymbolCells> => ({
+  [`${queue}OfWrite`]: [...sub("D", `${queue}Write`), "time", `time of a write on the busiest ${title}`],
+  [`${queue}OfRead`]: [...sub("D", `${queue}Read`), "time", `time of a read on the busiest ${title}`],
+  [`${queue}Burst`]: [
+    ...sub("B", queue),
+    "time",
+    `time on the ${title} of a node whose turn it is to relay or coordinate a request`,
+  ],
+  [`${queue}TurnDemand`]: [
+    ...sub("D", `${queue}Turns`),
+    "time",
+    `mean time per request on the ${title} of each node that takes turns`,
+  ],
+  [`${queue}OnPath`]: [
+    ...sub("S", queue),
+    "time",
+    `time that an idle request's critical path spends on ${title}s`,
+  ],
+  [`${queue}PerRequest`]: [
+    ...sub("D", queue === "cpu" ? "request" : `${queue}Req`),
+    "time",
+    `time on the busiest ${title} for each request of a batch`,
+  ],
+  [`${queue}PerBatch`]: [
+    ...sub("D", queue === "cpu" ? "batch" : `${queue}Batch`),
+    "time",
+    `time on the busiest ${title} for each batch, however large`,
+  ],
+});
+
+/** The index and the title of each resource of a node. */
+export const RESOURCE_TITLES = {
+  cpu: ["cpu", "CPU"],
+  worker: ["worker", "worker"],
+  egress: ["out", "outgoing link"],
+  ingress: ["in", "incoming link"],
+  disk: ["disk", "disk"],
+};
+
+const byEntry = ([resource, [index, title]]: readonly [string, string[]]): Record<string, SymbolCells> => ({
+  [`${resource}EntryDemand`]: [
+    ...sub("D", `${index}Entry`),
+    "time",
+    `time of a request on the ${title} of the node where it enters`,
+  ],
+  [`${resource}OtherDemand`]: [
+    ...sub("D", `${index}Other`),
+    "time",
+    `time of a request on the ${title} of each other node`,
+  ],
+});
 
 const pathRows = (role: "input" | "output", letter: string, more = ""): Record<string, SymbolCells> =>
   Object.fromEntries(
@@ -20,7 +104,7 @@ const pathRows = (role: "input" | "output", letter: string, more = ""): Record<s
     ]),
   );
 
-export const INPUTS: Symbols = symbolsFrom({
+const INPUTS: Symbols = symbolsFrom({
   ...pathRows("input", "P", " by the formula for any geography, without W"),
   nodes: FIELD.nodes,
   rate: FIELD.rate,
@@ -58,16 +142,17 @@ export const INPUTS: Symbols = symbolsFrom({
     "time per payload byte that the handlers' code spends, as measured",
   ],
   requestDelay: [...sub("t", "client"), "time", "extra delay per client round trip"],
+  readDelay: [...sub("t", "clientRead"), "time", "extra delay per client round trip of a read"],
   fixedDelay: [...sub("t", "fixed"), "time", "mean wait that no cost or setting explains, as measured"],
 });
 
-export const RESULTS: Symbols = symbolsFrom({
+const RESULTS: Symbols = symbolsFrom({
   ...pathRows("output", "T"),
-  wirePayload: [...sub("s", "wire"), "size", "payload size, with the headers of all packets but the first"],
-  wireHeader: [...sub("h", "wire"), "size", "fixed size of a message, with the headers of its first packet"],
-  fullPacketFactor: [...sub("f", "full"), "one", "bytes on the wire per byte of data, in full packets"],
-  busyPayload: [...sub("s", "busy"), "size", "size of a payload on a link with a backlog"],
-  busyHeader: [...sub("h", "busy"), "size", "fixed size of a message on a link with a backlog"],
+  fullPacketFactor: [
+    ...sub("k", "full"),
+    "one",
+    "bytes on the wire per byte of data on a busy link, whose packets are full",
+  ],
   writeLatency: [...sub("T", "write"), "time", "latency of a write in an idle system"],
   readLatency: [...sub("T", "read"), "time", "latency of a read in an idle system"],
   slowPathLatency: [
@@ -89,56 +174,75 @@ export const RESULTS: Symbols = symbolsFrom({
   unbatchedDemand: [...sub("D", "alone"), "time", "time per request at the bottleneck without batching"],
   capacity: FIELD.capacity,
   utilization: ["ρ", "\\rho", "one", "utilization of the bottleneck"],
-  cpuBurst: [
-    ...sub("B", "cpu"),
-    "time",
-    "CPU time of a node whose turn it is to relay or coordinate a request",
-  ],
-  linkBurst: [
-    ...sub("B", "link"),
-    "time",
-    "time on the link of a node whose turn it is to relay or coordinate",
-  ],
-  cpuTurnDemand: [...sub("D", "cpu,turns"), "time", "mean CPU time per request of the nodes that take turns"],
-  linkTurnDemand: [...sub("D", "link,turns"), "time", "mean time per request on the links of those nodes"],
-  cpuBurstWait: [...sub("W", "cpu,turns"), "time", "wait at the slowest CPU of the nodes that take turns"],
-  linkBurstWait: [...sub("W", "link,turns"), "time", "wait at the slowest link of the nodes that take turns"],
-  cpuWait: [
-    ...sub("W", "cpu"),
-    "time",
-    "M/D/1 wait at the busiest CPU, plus any wait behind the bursts of other nodes",
-  ],
-  sendWait: [...sub("W", "send"), "time", "wait behind the sends of other requests"],
-  receiveWait: [...sub("W", "recv"), "time", "wait behind the messages that other requests receive"],
-  closeness: [
-    "κ",
-    "\\kappa",
-    "one",
-    "near 1 if a request's visits to the busiest CPU follow each other closely",
-  ],
-  linkWait: [
-    ...sub("W", "link"),
-    "time",
-    "M/D/1 wait at the busiest link, plus any wait behind the bursts of other nodes",
-  ],
-  workerWait: [...sub("W", "worker"), "time", "M/D/1 wait at the busiest worker"],
-  diskWait: [...sub("W", "disk"), "time", "M/D/1 wait for the busiest disk's bandwidth"],
   syncLoad: ["x", "x", "one", "records that reach the busiest disk during one fsync"],
-  syncWait: [...sub("W", "fsync"), "time", "wait for an fsync that is already in progress"],
-  pacedSyncWait: [
-    ...sub("W", "paced"),
-    "time",
-    "the same if a queue in front of the disk spaces the records out",
-  ],
-  wait: ["W", "W", "time", "mean extra latency under load, with fitted factors"],
   commitLatency: FIELD.commitLatency,
   clientLatency: FIELD.clientLatency,
+  setupPath: renamed("R_path", FIELD.pathDelay),
+  setupClient: renamed("R_client", FIELD.clientDelay),
+  setupSpread: renamed("R_spread", FIELD.delaySpread),
+  setupPackets: FIELD.packetFactor,
+  setupWindow: renamed("R_window", FIELD.windowDelay),
+  setupIdleCpu: FIELD.idleCpu,
+  setupIdleLink: FIELD.idleLink,
+  idleShare: [
+    ...sub("f", "idle"),
+    "one",
+    "fraction of the timer's messages that remain, because each request restarts that timer",
+  ],
+  tcpWindow: FIELD.tcpWindow,
+  windowDemand: [...sub("D", "window"), "time", "time for which a request occupies the busiest TCP window"],
+  userCount: FIELD.users,
+  thinkTime: FIELD.think,
+  throughput: FIELD.throughput,
+  ...Object.assign(
+    {},
+    ...Object.entries(QUEUE_TITLES).map(ofQueue),
+    ...Object.entries(RESOURCE_TITLES).map(byEntry),
+  ),
+  userShare: [...sub("f", "users"), "one", "fraction of the users at the node that has the most"],
+  slots: ["m", "m", "one", "most requests that the system serves at a time"],
+  keepUp: [
+    "K",
+    "K",
+    "one",
+    "requests that arrive while the busiest resource serves one batch, if it never rests",
+  ],
+  batchRequests: FIELD.meanBatch,
+  batchWait: [...sub("W", "batch"), "time", "mean wait until a request's batch is sent"],
+  batchTime: [...sub("S", "batch"), "time", "time that the busiest resource spends on one batch"],
+  clientTrip: [...sub("T", "trip"), "time", "time from a client to the servers and back"],
+  aloneLatency: [...sub("T", "low"), "time", "latency that a user sees well below the knee"],
+  kneeWait: [
+    "W",
+    "W",
+    "time",
+    "wait at the bottleneck: E far above the knee, 0 far below it, and a smooth bend between",
+  ],
+  wait: ["W", "W", "time", "mean wait under load"],
+  excess: [
+    "E",
+    "E",
+    "time",
+    "time by which one request of every user at the bottleneck outlasts a user's idle cycle",
+  ],
+  ...Object.fromEntries(
+    FACTORS.map((name, i) => {
+      const letter = FACTOR_LETTERS[Math.floor(i / WAITS.length)];
+      const index = (i % WAITS.length) + 1;
+      const meaning = "factor by which a wait differs from its simple form";
+      return [name, [`${letter}_${index}`, `${letter}_{${index}}`, "one", meaning] as const];
+    }),
+  ),
 });
+
+/** The symbols that every derivation has. A protocol's settings, named counts, and chosen waits add others. */
+export const SYMBOLS: Symbols = { ...INPUTS, ...RESULTS };
+
+/** Whether a name is that of a machine's cost, or of another input that no setting of a protocol holds. */
+export const isSharedInput = (name: string): boolean => Object.hasOwn(INPUTS, name);
 
 /** Returns the model input for a protocol setting. It has the setting's name unless that is taken or reserved. */
 export const inputName = (setting: string): string =>
-  Object.hasOwn(INPUTS, setting) ||
-  Object.hasOwn(RESULTS, setting) ||
-  !/^(?![ei]$)[A-Za-z][A-Za-z0-9]*$/.test(setting)
+  Object.hasOwn(SYMBOLS, setting) || !/^(?![ei]$)[A-Za-z][A-Za-z0-9]*$/.test(setting)
     ? `${setting.replace(/[^A-Za-z0-9]/g, "")}Setting`
     : setting;

@@ -1,9 +1,21 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random/random.ts";
-import { evaluated } from "../laws/old-terms.ts";
+import { loadMathjs } from "../../formula/mathjs.ts";
 import { termOf } from "./read-term.ts";
-import { substituted, textOf, valueAt } from "./terms.ts";
+import {
+  approximate,
+  isMarked,
+  product,
+  substituted,
+  sum,
+  symbol,
+  textOf,
+  unmarked,
+  type Values,
+  valueAt,
+  ZERO,
+} from "./terms.ts";
 
 test("like terms are collected, and common factors cancel", () => {
   for (const [given, short] of [
@@ -25,6 +37,9 @@ test("a substitution restores the normal form", () => {
   const by = { delay: termOf("rtt / 2"), nodes: termOf("servers + 1") };
   assert.equal(textOf(substituted(termOf("2 * delay + (nodes - 1) * s"), by)), "rtt + servers * s");
 });
+
+const evaluated = (text: string, values: Values): number =>
+  Number(loadMathjs().evaluate(text, { ...values }));
 
 test("a term has the value of the expression that it was read from, and so has its text", () => {
   const random = randomStreams(1).stream("expressions");
@@ -54,11 +69,19 @@ test("a term has the value of the expression that it was read from, and so has i
 
 test("a factor is a fraction if its divisor is small, or if its decimals would be long", () => {
   const written = (divisor: number): string => textOf(termOf(`x / ${divisor}`));
-  for (const divisor of [2, 3, 4, 6, 7, 8, 9, 12, 16, 32, 64])
+  for (const divisor of [2, 3, 4, 6, 7, 8, 9, 11, 12, 16, 32, 64])
     assert.equal(written(divisor), `x / ${divisor}`);
-  assert.deepEqual([5, 25, 11].map(written), ["0.2 * x", "0.04 * x", "0.0909091 * x"]);
+  assert.deepEqual([5, 25, 13].map(written), ["0.2 * x", "0.04 * x", "x / 13"]);
 });
 
 test("a sum does not begin with a negative number", () => {
   assert.deepEqual(["-2 + 2 * n", "1 - f"].map(termOf).map(textOf), ["2 * n - 2", "1 - f"]);
+});
+
+test("an approximate count keeps its mark in a sum, has its value, and is no like term of an exact one", () => {
+  const count = approximate(termOf("nodes - 1"));
+  const whole = sum([product([count, symbol("a")]), termOf("(nodes - 1) * a")]);
+  assert.deepEqual([isMarked(whole), valueAt(whole, { nodes: 4, a: 2 })], [true, 12]);
+  assert.equal(textOf(unmarked(whole)), "2 * (nodes - 1) * a");
+  assert.equal(isMarked(approximate(ZERO)), false);
 });

@@ -3,7 +3,7 @@
 import { Memo } from "../../core/collections/memo.ts";
 import { gather } from "../../core/math/gathering.ts";
 import { md1WaitQuantile } from "../../core/math/md1-wait.ts";
-import type { Values } from "../trace/inputs.ts";
+import { FORMULA_STYLE, printed } from "./printer.ts";
 
 export interface Product {
   readonly kind: "product";
@@ -18,10 +18,12 @@ export type Term =
   | { readonly kind: "symbol"; readonly name: string }
   | { readonly kind: "sum"; readonly terms: readonly Term[] }
   | { readonly kind: "power"; readonly base: Term; readonly exponent: Term }
-  | { readonly kind: "call"; readonly name: string; readonly args: readonly Term[] };
+  | { readonly kind: "call"; readonly name: string; readonly args: readonly Term[] }
+  /** A count without an exact law: a fit, a bound, or listed values. */
+  | { readonly kind: "approximate"; readonly of: Term };
 
-/** The function that marks a count without an exact form. No count is negative, so it changes no value. */
-export const APPROXIMATE = "abs";
+/** Numbers by their names. */
+export type Values = Readonly<Record<string, number>>;
 
 /** Shortening the equations evaluates them many times at the same loads. */
 const quantiles = new Memo<number>(4096);
@@ -30,6 +32,8 @@ const quantiles = new Memo<number>(4096);
 const FUNCTIONS: Readonly<Record<string, (...values: number[]) => number>> = {
   floor: (value) => Math.floor(value + 1e-9),
   ceil: (value) => Math.ceil(value - 1e-9) || 0,
+  listed: (size, ...pairs) =>
+    pairs[pairs.findIndex((one, i) => i % 2 === 0 && one === size) + 1 || -1] ?? Number.NaN,
   gathered: (rate, delay, limit) => gather(rate, delay, limit).batch,
   waited: (rate, delay, limit) => gather(rate, delay, limit).wait,
   waitInServices: (load, p) =>
@@ -42,6 +46,10 @@ export const symbol = (name: string): Term => ({ kind: "symbol", name });
 export const isNumber = (term: Term): boolean =>
   term.kind === "product" && term.over.length + term.under.length === 0;
 
+export const isZero = (term: Term): boolean => term.kind === "product" && term.factor === 0;
+export const isOne = (term: Term): boolean => isNumber(term) && (term as Product).factor === 1;
+export const ZERO = number(0);
+export const ONE = number(1);
 const asProduct = (term: Term): Product => (term.kind === "product" ? term : { ...number(1), over: [term] });
 
 export const termsIn = (term: Term): readonly Term[] => (term.kind === "sum" ? term.terms : [term]);
@@ -89,12 +97,15 @@ export function call(name: string, given: readonly Term[]): Term {
   const flat = given.flatMap((one) =>
     isChoice && one.kind === "call" && one.name === name ? one.args : one,
   );
-  const args = [...new Map(flat.map((one) => [textOf(one), one])).values()];
+  const args = isChoice ? [...new Map(flat.map((one) => [textOf(one), one])).values()] : flat;
   if (isChoice && args.length === 1) return args[0];
   const term = { kind: "call", name, args } as const;
   const value = args.every(isNumber) ? valueAt(term, {}) : Number.NaN;
-  return Number.isInteger(value) && name !== APPROXIMATE ? number(value) : term;
+  return Number.isInteger(value) ? number(value) : term;
 }
+
+/** Marks a count that has no exact law. */
+export const approximate = (of: Term): Term => (isZero(of) ? of : { kind: "approximate", of: unmarked(of) });
 
 export function power(base: Term, exponent: Term): Term {
   const term = { kind: "power", base, exponent } as const;
@@ -113,6 +124,8 @@ export function partsOf(term: Term): readonly Term[] {
       return [term.base, term.exponent];
     case "call":
       return term.args;
+    case "approximate":
+      return [term.of];
   }
 }
 
@@ -132,6 +145,8 @@ export function withParts(term: Term, parts: readonly Term[]): Term {
       return power(parts[0], parts[1]);
     case "call":
       return call(term.name, parts);
+    case "approximate":
+      return approximate(parts[0]);
   }
 }
 
@@ -168,53 +183,16 @@ export function valueAt(term: Term, values: Values): number {
       return of(term.base) ** of(term.exponent);
     case "call":
       return (FUNCTIONS[term.name] ?? Reflect.get(Math, term.name))(...term.args.map(of));
+    case "approximate":
+      return of(term.of);
   }
 }
 
-/** The divisors that a factor shows as a fraction, as in `rtt / 2`. */
-const DIVISORS = [1, 2, 3, 4];
-/** It shows these only in place of more than two digits, as for 1/16. */
-const RARE_DIVISORS = [6, 7, 8, 9, 12, 16, 32, 64];
-const PERCENT = 100;
+/** Writes a term in the syntax of `formula`, apart from the mark of an approximate count. */
+export const textOf = (term: Term): string => printed(term, FORMULA_STYLE);
 
-function productText({ factor, over, under }: Product): string {
-  const isWhole = (value: number): boolean => Math.abs(value - Math.round(value)) < 1e-9;
-  const isShort = Number(factor.toPrecision(2)) === factor;
-  const rare = factor === 1 / PERCENT ? [PERCENT] : isShort ? [] : RARE_DIVISORS;
-  const divisor = [...DIVISORS, ...rare].find((one) => isWhole(factor * one)) ?? 1;
-  const [top, bottom] = [over, under].map((parts, i) => {
-    const size = i === 0 ? Number(Math.abs(factor * divisor).toPrecision(6)) : divisor;
-    const texts = parts.map((part) => (part.kind === "sum" ? `(${textOf(part)})` : textOf(part)));
-    return size === 1 ? texts : [String(size), ...texts];
-  });
-  const below = bottom.length > 1 ? [`(${bottom.join(" * ")})`] : bottom;
-  return (factor < 0 ? "-" : "") + [top.join(" * ") || "1", ...below].join(" / ");
-}
-
-/** Writes a term in the syntax of `formula`. */
-export function textOf(term: Term): string {
-  const atom = (part: Term): string =>
-    part.kind === "symbol" || part.kind === "call" || /^[\d.]+$/.test(textOf(part))
-      ? textOf(part)
-      : `(${textOf(part)})`;
-  switch (term.kind) {
-    case "symbol":
-      return term.name;
-    case "sum":
-      return term.terms.map(textOf).join(" + ").replaceAll("+ -", "- ");
-    case "product":
-      return productText(term);
-    case "power":
-      return `${atom(term.base)}^${atom(term.exponent)}`;
-    case "call":
-      return `${term.name}(${term.args.map(textOf).join(", ")})`;
-  }
-}
-
-const isMark = (term: Term): boolean => term.kind === "call" && term.name === APPROXIMATE;
-
-/** Whether a term contains a count without an exact form. */
-export const isMarked = (term: Term): boolean => isMark(term) || partsOf(term).some(isMarked);
+/** Whether a term contains a count without an exact law. */
+export const isMarked = (term: Term): boolean => term.kind === "approximate" || partsOf(term).some(isMarked);
 
 export const unmarked = (term: Term): Term =>
-  replaced(term, (part) => (isMark(part) ? unmarked(partsOf(part)[0]) : undefined));
+  isMarked(term) ? replaced(term, (part) => (part.kind === "approximate" ? part.of : undefined)) : term;

@@ -4,15 +4,18 @@
  * Terms are built in a markup first: `<3>` is node 3, `<N3>` is the third-nearest node, `Q2` is a named quorum, and
  * `#` is a quorum's rank.
  */
+
 import type { Symbols } from "../../formula/field-symbols.ts";
-import { evaluated } from "../laws/old-terms.ts";
-import { type Typeset, typeset } from "../print/notation.ts";
-import type { Shape } from "../trace/subject.ts";
+import type { Written } from "../../formula/item-list.ts";
+import type { Shape } from "../algebra/named-counts.ts";
+import { typeset } from "../algebra/notation.ts";
+import { termOf } from "../algebra/read-term.ts";
+import { valueAt } from "../algebra/terms.ts";
 import type { Graph } from "./graph.ts";
 
-export interface CausalFormula extends Typeset {
+export interface CausalFormula extends Written {
   /** The equations of the named quorums. */
-  readonly parts: readonly Typeset[];
+  readonly parts: readonly Written[];
   /** The cluster sizes at which this formula was found. */
   readonly nodes: readonly number[];
 }
@@ -137,11 +140,11 @@ const SIZES = [
 ];
 
 /** Writes a quorum's rank so that it holds for every shape. Returns null if no setting or usual size fits. */
-function rankOf(lines: readonly (Line & { readonly shape: Shape })[], symbols: Symbols): Typeset | null {
+function rankOf(lines: readonly (Line & { readonly shape: Shape })[], symbols: Symbols): Written | null {
   if (lines.every(({ needed, size }) => needed === size)) return { text: "max", latex: "\\max" };
   if (lines.every(({ needed }) => needed === 1)) return { text: "min", latex: "\\min" };
   for (const term of ["0", ...Object.keys(lines[0].shape), ...SIZES]) {
-    const [offset, ...others] = lines.map(({ needed, shape }) => needed - evaluated(term, shape));
+    const [offset, ...others] = lines.map(({ needed, shape }) => needed - valueAt(termOf(term), shape));
     if (others.some((other) => other !== offset)) continue;
     const rank =
       term === "0"
@@ -149,7 +152,7 @@ function rankOf(lines: readonly (Line & { readonly shape: Shape })[], symbols: S
         : offset === 0
           ? term
           : `${term} ${offset > 0 ? "+" : "-"} ${Math.abs(offset)}`;
-    const { text, latex } = typeset(rank, symbols);
+    const { text, latex } = typeset(termOf(rank), symbols);
     const ordinal =
       term === "0"
         ? `${text}${(!/1.$/.test(text) && ["th", "st", "nd", "rd"][offset % 10]) || "th"}`
@@ -159,7 +162,7 @@ function rankOf(lines: readonly (Line & { readonly shape: Shape })[], symbols: S
   return null;
 }
 
-function render(markup: string, rank: Typeset): Typeset {
+function render(markup: string, rank: Written): Written {
   const plain = markup.replace(/[<>]/g, "");
   const latex = plain
     .replace(/t_(\w+)/g, "t_{\\mathrm{$1}}")
@@ -172,7 +175,7 @@ function render(markup: string, rank: Typeset): Typeset {
   };
 }
 
-const NEAREST: Typeset = {
+const NEAREST: Written = {
   text: "Nk = the k-th nearest node to L",
   latex: "N_k = \\text{the } k\\text{-th nearest node to } L",
 };

@@ -1,12 +1,24 @@
-/** Turns the values of a count at the probed shapes into an expression: its law, or a name with listed values. */
+/** Turns the values of a count at the probed shapes into a term: its law, a bound, or a name with listed values. */
+
 import { greatestDivisor } from "../../core/math/divisor.ts";
 import { sumOfCounts } from "../algebra/count-sums.ts";
-import type { NamedCounts, Wish } from "../algebra/named-counts.ts";
-import { termOf } from "../algebra/read-term.ts";
-import { namesIn, number, product, sum, symbol, type Term } from "../algebra/terms.ts";
-import type { Shape } from "../trace/subject.ts";
-import { type LawTerm, lawTerms, NAMED_RANK } from "./dictionary.ts";
-import { type Division, exactLaw, type Law, lawAt, lawOfEqualGroups, ROUNDING, type Sample } from "./laws.ts";
+import type { NamedCounts, Shape, Wish } from "../algebra/named-counts.ts";
+import { call, namesIn, number, ONE, product, sum, type Term, ZERO } from "../algebra/terms.ts";
+import { type LawTerm, lawTerms, NAMED_RANK, TREE_RANK } from "./dictionary.ts";
+import {
+  type Division,
+  exactLaw,
+  type Law,
+  lawAt,
+  lawOfEqualGroups,
+  ROUNDING,
+  type Sample,
+  type Threshold,
+  termOfLaw,
+  upperBound,
+  widestThreshold,
+} from "./laws.ts";
+import { namedSizes, type RoleSizes } from "./role-sizes.ts";
 import type { Shapes } from "./shapes.ts";
 
 export interface Found {
@@ -15,19 +27,11 @@ export interface Found {
   readonly equalGroups?: Division | undefined;
 }
 
-/** A term that is below `least` at the shapes that lack a role or a step. */
-export interface Threshold {
-  readonly term: LawTerm;
-  readonly least: number;
-}
-
-/** A law of two terms needs this many shapes, and its second term is the cluster size or a setting. */
-const SHAPES_FOR_TWO = 10;
+/** With this many shapes, even an unusual law is no accident. */
+const ENOUGH_SHAPES = 10;
 /** In a cluster of up to this size, a broadcast is too short to decide every race. */
 const SMALL_CLUSTER = 6;
 const PLAIN_RANK = 2.5;
-/** A third or a quarter beside another term would match by accident. */
-const SUM_RANK = 1.8;
 /** A remainder below this fraction of the longest duration is a rounding error. */
 const FINEST_UNIT = 1e-4;
 
@@ -36,32 +40,34 @@ export class CountLaws {
   private readonly names: NamedCounts;
   private readonly terms: readonly LawTerm[];
   private readonly plain: readonly LawTerm[];
+  /** The cluster size, the settings, and the named sizes of roles. */
+  private readonly sizes: readonly LawTerm[];
   private readonly settings: readonly string[];
   /** The offset that the name of a term includes, so that `k + 1` needs no second name. */
   private readonly offsets = new Map<LawTerm, number>();
 
-  constructor(shapes: Shapes) {
+  constructor(shapes: Shapes, roles: RoleSizes = new Map()) {
     const { nodes: _, ...settings } = shapes.finder.shapes[0];
     this.shapes = shapes;
     this.names = shapes.screened.subject.counts;
     this.settings = Object.keys(settings);
-    this.terms = lawTerms(this.settings);
+    this.terms = lawTerms(this.settings, namedSizes(roles, this.settings, this.names));
+    this.sizes = this.terms.filter(({ rank }) => rank === 0);
     this.plain = this.terms.filter(({ rank }) => rank <= PLAIN_RANK);
   }
 
-  private written({ term, factor, offset }: Law, wish: Wish): Term {
-    if (term === null) return number(offset);
-    if (term.rank < NAMED_RANK)
-      return sumOfCounts([product([number(factor), termOf(term.text)]), number(offset)]);
+  private written(law: Law, wish: Wish): Term {
+    const { term, factor, offset } = law;
+    if (term === null || term.rank < NAMED_RANK) return termOfLaw(law);
     const inName = this.offsets.get(term) ?? (factor === 1 ? offset : 0);
     this.offsets.set(term, inName);
-    const name = this.names.define(wish, { law: sum([termOf(term.text), number(inName)]) });
-    return sumOfCounts([product([number(factor), symbol(name)]), number(offset - factor * inName)]);
+    const name = this.names.define(wish, { kind: "law", term: sum([term.term, number(inName)]) });
+    return sumOfCounts([product([number(factor), name]), number(offset - factor * inName)]);
   }
 
   /** Lists the divisors that may turn a whole total into a mean: the nodes, all but one or two of them, or a setting. */
   private divisors(): Law[] {
-    const [nodes, ...settings] = this.terms.slice(0, this.settings.length + 1);
+    const [nodes, ...settings] = this.sizes;
     return [
       ...[0, -1, -2].map((offset) => ({ term: nodes, factor: 1, offset })),
       ...settings.map((term) => ({ term, factor: 1, offset: 0 })),
@@ -71,7 +77,7 @@ export class CountLaws {
   /** Returns the terms that a law may have. Noisy means cannot tell the unusual ones apart. */
   private termsFor(samples: readonly Sample[]): readonly LawTerm[] {
     const known = samples.filter(({ error }) => error <= ROUNDING);
-    return known.length >= SHAPES_FOR_TWO / 2 || known.length === samples.length ? this.terms : this.plain;
+    return known.length >= ENOUGH_SHAPES / 2 || known.length === samples.length ? this.terms : this.plain;
   }
 
   private asOneTerm(samples: readonly Sample[], wish: Wish): Term | null {
@@ -79,26 +85,8 @@ export class CountLaws {
     return law && this.written(law, wish);
   }
 
-  private asTwoTerms(samples: readonly Sample[], wish: Wish): Term | null {
-    const plainest = this.terms.filter(({ rank }) => rank <= SUM_RANK);
-    const seconds = samples.length < SHAPES_FOR_TWO ? [] : this.terms.slice(0, this.settings.length + 1);
-    for (const term of seconds)
-      for (const factor of [1, -1, 2]) {
-        const rests = samples.map((one) => ({ ...one, value: one.value - factor * term.at(one.shape) }));
-        const rest = exactLaw(plainest, rests);
-        if (rest !== null)
-          return sumOfCounts([rest, { term, factor, offset: 0 }].map((law) => this.written(law, wish)));
-      }
-    return null;
-  }
-
   /** Writes a count as the law of a total, over the number of nodes that share it. */
-  private asShare(
-    samples: readonly Sample[],
-    wish: Wish,
-    members: readonly number[],
-    lawOf: (totals: readonly Sample[]) => Term | null,
-  ): Term | null {
+  private asShare(samples: readonly Sample[], wish: Wish, members: readonly number[]): Term | null {
     const sizes = members.map((value, i) => ({ shape: samples[i].shape, value, error: 0 }));
     const ofMembers = sizes.length === 0 ? null : exactLaw(this.terms, sizes);
     for (const divisor of [...(ofMembers?.term ? [ofMembers] : []), ...this.divisors()]) {
@@ -106,7 +94,7 @@ export class CountLaws {
         const size = lawAt(divisor, shape);
         return { shape, value: size > 0 ? value * size : Number.NaN, error: error * size };
       });
-      const total = lawOf(totals);
+      const total = this.asOneTerm(totals, wish);
       if (total !== null) return product([total], [this.written(divisor, wish)]);
     }
     return null;
@@ -121,18 +109,13 @@ export class CountLaws {
     const isWhole = samples.every(
       ({ value, error }) => error <= ROUNDING && Math.abs(value - Math.round(value)) < ROUNDING,
     );
-    const inShares = (lawOf: (totals: readonly Sample[], wish: Wish) => Term | null): Term | null =>
-      lawOf(samples, wish) ??
-      (isWhole ? null : this.asShare(samples, wish, members, (totals) => lawOf(totals, wish)));
-    const term = inShares((...given) => this.asOneTerm(...given));
+    const term = this.asOneTerm(samples, wish) ?? (isWhole ? null : this.asShare(samples, wish, members));
     if (term !== null) return { term };
     const divisions = this.settings.flatMap((setting) =>
       ([1, 0] as const).map((spared) => ({ setting, spared })),
     );
     const ofGroups = lawOfEqualGroups(this.termsFor(samples), samples, divisions);
-    if (ofGroups !== null) return { term: this.written(ofGroups, wish), equalGroups: ofGroups.equalGroups };
-    const ofTwo = inShares((...given) => this.asTwoTerms(...given));
-    return ofTwo && { term: ofTwo };
+    return ofGroups && { term: this.written(ofGroups, wish), equalGroups: ofGroups.equalGroups };
   }
 
   /**
@@ -146,7 +129,7 @@ export class CountLaws {
     isMinor: (shape: Shape, miss: number) => boolean,
   ): Found | null {
     const larger = samples.filter(({ shape }) => shape.nodes > SMALL_CLUSTER);
-    const law = larger.length < SHAPES_FOR_TWO ? null : exactLaw(this.plain, larger);
+    const law = larger.length < ENOUGH_SHAPES ? null : exactLaw(this.plain, larger);
     if (law === null) return null;
     const isClose = samples.every(({ shape, value }) => isMinor(shape, Math.abs(lawAt(law, shape) - value)));
     return isClose ? { term: this.written(law, wish) } : null;
@@ -167,40 +150,48 @@ export class CountLaws {
     return found && { ...found, term: product([number(unit), found.term]) };
   }
 
+  /**
+   * Returns a name for a law that the count never exceeds, or null if there is none.
+   *
+   * @param isMinor whether the bound may miss the count at one of the user's shapes by this much
+   */
+  bound(
+    samples: readonly Sample[],
+    wish: Wish,
+    isMinor: (shape: Shape, miss: number) => boolean,
+  ): Found | null {
+    if (samples.some(({ error }) => error > ROUNDING)) return null;
+    const terms = this.terms.filter(({ rank }) => rank <= TREE_RANK);
+    const law = upperBound(terms, samples);
+    const own = samples.filter(({ shape }) => this.shapes.swept.includes(shape));
+    if (law === null || !own.every(({ shape, value }) => isMinor(shape, lawAt(law, shape) - value)))
+      return null;
+    const atMost = { ...wish, index: `${wish.index} max`, meaning: `${wish.meaning}, at most` };
+    return { term: this.names.define(atMost, { kind: "bound", term: this.written(law, wish) }) };
+  }
+
   /** Returns a name for the values of a count at the user's own settings. */
   listed(samples: readonly Sample[], wish: Wish): Term {
     const own = samples.filter(({ shape }) => this.shapes.listed.includes(shape));
-    const values = new Map((own.length > 0 ? own : samples).map(({ shape, value }) => [shape.nodes, value]));
-    const listed = [...values]
+    const bySize = new Map((own.length > 0 ? own : samples).map(({ shape, value }) => [shape.nodes, value]));
+    const values = [...bySize]
       .sort(([a], [b]) => a - b)
       .map(([nodes, value]) => [nodes, Number(value.toPrecision(3))] as const);
-    return symbol(
-      this.names.define(
-        { ...wish, letter: wish.letter.toUpperCase(), meaning: `${wish.meaning}, as traced` },
-        { listed },
-      ),
-    );
+    const capital = { ...wish, letter: wish.letter.toUpperCase(), meaning: `${wish.meaning}, as traced` };
+    return this.names.define(capital, { kind: "listed", values });
   }
 
   /** Gives a name to a law that is no plain number, because a reader needs its meaning. */
   named(term: Term, wish: Wish): Term {
     return namesIn(term).length === 0 || term.kind === "symbol"
       ? term
-      : symbol(this.names.define(wish, { law: term }));
-  }
-
-  isExact(term: Term): boolean {
-    return !namesIn(term).some((name) => this.names.isListed(name));
+      : this.names.define(wish, { kind: "law", term });
   }
 
   /** Returns the plainest term that is higher at every shape of `having` than at any of `lacking`. */
   threshold(having: readonly Shape[], lacking: readonly Shape[]): Threshold | null {
-    for (const term of this.terms) {
-      const least = Math.max(...lacking.map(term.at)) + 1;
-      const isDefined = [...having, ...lacking].map(term.at).every(Number.isFinite);
-      if (isDefined && having.every((shape) => term.at(shape) >= least)) return { term, least };
-    }
-    return null;
+    const found = widestThreshold(this.terms, having[0], having, lacking);
+    return found && having.every((shape) => found.term.at(shape) >= found.least) ? found : null;
   }
 
   /** Returns a name for a count that is 1 at the shapes of `having`, and 0 at those of `lacking`. */
@@ -212,7 +203,7 @@ export class CountLaws {
       error: 0,
     }));
     if (found === null) return this.listed(samples, wish);
-    const law = termOf(`min(1, max(0, ${found.term.text} - ${found.least - 1}))`);
-    return symbol(this.names.define(wish, { law }));
+    const excess = sum([found.term.term, number(1 - found.least)]);
+    return this.names.define(wish, { kind: "law", term: call("min", [ONE, call("max", [ZERO, excess])]) });
   }
 }

@@ -1,9 +1,20 @@
-/** Generates the expressions in the cluster size and in settings of which a count can be a multiple. */
-import type { Shape } from "../trace/subject.ts";
+/** The dictionary of counts: the terms in the cluster size, in settings, and in the sizes of roles that a count can have. */
+import type { Shape } from "../algebra/named-counts.ts";
+import type { System } from "../algebra/shorten.ts";
+import {
+  call,
+  number,
+  ONE,
+  product,
+  substituted,
+  sum,
+  symbol,
+  type Term,
+  valueAt,
+} from "../algebra/terms.ts";
 
 export interface LawTerm {
-  /** The expression, in the syntax of `formula`. */
-  readonly text: string;
+  readonly term: Term;
   at(shape: Shape): number;
   /** How unusual it is. From `NAMED_RANK` on, a count with this term gets a name. */
   readonly rank: number;
@@ -12,147 +23,128 @@ export interface LawTerm {
 }
 
 export const NAMED_RANK = 3;
+/** The rank of the copies on a way down a tree. A bound has no more unusual term. */
+export const TREE_RANK = 6;
 const CAPPED_RANK = 7;
 
-type Part = Pick<LawTerm, "text" | "at">;
+const NODES = symbol("nodes");
+const TWO = number(2);
+const HALF = number(0.5);
 
-const named = (name: string): Part => ({ text: name, at: (shape) => shape[name] });
-const whole = (value: number): Part => ({ text: String(value), at: () => value });
-const grouped = ({ text }: Part): string => (/^\w+(\(.*\))?$/.test(text) ? text : `(${text})`);
+const plus = (a: Term, b: Term): Term => sum([a, b]);
+const minus = (a: Term, b: Term): Term => sum([a, product([number(-1), b])]);
+const times = (a: Term, b: Term): Term => product([a, b]);
+const over = (a: Term, b: Term): Term => product([a], [b]);
+const least = (a: Term, b: Term): Term => call("min", [a, b]);
+const greatest = (a: Term, b: Term): Term => call("max", [a, b]);
+const floor = (a: Term): Term => call("floor", [a]);
+const ceil = (a: Term): Term => call("ceil", [a]);
+const log = (a: Term): Term => call("log", [a]);
+const root = (a: Term): Term => call("sqrt", [a]);
+const lessOne = (a: Term): Term => minus(a, ONE);
+const rounded = (a: Term): Term[] => [floor(a), ceil(a)];
+const pairsOf = (terms: readonly Term[]): [Term, Term][] =>
+  terms.flatMap((a, i) => terms.slice(i + 1).map((b): [Term, Term] => [a, b]));
 
-const plus = (a: Part, b: Part): Part => ({ text: `${a.text} + ${b.text}`, at: (s) => a.at(s) + b.at(s) });
-const minus = (a: Part, b: Part): Part => ({ text: `${a.text} - ${b.text}`, at: (s) => a.at(s) - b.at(s) });
-const times = (a: Part, b: Part): Part => ({
-  text: `${grouped(a)} * ${grouped(b)}`,
-  at: (s) => a.at(s) * b.at(s),
-});
-const over = (a: Part, b: Part): Part => ({
-  text: `${grouped(a)} / ${grouped(b)}`,
-  at: (s) => a.at(s) / b.at(s),
-});
-const call = (name: "floor" | "ceil" | "sqrt" | "log", a: Part): Part => ({
-  text: `${name}(${a.text})`,
-  at: (s) => Math[name](a.at(s)),
-});
-const least = (a: Part, b: Part): Part => ({
-  text: `min(${a.text}, ${b.text})`,
-  at: (s) => Math.min(a.at(s), b.at(s)),
-});
-const greatest = (a: Part, b: Part): Part => ({
-  text: `max(${a.text}, ${b.text})`,
-  at: (s) => Math.max(a.at(s), b.at(s)),
-});
-
-const ONE = whole(1);
-const NODES = named("nodes");
-const lessOne = (a: Part): Part => minus(a, ONE);
-const rounded = (a: Part): Part[] => [call("floor", a), call("ceil", a)];
-const pairsOf = (parts: readonly Part[]): [Part, Part][] =>
-  parts.flatMap((a, i) => parts.slice(i + 1).map((b): [Part, Part] => [a, b]));
+const OTHERS = lessOne(NODES);
+const MAJORITY = floor(over(NODES, TWO));
 
 /** The fractions that quorums use. */
-const fractionsOf = (a: Part): Part[] =>
-  [
-    over(a, whole(3)),
-    over(times(whole(2), a), whole(3)),
-    over(a, whole(4)),
-    over(times(whole(3), a), whole(4)),
-  ].flatMap(rounded);
+const fractionsOf = (a: Term): Term[] =>
+  [1 / 3, 2 / 3, 1 / 4, 3 / 4].flatMap((part) => rounded(times(number(part), a)));
+
+/** Returns the faults that a cluster of `ratio * f + 1` nodes tolerates. */
+const faults = (ratio: number): Term => floor(over(OTHERS, number(ratio)));
 
 /** The quorums that follow from the number of tolerated faults: the Byzantine one, and the fast one of EPaxos. */
-function quorums(): Part[] {
-  const faults = (ratio: number): Part => call("floor", over(lessOne(NODES), whole(ratio)));
-  const half = (a: Part): Part => call("floor", over(a, whole(2)));
-  return [half(plus(NODES, faults(3))), half(plus(times(whole(3), faults(2)), ONE))];
-}
+const QUORUMS = [plus(NODES, faults(3)), plus(times(number(3), faults(2)), ONE)].map((twice) =>
+  floor(over(twice, TWO)),
+);
 
 /** The levels of a tree or a hypercube. The argument of each logarithm is never an exact power, so rounding is safe. */
-function levelsOf(base: Part): Part[] {
-  const half = whole(0.5);
-  const logOf = (a: Part): Part => over(call("log", a), call("log", base));
-  const ofTree = base.text === "2" ? [] : [call("floor", logOf(plus(times(lessOne(base), NODES), half)))];
-  return [call("floor", logOf(plus(NODES, half))), call("ceil", logOf(minus(NODES, half))), ...ofTree];
+function levelsOf(base: Term): Term[] {
+  const logOf = (a: Term): Term => over(log(a), log(base));
+  const ofTree = base === TWO ? [] : [floor(logOf(plus(times(lessOne(base), NODES), HALF)))];
+  return [floor(logOf(plus(NODES, HALF))), ceil(logOf(minus(NODES, HALF))), ...ofTree];
 }
 
 /** The levels of a tree whose fan-out may be 1. It is then a chain, and the logarithms of `levelsOf` have no value. */
-function levelsOrChain(base: Part): Part {
-  const inTree = over(
-    call("log", plus(times(lessOne(base), NODES), whole(0.5))),
-    call("log", greatest(base, whole(2))),
-  );
-  return greatest(call("floor", inTree), times(minus(whole(2), base), lessOne(NODES)));
+function levelsOrChain(base: Term): Term {
+  const inTree = over(log(plus(times(lessOne(base), NODES), HALF)), log(greatest(base, TWO)));
+  return greatest(floor(inTree), times(minus(TWO, base), OTHERS));
 }
 
-/** Lists the terms in `nodes` and in some settings, the plainest first. */
-export function lawTerms(settings: readonly string[]): LawTerm[] {
-  const knobs = settings.map(named);
-  const all = [NODES, ...knobs];
-  const others = lessOne(NODES);
+/** The sizes of groups if a setting divides all nodes, or all but one. */
+const groupsOf = (knob: Term): Term[] =>
+  [OTHERS, NODES].flatMap((size) => rounded(over(size, knob)).reverse());
+
+type Row = readonly [rank: number, terms: readonly Term[]];
+
+/** @param sizes the laws of the symbols that stand for the sizes of roles */
+function entriesOf(rows: readonly Row[], sizes: System): LawTerm[] {
+  return rows.flatMap(([rank, terms]) =>
+    terms.map((term) => {
+      const whole = Object.keys(sizes).length === 0 ? term : substituted(term, sizes);
+      return { term, rank, isCapped: rank === CAPPED_RANK, at: (shape: Shape) => valueAt(whole, shape) };
+    }),
+  );
+}
+
+/** Lists the terms of exact laws. It starts with `nodes`, the settings, and the sizes of roles. */
+export function lawTerms(settings: readonly string[], sizes: System = {}): LawTerm[] {
+  const knobs = settings.map(symbol);
+  const all = [NODES, ...knobs, ...Object.keys(sizes).map(symbol)];
   const pairs = pairsOf(all);
   const sums = pairs.flatMap(([a, b]) => [minus(a, b), plus(a, b)]);
-  const majority = call("floor", over(NODES, whole(2)));
-  const groups = knobs.flatMap((knob) =>
-    [others, NODES].flatMap((size) => rounded(over(size, knob)).reverse()),
+  const groups = knobs.flatMap(groupsOf);
+  const products = pairs.flatMap(([a, b]) => [times(a, b), times(b, lessOne(a)), times(a, lessOne(b))]);
+  // A setting may be a fraction or a percentage of the nodes.
+  const portions = knobs.flatMap((knob) => [times(knob, OTHERS), times(knob, NODES)]);
+  const percentages = portions.flatMap((part) => [part, over(part, number(100))]);
+  // These are the groups that a majority needs, and the rounds in which it is reached.
+  const forMajority = [...groups, ...knobs].flatMap((size) =>
+    [MAJORITY, plus(MAJORITY, ONE)].map((votes) => ceil(over(votes, size))),
   );
-  const levels = [whole(2), ...knobs].flatMap(levelsOf);
-  const ranks: readonly (readonly [rank: number, parts: readonly Part[]])[] = [
+  const perLevel = knobs.flatMap((knob) =>
+    levelsOf(knob).flatMap((depth) => [times(knob, depth), times(knob, lessOne(depth))]),
+  );
+  const capped = [1, 2, 3, 4].flatMap((taken) =>
+    [2, 3, 4].map((most) => least(minus(NODES, number(taken)), number(most))),
+  );
+  const rows: Row[] = [
     [0, all],
-    [1, all.flatMap((one) => rounded(over(one, whole(2))))],
+    [1, all.flatMap((one) => rounded(over(one, TWO)))],
     [1.5, sums],
     [2, all.flatMap((one) => [one, lessOne(one)]).flatMap(fractionsOf)],
-    [
-      1.8,
-      [
-        times(NODES, others),
-        ...pairs.flatMap(([a, b]) => [times(a, b), times(b, lessOne(a)), times(a, lessOne(b))]),
-      ],
-    ],
-    [2.5, knobs.flatMap((knob) => [times(knob, lessOne(knob)), least(knob, others), least(knob, majority)])],
-    [2.5, knobs.flatMap((knob) => [plus(majority, knob), minus(majority, knob)])],
-    [3, [...groups, ...quorums()]],
-    // A setting may be a fraction or a percentage of the nodes.
-    [
-      3.5,
-      knobs
-        .flatMap((knob) => [times(knob, others), times(knob, NODES)])
-        .flatMap((part) => [part, over(part, whole(100))])
-        .concat(knobs)
-        .flatMap(rounded),
-    ],
-    // The groups that a majority needs, and the rounds in which it is reached.
-    [
-      4,
-      [...groups, ...knobs].flatMap((size) =>
-        [majority, plus(majority, ONE)].map((votes) => call("ceil", over(votes, size))),
-      ),
-    ],
-    [
-      4.5,
-      sums.flatMap((sum) =>
-        [sum, lessOne(sum)].flatMap((one) => [whole(2), ...knobs].flatMap((by) => rounded(over(one, by)))),
-      ),
-    ],
-    [
-      5,
-      [...levels, ...levelsOf(whole(3)), ...rounded(call("sqrt", NODES)), ...rounded(call("sqrt", others))],
-    ],
-    [
-      6,
-      knobs.flatMap((knob) =>
-        levelsOf(knob).flatMap((depth) => [times(knob, depth), times(knob, lessOne(depth))]),
-      ),
-    ],
+    [1.8, [times(NODES, OTHERS), ...products]],
+    [2.5, knobs.flatMap((knob) => [times(knob, lessOne(knob)), least(knob, OTHERS), least(knob, MAJORITY)])],
+    [2.5, knobs.flatMap((knob) => [plus(MAJORITY, knob), minus(MAJORITY, knob)])],
+    [NAMED_RANK, [...groups, ...QUORUMS]],
+    [3.5, [...percentages, ...knobs].flatMap(rounded)],
+    [4, forMajority],
+    [5, [...[TWO, ...knobs, number(3)].flatMap(levelsOf), ...[NODES, OTHERS].map(root).flatMap(rounded)]],
+    [TREE_RANK, perLevel],
     [6.2, knobs.map(levelsOrChain)],
-    // A fan-out that small clusters cannot fill.
-    [6.5, knobs.map((knob) => least(knob, minus(others, knob)))],
-    [
-      CAPPED_RANK,
-      [1, 2, 3, 4].flatMap((taken) =>
-        [2, 3, 4].map((most) => least(minus(NODES, whole(taken)), whole(most))),
-      ),
-    ],
+    // This is a fan-out that small clusters cannot fill.
+    [6.5, knobs.map((knob) => least(knob, minus(OTHERS, knob)))],
+    [CAPPED_RANK, capped],
   ];
-  return ranks.flatMap(([rank, parts]) =>
-    parts.map((part) => ({ ...part, rank, isCapped: rank === CAPPED_RANK })),
-  );
+  return entriesOf(rows, sizes);
+}
+
+/** Lists the few terms from which a fit may combine several. They are safe to extrapolate, and include shares of the nodes. */
+export function fitTerms(settings: readonly string[]): LawTerm[] {
+  const knobs = settings.map(symbol);
+  const rows: Row[] = [
+    [1, [ONE]],
+    [1.1, [OTHERS]],
+    [1.2, [NODES, ...knobs.map(lessOne)]],
+    [1.25, knobs],
+    [1.5, [MAJORITY]],
+    [2, [times(NODES, OTHERS), over(OTHERS, NODES), levelsOf(TWO)[0]]],
+    [2.1, [over(ONE, NODES)]],
+    [2.2, [over(ONE, OTHERS), ...knobs.flatMap((knob) => [over(knob, NODES), over(OTHERS, knob)])]],
+    [2.9, [log(NODES), root(NODES)]],
+  ];
+  return entriesOf(rows, {});
 }

@@ -1,21 +1,15 @@
 /** Times that are sums of costs, each multiplied by a count. */
 
-import { sumOfCounts } from "../algebra/count-sums.ts";
-import { number, product } from "../algebra/terms.ts";
+import { factorOf, summandsOf } from "../algebra/count-sums.ts";
+import { approximate, isMarked, isZero, number, product, type Term, ZERO } from "../algebra/terms.ts";
 import { type Atom, atomValue } from "../trace/costs.ts";
+import type { Measured } from "../trace/measured.ts";
 import type { Point, Subject } from "../trace/subject.ts";
-import {
-  type Count,
-  type CountFinder,
-  countFrom,
-  expressionOf,
-  type Measured,
-  ZERO,
-} from "./fitted-counts.ts";
+import type { CountFinder } from "./fitted-counts.ts";
 import { headersAndFields } from "./fixed-bytes.ts";
 
 /** The count of each atom. Atoms that do not occur are absent. */
-export type Form = Readonly<Record<Atom, Count>>;
+export type Form = Readonly<Record<Atom, Term>>;
 
 /** The measured count of each atom at one shape. */
 export type MeasuredForm = Readonly<Record<Atom, Measured>>;
@@ -25,16 +19,17 @@ export const unitOf = ({ header }: Subject, atom: Atom): number =>
   atom.endsWith(":header") ? 1 / header : 1;
 
 /** Writes an exact count of headers that has odd fractions as whole headers and fields. */
-function withFields(subject: Subject, atom: Atom, count: Count): [Atom, Count][] {
+function withFields(subject: Subject, atom: Atom, count: Term): [Atom, Term][] {
   const [cost, part] = atom.split(":");
-  const isOdd = count.parts.some(({ factor }) => !Number.isInteger(2 * factor));
-  if (part !== "header" || !count.isExact || !isOdd) return [[atom, count]];
-  const bytes = product([number(subject.header), sumOfCounts(expressionOf(count))]);
-  return Object.entries(headersAndFields(bytes, subject)).map(([unit, term]) => [
-    `${cost}:${unit}`,
-    countFrom(term),
-  ]);
+  const isOdd = summandsOf(count).some((one) => !Number.isInteger(2 * factorOf(one)));
+  if (part !== "header" || isMarked(count) || !isOdd) return [[atom, count]];
+  const parts = headersAndFields(product([number(subject.header), count]), subject);
+  return Object.entries(parts).map(([unit, term]) => [`${cost}:${unit}`, term]);
 }
+
+/** Returns the form of some counts, without those that are 0. */
+export const formWith = (counts: readonly (readonly [Atom, Term])[]): Form =>
+  Object.fromEntries(counts.filter(([, count]) => !isZero(count)));
 
 /** Identifies a form from its counts at each of the finder's shapes. */
 export function formOf(subject: Subject, finder: CountFinder, measured: readonly MeasuredForm[]): Form {
@@ -52,13 +47,9 @@ export function formOf(subject: Subject, finder: CountFinder, measured: readonly
   });
   // A negative count means that the latency jumps near the probed point, for example at a size threshold.
   const checked = counts.map(
-    ([atom, count]) => [atom, { ...count, isExact: count.isExact && finder.isAtMost(ZERO, count) }] as const,
+    ([atom, count]) => [atom, finder.isAtMost(ZERO, count) ? count : approximate(count)] as const,
   );
-  return Object.fromEntries(
-    checked
-      .flatMap(([atom, count]) => withFields(subject, atom, count))
-      .filter(([, { parts }]) => parts.length > 0),
-  );
+  return formWith(checked.flatMap(([atom, count]) => withFields(subject, atom, count)));
 }
 
 /** Evaluates a form, in seconds. */
@@ -69,4 +60,14 @@ export const formAt = (subject: Subject, finder: CountFinder, form: Form, point:
     0,
   );
 
-export const isExact = (form: Form): boolean => Object.values(form).every((count) => count.isExact);
+export const isExact = (form: Form): boolean => !Object.values(form).some(isMarked);
+
+/** Whether no count of `a` exceeds that of `b` at any shape. */
+export const isCovered = (finder: CountFinder, a: Form, b: Form): boolean =>
+  Object.entries(a).every(([atom, count]) => finder.isAtMost(count, b[atom] ?? ZERO));
+
+/** Keeps the items that no other covers. Of equal ones, it keeps the first. */
+export const undominated = <Item>(all: readonly Item[], isBelow: (a: Item, b: Item) => boolean): Item[] =>
+  all.filter(
+    (one, i) => !all.some((other, j) => j !== i && isBelow(one, other) && (j < i || !isBelow(other, one))),
+  );

@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { mapValues } from "../../core/collections/records.ts";
 import { sumOfCounts } from "../algebra/count-sums.ts";
-import { listedText, NamedCounts } from "../algebra/named-counts.ts";
+import { NamedCounts, type Shape } from "../algebra/named-counts.ts";
 import { termOf } from "../algebra/read-term.ts";
-import { textOf, valueAt } from "../algebra/terms.ts";
-import type { Shape } from "../trace/subject.ts";
+import { solved } from "../algebra/shorten.ts";
+import { isMarked, textOf, valueAt, ZERO } from "../algebra/terms.ts";
 import { lawTerms } from "./dictionary.ts";
-import { exactLaw, type Law, lawOfEqualGroups, type Sample } from "./laws.ts";
+import { exactLaw, type Law, lawOfEqualGroups, type Sample, upperBound } from "./laws.ts";
+import { namedSizes } from "./role-sizes.ts";
 
 const SIZES = [3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 22, 37];
 const GROUPS = [2, 3, 4, 5, 6].flatMap((k) =>
@@ -21,14 +23,8 @@ const inNodes = (count: (nodes: number) => number, sizes = SIZES, error = 0): Sa
     ({ nodes }) => count(nodes),
     error,
   );
-const written = (law: Law | null): unknown[] | null => law && [law.factor, law.term?.text, law.offset];
-
-test("every term's text has the value of its function", () => {
-  for (const { text, at } of lawTerms(["k", "j"])) {
-    const shape = { nodes: 23, k: 3, j: 5 };
-    assert.ok(Math.abs(valueAt(termOf(text), shape) - at(shape)) < 1e-9, text);
-  }
-});
+const written = (law: Law | null): unknown[] | null =>
+  law && [law.factor, law.term ? textOf(law.term.term) : undefined, law.offset];
 
 test("a law is the plainest multiple of one term that gives every value", () => {
   const lawOf = (count: (nodes: number) => number) => written(exactLaw(lawTerms([]), inNodes(count)));
@@ -59,10 +55,10 @@ test("the depth of a tree has a law that includes the chain of a fan-out of 1", 
   const depthOf = (node: number, k: number): number =>
     node === 0 ? 0 : 1 + depthOf(Math.floor((node - 1) / k), k);
   const law = exactLaw(
-    lawTerms(["k"]).filter(({ text }) => text.includes("log(")),
+    lawTerms(["k"]).filter(({ term }) => textOf(term).includes("log(")),
     samplesOf(shapes, ({ nodes, k }) => depthOf(nodes - 1, k)),
   );
-  const term = termOf(String(law?.term?.text));
+  const term = law?.term?.term ?? ZERO;
   assert.deepEqual(
     [1, 2].map((k) => valueAt(term, { nodes: 64, k })),
     [63, 6],
@@ -112,21 +108,86 @@ test("counts add up as a paper would write them", () => {
   assert.equal(added("-share", "1"), "1 - share");
 });
 
-test("equal laws share a name, and a listed count takes the value of the nearest size", () => {
+test("equal laws share a name, and listed values give no number between their sizes", () => {
   const names = new NamedCounts();
   const wish = { letter: "k", index: "pre-vote", meaning: "" };
-  const listed = [
-    [3, 1],
+  const law = { kind: "law", term: termOf("nodes / 2") } as const;
+  const values = [
+    [3, 6],
     [6, 2.5],
     [12, 4],
   ] as const;
-  const defined = [{ law: termOf("nodes / 2") }, { law: termOf("nodes / 2") }, { listed }].map((one) =>
-    names.define(wish, one),
+  const defined = [law, law, { kind: "listed", values } as const, { ...law, kind: "bound" } as const].map(
+    (one) => names.define(wish, one),
   );
-  assert.deepEqual(defined, ["k_prevote", "k_prevote", "k_prevote2"]);
+  assert.deepEqual(defined.map(textOf), ["k_prevote", "k_prevote", "k_prevote2", "k_prevote3"]);
+  assert.deepEqual(
+    defined.map((one) => isMarked(names.marked(one))),
+    [false, false, true, true],
+  );
+  assert.deepEqual(
+    [3, 4, 6, 12, 13].map((nodes) => solved(names.equations, { nodes })["k_prevote2"]),
+    [6, Number.NaN, 2.5, 4, Number.NaN],
+  );
+  // The search for paths needs a number at every shape.
   assert.deepEqual(
     [4, 5, 9, 10].map((nodes) => names.at({ nodes })["k_prevote2"]),
-    [1, 2.5, 2.5, 4],
+    [6, 2.5, 2.5, 4],
   );
-  assert.equal(listedText(listed, 1), "nodes <= 3 ? 1 : nodes <= 8 ? 2.5 : 4");
+});
+
+test("a constant that some nodes share is a fraction, and no rounded decimal", () => {
+  const constantOf = (value: number): number | undefined =>
+    exactLaw(
+      [],
+      inNodes(() => value),
+    )?.offset;
+  assert.deepEqual([2 / 3 + 4e-4, 1 / 16, 1 / 17].map(constantOf), [2 / 3, 1 / 16, 0.059]);
+});
+
+test("a bound is the closest law that no value exceeds, if it is reached three times", () => {
+  const sizes = [3, 4, 5, 6, 7, 8, 10, 12, 31, 40, 63];
+  const depth = (n: number): number => Math.floor(Math.log2(n));
+  const boundOf = (count: (nodes: number) => number, own = sizes) =>
+    written(upperBound(lawTerms([]), inNodes(count, own)));
+  // The path to the last leaf of a binary tree takes a second copy at each right turn.
+  const copies = (n: number): number => depth(n) + n.toString(2).slice(1).replaceAll("0", "").length;
+  assert.deepEqual(boundOf(copies), [2, "floor(log(nodes + 1 / 2) / log(2))", 0]);
+  assert.deepEqual(
+    boundOf((n) => ([3, 7, 31].includes(n) ? 2 : 1)),
+    [0, undefined, 2],
+  );
+  assert.equal(
+    boundOf((n) => ([3, 7].includes(n) ? 2 : 1), [3, 4, 5, 7]),
+    null,
+  );
+  // A count far below its bound is not described by it.
+  assert.deepEqual(
+    [4.1, 3.9].map((low) => boundOf((n) => (n === 40 ? low : 10))),
+    [[0, undefined, 10], null],
+  );
+});
+
+test("a role that takes the remaining nodes gets a name, which the dictionary can use", () => {
+  const shapes = [2, 3, 4, 5, 6].flatMap((k) =>
+    [1, 2, 5, 6].map((j) => ({ k, j, nodes: 40 + k * k + 3 * j })),
+  );
+  const sizesAt = ({ nodes, k, j }: Shape): Map<string, number> =>
+    new Map(Object.entries({ leader: 1, proxy: k, acceptor: k * j, replica: nodes - 1 - k - k * j }));
+  const counts = new NamedCounts();
+  const sizes = namedSizes(new Map(shapes.map((shape) => [shape, sizesAt(shape)])), ["k", "j"], counts);
+  assert.deepEqual(mapValues(sizes, textOf), { n_replica: "nodes - k - k * j - 1" });
+  const majority = samplesOf(shapes, (shape) => Math.floor(Number(sizesAt(shape).get("replica")) / 2) + 1);
+  assert.deepEqual(written(exactLaw(lawTerms(["k", "j"], sizes), majority)), [1, "floor(n_replica / 2)", 1]);
+  const followers = shapes.map(
+    (shape) =>
+      [
+        shape,
+        new Map([
+          ["leader", 1],
+          ["follower", shape.nodes - 1],
+        ]),
+      ] as const,
+  );
+  assert.deepEqual(namedSizes(new Map(followers), ["k", "j"], counts), {});
 });

@@ -1,8 +1,11 @@
 /** Finds the law `factor * term + offset` of one count. A count without an exact law gets none. */
 
-import type { Shape } from "../trace/subject.ts";
+import { average } from "../../core/math/sum.ts";
+import { sumOfCounts } from "../algebra/count-sums.ts";
+import type { Shape } from "../algebra/named-counts.ts";
+import { number, product, type Term, ZERO } from "../algebra/terms.ts";
+import type { Measured } from "../trace/measured.ts";
 import type { LawTerm } from "./dictionary.ts";
-import type { Measured } from "./fitted-counts.ts";
 
 /** A count at one shape. Its error is 0 unless the count is a mean over requests that differ at random. */
 export interface Sample extends Measured {
@@ -29,6 +32,9 @@ export const divides = ({ setting, spared }: Division, shape: Shape): boolean =>
 
 export const lawAt = ({ term, factor, offset }: Law, shape: Shape): number =>
   factor * (term?.at(shape) ?? 0) + offset;
+
+export const termOfLaw = ({ term, factor, offset }: Law): Term =>
+  sumOfCounts([product([number(factor), term?.term ?? ZERO]), number(offset)]);
 
 /** With fewer different values, a term could match by accident. */
 const LEAST_VALUES = 4;
@@ -67,11 +73,23 @@ function weightedMean(samples: readonly Sample[], of: (sample: Sample) => number
   return total / weights;
 }
 
+/** The largest denominator of a constant, such as the 3 of a job that three nodes share. */
+const MAX_DENOMINATOR = 16;
+
+/** Returns the fraction that a value rounds, or else its first digits. */
+function asFraction(value: number): number {
+  for (let below = 1; below <= MAX_DENOMINATOR; below++) {
+    const near = Math.round(value * below) / below;
+    if (Math.abs(near - value) < ROUNDING / 2) return near;
+  }
+  return Number(value.toFixed(3));
+}
+
 /** Returns the plain number that every value has. A noisy mean must be a multiple of 1/2. */
 function constantLaw(samples: readonly Sample[]): Law | null {
   const value = weightedMean(samples, (one) => one.value);
   const isKnown = samples.some(({ error }) => error <= ROUNDING);
-  const offset = isKnown ? Number(value.toFixed(3)) : toHalves(value);
+  const offset = isKnown ? asFraction(value) : toHalves(value);
   const law = { term: null, factor: 0, offset };
   return holds(law, samples) ? law : null;
 }
@@ -133,4 +151,56 @@ export function lawOfEqualGroups(
     });
   });
   return scored.sort((a, b) => a.score - b.score)[0]?.law ?? null;
+}
+
+const BOUND_FACTORS = [0.5, 1, 1.5, 2, 3, 4];
+/** A bound must equal the count at this many values of its term. Two points fit any straight line. */
+const LEAST_TIGHT = 3;
+/** No count may be further below its bound than this fraction of the bound, unless it is only that many below. */
+const MAX_SLACK = { fraction: 0.6, count: 2 };
+
+/** A bound without an offset is preferred unless its mean slack is larger by this fraction. */
+const OFFSET_PRICE = 0.05;
+
+/** Returns the closest law that no value exceeds, and that several values reach. */
+export function upperBound(terms: readonly LawTerm[], samples: readonly Sample[]): Law | null {
+  const slopes = [
+    { term: null, factor: 0 },
+    ...terms.flatMap((term) => BOUND_FACTORS.map((factor) => ({ term, factor }))),
+  ];
+  const scored = slopes.flatMap((slope) => {
+    const rests = samples.map(({ shape, value }) => value - lawAt({ ...slope, offset: 0 }, shape));
+    const law = { ...slope, offset: toHalves(Math.max(...rests)) };
+    const slacks = rests.map((rest) => law.offset - rest);
+    const bounds = samples.map(({ value }, i) => value + slacks[i]);
+    const tight = samples.filter((_, i) => Math.abs(slacks[i]) < ROUNDING);
+    const reached = new Set(tight.map(({ shape }) => slope.term?.at(shape) ?? shape.nodes));
+    const holds = slacks.every(
+      (slack, i) => slack > -ROUNDING && slack <= Math.max(MAX_SLACK.count, MAX_SLACK.fraction * bounds[i]),
+    );
+    const score =
+      average(slacks) / average(bounds) + oddness(law) / 100 + (law.offset === 0 ? 0 : OFFSET_PRICE);
+    return holds && reached.size >= LEAST_TIGHT ? [{ law, score }] : [];
+  });
+  return scored.sort((a, b) => a.score - b.score)[0]?.law ?? null;
+}
+
+/** A term that is below `least` at the shapes that lack a role or a step. */
+export interface Threshold {
+  readonly term: LawTerm;
+  readonly least: number;
+}
+
+/** Returns the condition that excludes all of `bad`, and admits `own` and the most of `good`. The earlier term wins a tie. */
+export function widestThreshold(
+  terms: readonly LawTerm[],
+  own: Shape,
+  good: readonly Shape[],
+  bad: readonly Shape[],
+): Threshold | null {
+  const valid = terms
+    .map((term) => ({ term, least: Math.floor(Math.max(...bad.map(term.at))) + 1 }))
+    .filter(({ term, least }) => Number.isFinite(least) && term.at(own) >= least);
+  const admitted = valid.map(({ term, least }) => good.filter((shape) => term.at(shape) >= least).length);
+  return valid[admitted.indexOf(Math.max(...admitted))] ?? null;
 }

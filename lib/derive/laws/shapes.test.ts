@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { slow } from "../../slow.fixture.ts";
+import type { Shape } from "../algebra/named-counts.ts";
 import { LOCAL } from "../behaviors.fixture.ts";
 import { relayTree } from "../protocols.fixture.ts";
 import { clientsAt, MACHINES, RING, screenedFor, subjectFor } from "../structures.fixture.ts";
 import { voting } from "../topologies.fixture.ts";
-import type { Shape, Subject } from "../trace/subject.ts";
+import type { Subject } from "../trace/subject.ts";
 import { shapesFor, timedShapes } from "./shapes.ts";
 
 const sizes = (shapes: readonly Shape[]): string => shapes.map(({ nodes }) => nodes).join(" ");

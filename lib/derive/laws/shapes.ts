@@ -6,13 +6,14 @@
  */
 
 import { type RandomStream, randomStreams } from "../../core/random/random.ts";
-import { NamedCounts } from "../algebra/named-counts.ts";
+import { NamedCounts, type Shape } from "../algebra/named-counts.ts";
 import { inputName } from "../algebra/symbols.ts";
-import { hasClientsEverywhere } from "../print/derived-inputs.ts";
+import type { Values } from "../algebra/terms.ts";
+import { hasClientsEverywhere } from "../trace/layout.ts";
 import { byCodePoint } from "../trace/ledger.ts";
 import { probe } from "../trace/probe.ts";
-import { ifAllowed, isFractional, numberSettings, type Screened } from "../trace/screening.ts";
-import { type Shape, type Subject, systemAt, turnsAt } from "../trace/subject.ts";
+import { isFractional, numberSettings, type Screened } from "../trace/screening.ts";
+import { allowedSize, ifAllowed, isTied, type Subject, systemAt, turnsAt } from "../trace/subject.ts";
 import { kindsOf, Traces } from "../trace/traces.ts";
 import { CountFinder } from "./fitted-counts.ts";
 
@@ -79,23 +80,38 @@ class ShapeMaker {
   /** The settings of a shape that the protocol derives. */
   private readonly derived: readonly string[];
   private readonly random: RandomStream;
+  private readonly isTied: boolean;
 
   constructor(subject: Subject, derived: readonly string[]) {
     this.subject = subject;
     this.derived = derived;
+    this.isTied = subject.variables.length > 0 && isTied(subject);
     this.random = randomStreams(subject.seed).stream("shapes");
   }
 
-  /** Returns the shape with these values of the variables, or null if the protocol rejects or changes them. */
-  with(nodes: number, values: Subject["given"]): Shape | null {
+  /**
+   * Returns the shape with these values of the variables, or null if the protocol rejects or changes them. If the
+   * protocol ties the cluster size to them, the size follows.
+   */
+  with(size: number, values: Subject["given"]): Shape | null {
     const { subject } = this;
     const { system, workload, variables } = subject;
+    const nodes = this.isTied ? allowedSize(subject, values as Values, 1) : size;
+    if (nodes === undefined) return null;
     const named = hasClientsEverywhere(system, workload) ? [] : workload.clients;
     if (named.some(({ at }) => Number(/^node (\d+)$/.exec(at)?.[1] ?? 0) >= nodes)) return null;
     const shape = shapeWith(values, variables, nodes);
     const settings = ifAllowed(() => systemAt(subject, { ...subject.at, shape }).settings);
     const isKept = settings !== null && variables.every((name) => settings[name] === values[name]);
     return isKept ? shapeWith(settings, [...this.derived, ...variables], nodes) : null;
+  }
+
+  /** Returns the smallest shape with the user's settings but for some values, and with some nodes to spare. */
+  fitted(changed: Values, spare: number): Shape | null {
+    const { subject } = this;
+    const values = { ...subject.system.settings, ...changed };
+    const least = allowedSize(subject, changed, this.isTied ? 1 : subject.at.shape.nodes);
+    return least === undefined ? null : (this.with(least + spare, values) ?? this.with(least, values));
   }
 
   /** Returns the shape with the user's settings, as they would be at that size. */
@@ -165,14 +181,10 @@ function derivedSettings(subject: Subject): string[] {
   const maker = new ShapeMaker(subject, integers);
   const own = shapeWith(system.settings, [...integers, ...variables], subject.at.shape.nodes);
   const all = [own, ...Array.from({ length: 38 }, (_, i) => maker.drawn(i + 3, () => true) ?? []).flat()];
-  const plain = new CountFinder(
-    all.map((shape) => shapeWith(shape, variables.map(inputName), shape.nodes)),
-    variables,
+  const plain = new CountFinder(all.map((shape) => shapeWith(shape, variables.map(inputName), shape.nodes)));
+  return integers.filter(
+    (name) => plain.lawOf(all.map((shape) => ({ value: shape[name], error: 0 }))) === null,
   );
-  return integers.filter((name) => {
-    const count = plain.lawOf(all.map((shape) => ({ value: shape[name], error: 0 })));
-    return count === null || count.parts.filter(({ term }) => term !== "1").length > 1;
-  });
 }
 
 /** Keeps the smallest, the largest, and some evenly spaced shapes between them. */
@@ -251,7 +263,7 @@ export function timedShapes(given: Screened, sweep?: SweptSettings): TimedShapes
   const near = [seed, ...at(sizes ? withSwept(TIMED_SIZES, sizes) : TIMED_SIZES)];
   return {
     screened,
-    finder: new CountFinder(near, [], sizes),
+    finder: new CountFinder(near, sizes),
     swept: [seed],
     regular: near,
     near,
@@ -324,6 +336,19 @@ function otherValues(maker: ShapeMaker, subject: Subject, own: Shape): Shape[] {
   });
 }
 
+/** The number of values that each setting should take. */
+const ENOUGH_VALUES = 5;
+/** A role of this many nodes shows whether they take turns. */
+const ROOMY_ROLE = 3;
+
+/** Returns a shape in which each role of a user's protocol has several nodes. */
+function roomyShapes(maker: ShapeMaker, { protocol, system }: Subject, counting: readonly string[]): Shape[] {
+  if (!protocol.isUserDefined || counting.length === 0) return [];
+  const values = counting.map((name) => [name, Math.max(ROOMY_ROLE, Number(system.settings[name]))]);
+  const shape = maker.fitted(Object.fromEntries(values), ROOMY_ROLE);
+  return shape === null ? [] : [shape];
+}
+
 /**
  * @param reads the share of reads among the requests that count as writes, which is 0 unless reads are no separate kind
  * @param sweep the points of a sweep, at which the counts must be right
@@ -331,7 +356,8 @@ function otherValues(maker: ShapeMaker, subject: Subject, own: Shape): Shape[] {
 export function shapesFor(given: Screened, reads: number, sweep?: SweptSettings): Shapes {
   const { screened, maker, seed } = startOf(given);
   const { subject } = screened;
-  const traces = new Traces(screened, reads);
+  const counting = subject.variables.filter((name) => !hasFractions(subject, name));
+  const traces = new Traces(screened, reads, roomyShapes(maker, subject, counting));
   const probed = new Probed(traces, seed);
   const kept = (shapes: readonly (Shape | null)[]): Shape[] =>
     shapes.flatMap((shape) => (shape !== null && probed.isAffordable(shape) && probed.add(shape)) || []);
@@ -346,9 +372,15 @@ export function shapesFor(given: Screened, reads: number, sweep?: SweptSettings)
   const alike = kept(
     thinned(stated.filter((shape) => keyOf(shape) === keyOf(maker.own(shape.nodes) ?? seed))),
   );
-  for (const name of subject.variables.filter((one) => !hasFractions(subject, one)))
+  for (const name of counting) {
     for (const [value, size] of EQUAL_GROUPS)
       for (const spared of [0, 1]) maker.drawn(value * size + spared, probed.adds, { [name]: value });
+    // Random values rarely fit a cluster that several roles share.
+    const hasFew = (): boolean =>
+      new Set(probed.regular.map((one) => one[inputName(name)])).size < ENOUGH_VALUES;
+    for (let more = 1; more < ENOUGH_VALUES && hasFew(); more++)
+      kept([maker.fitted({ [name]: seed[inputName(name)] + more }, more)]);
+  }
   const largest = swept.reduce((a, b) => (b.nodes > a.nodes ? b : a));
   const base = sweep ? largest.nodes : Math.max(LEAST_BASE, largest.nodes);
   const far = FAR.flatMap(([factor, more], i) => {
@@ -377,7 +409,6 @@ export function shapesFor(given: Screened, reads: number, sweep?: SweptSettings)
     screened,
     finder: new CountFinder(
       [...probed.all.values()].map(({ shape }) => shape),
-      subject.variables,
       sweep?.map(({ nodes }) => nodes),
       subject.counts,
     ),

@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SpaceTime, TraceMessage } from "../../core/trace.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
+import { textOf, valueAt, ZERO } from "../algebra/terms.ts";
 import { MACHINES, screenedFor, structureFor, subjectFor } from "../structures.fixture.ts";
-import { valuesAt } from "../terms/evaluation.ts";
+import { costInputs } from "../terms/situation.ts";
 import { epochs } from "../topologies.fixture.ts";
 import { criticalPath, cut } from "./critical-path.ts";
 
@@ -51,10 +52,10 @@ test("the terms along a ring add up to the time at which each hop arrives", () =
     [1, 2, 3, 4, 0, 5],
   );
   assert.equal(trace.messages.length, 7);
-  assert.equal(steps[2].term, "delay + (payload + header) * bitsPerByte / bandwidth + cpuSend + cpuReceive");
+  assert.equal(textOf(steps[2].term), "delay + (payload + header) / bandwidth + cpuSend + cpuReceive");
   let total = 0;
   for (const { term, waits, message: index } of steps) {
-    total += valuesAt(structure, { term }, structure.screened.typical, 0).term;
+    total += valueAt(term, costInputs(structure.screened.subject, structure.screened.typical, 0));
     near(Number(trace.messages[index].arrived), total, 1e-3);
     assert.equal(waits, false);
   }
@@ -67,6 +68,6 @@ test("a step that waits for a timer says so", () => {
   const screened = screenedFor(subjectFor(epochs(MACHINES)), { behavior: "timed" });
   assert.deepEqual(
     criticalPath(structureFor({ screened }), 0).steps.map(({ term, waits }) => [term, waits]),
-    [["0", true]],
+    [[ZERO, true]],
   );
 });

@@ -1,7 +1,8 @@
 /** Follows one request through the cluster, and finds the term that each message adds to its latency. */
+
 import type { SpaceTime, TraceMessage } from "../../core/trace.ts";
-import { number } from "../algebra/terms.ts";
-import { FormWriter } from "../terms/form-terms.ts";
+import { number, type Term } from "../algebra/terms.ts";
+import { FormTerms } from "../terms/form-terms.ts";
 import { formOfItems, tallyOf } from "../terms/items.ts";
 import type { Structure } from "../terms/structure.ts";
 import { type Hop, stepsOf } from "../trace/hops.ts";
@@ -18,8 +19,8 @@ export interface PathStep {
   /** Index in the trace of the message that ends it. */
   readonly message: number;
   readonly hop: Hop;
-  /** Expression for its time at this cluster size. */
-  readonly term: string;
+  /** Its time at this cluster size. */
+  readonly term: Term;
   /** True if it follows a wait for a timer, which the term does not show. */
   readonly waits: boolean;
 }
@@ -94,7 +95,7 @@ export function criticalPath({ screened, finder }: Structure, reads: number): Cr
       ? messages.findIndex(({ from, arrived }) => from === node && isSameTime(arrived ?? Number.NaN, arrival))
       : -1;
   const { steps, isWhole } = stepsOf(last, rolesAt(subject, point));
-  const writer = new FormWriter(finder);
+  const terms = new FormTerms(finder);
   const found = steps.map(({ hop, uses }, i): PathStep => {
     const tally = tallyOf([uses.flatMap((use) => splitter.piecesOf(use, point))], false);
     const items = [...tally.values()].map((item) => ({
@@ -104,7 +105,7 @@ export function criticalPath({ screened, finder }: Structure, reads: number): Cr
       bytes: number(item.bytes),
     }));
     const message = uses.length === 0 ? -1 : indexOf(uses[uses.length - 1]);
-    const term = writer.time(formOfItems(subject, items));
+    const term = terms.time(formOfItems(subject, items));
     return {
       message: message < 0 ? messages.indexOf(reply) : message,
       hop,

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SystemSpec } from "../../core/spec/system.ts";
+import { batchingFor, formsFor } from "../bases.fixture.ts";
 import { scripted } from "../behaviors.fixture.ts";
 import {
   BATCHED,
@@ -17,21 +18,25 @@ import {
   subjectFor,
   withCpu,
 } from "../structures.fixture.ts";
-import { exactEquations } from "../terms/limits.ts";
+import type { Batching } from "../terms/batching.ts";
 import type { Structure } from "../terms/structure.ts";
 import { definitionOf, modelOf } from "./definition.ts";
 import { modelFile } from "./model-file.ts";
 
-const define = (structure: Structure) =>
-  definitionOf(structure, { ...exactEquations(structure, null), wait: "cpuDemand" }, "It fits.");
+const define = (structure: Structure, batching: Batching | null = null) =>
+  definitionOf(formsFor(structure, { wait: "cpuDemand" }, batching), "It fits.");
 const plain = define(structureFor());
 
 test("a model has only the symbols that its outputs need, each with its range", () => {
   assert.deepEqual(
     [plain.id, Object.keys(plain.between), Object.keys(plain.outputs)],
-    ["derivedTestRing", ["cpuDemand"], ["writeLatency", "wait", "capacity", "utilization"]],
+    [
+      "derivedTestRing",
+      ["cpuDemand", "linkDemand", "idleLatency"],
+      ["commitLatency", "writeLatency", "wait", "capacity", "utilization"],
+    ],
   );
-  assert.equal(plain.equations.length, 5);
+  assert.equal(plain.equations.length, 8);
   assert.equal(plain.scope.inputs.join(" "), "nodes rate payload delay bandwidth cpuSend cpuReceive");
   const { nodes, bandwidth, delay, readShare, header } = define(MIXED).inputs;
   assert.deepEqual(
@@ -41,12 +46,12 @@ test("a model has only the symbols that its outputs need, each with its range", 
 });
 
 test("a model of lone requests applies only below 90% utilization", () => {
-  const batched = define(structureFor({ write: BATCHED }));
+  const batched = define(structureFor({ write: BATCHED }), batchingFor());
   assert.deepEqual(
     [plain.requires, batched.requires, plain.stable],
-    [[], ["utilization < 0.9"], ["utilization < 1"]],
+    [[], ["rate * unbatchedDemand < 0.9"], ["utilization < 1"]],
   );
-  assert.match(modelFile(batched), /hardly batches.*requires: \["utilization < 0.9"\]/s);
+  assert.match(modelFile(batched), /hardly batches.*requires: \["rate \* unbatchedDemand < 0.9"\]/s);
   assert.doesNotMatch(modelFile(plain), /hardly batches|requires/);
 });
 
@@ -62,7 +67,9 @@ test("on a shared link, a model of several copies applies only to payloads that 
   const small = definedAt(3936, 2);
   const large = definedAt(3937, 2);
   assert.deepEqual(
-    [small, large, definedAt(3936, 1), definedAt(3936, 2, RING)].map(({ requires }) => requires),
+    [small, large, definedAt(3936, 1), definedAt(3936, 2, RING)].map(({ requires }) =>
+      requires.filter((one) => one.startsWith("payload")),
+    ),
     [["payload <= unsplitPayload"], ["payload > unsplitPayload"], [], []],
   );
   const inputs = { rate: 1, payload: 3937, delay: 1, bandwidth: 1e9, cpuSend: 1e-6 };

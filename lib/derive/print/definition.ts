@@ -1,29 +1,24 @@
 /** Turns derived equations into the definition of a model. */
 
 import { mapValues } from "../../core/collections/records.ts";
-import type { NumberParameter } from "../../core/settings/parameters.ts";
 import { type Feature, isActive } from "../../core/spec/features.ts";
-import { readEquation } from "../../formula/equation.ts";
-import { symbolsOf } from "../../formula/expression.ts";
-import { type Symbols, settingSymbol, sub } from "../../formula/field-symbols.ts";
 import { defineModel } from "../../formula/model.ts";
 import type { AnyModel, NumberInput, Quantity } from "../../formula/model-types.ts";
 import { unrepresented } from "../../protocols/declarations.ts";
-import { termOf } from "../algebra/read-term.ts";
-import { INPUTS, inputName, PATH_INPUTS, RESULTS } from "../algebra/symbols.ts";
-import { namesIn } from "../algebra/terms.ts";
-import { ZERO } from "../laws/fitted-counts.ts";
-import { withFraming } from "../terms/framing.ts";
-import { type Equations, mixesReads, staysUnbatched } from "../terms/limits.ts";
+import { inlined, neededFor, type System } from "../algebra/shorten.ts";
+import { PATH_INPUTS, SYMBOLS } from "../algebra/symbols.ts";
+import { isNumber, namesIn, product, substituted, symbol, textOf, unmarked, ZERO } from "../algebra/terms.ts";
+import { ALONE, mixesReads } from "../terms/limits.ts";
+import { packetInputs } from "../terms/packets.ts";
 import type { Structure } from "../terms/structure.ts";
 import { BANDWIDTHS, FIXED_DELAY } from "../trace/costs.ts";
 import { HANDLER_PER_BYTE, HANDLER_TIME } from "../trace/handler-time.ts";
-import { type Subject, unsplitPayload } from "../trace/subject.ts";
+import { unsplitPayload } from "../trace/subject.ts";
+import { type GeneralForms, staysUnbatched } from "../waits/general-forms.ts";
 import {
   type DerivedScope,
   derivedInputs,
   isInput,
-  packetInputs,
   sharedSettings,
   structuralSettings,
 } from "./derived-inputs.ts";
@@ -80,35 +75,18 @@ const KEPT_FROM_SYSTEM: readonly Feature[] = [
 /** Like `KEPT_FROM_SYSTEM`, for features that a model covers only if it says so. */
 const REPRESENTED_IF_USED: readonly Feature[] = ["cost of execution", "one fsync per record", "shared links"];
 
-/** Returns the notation of everything that the equations can contain. */
-export function symbolsFor({ protocol, counts }: Subject): Symbols {
-  const taken = [...Object.values({ ...INPUTS, ...RESULTS }).map(({ text }) => text), ..."cdjLNQR"];
-  const own = Object.entries(protocol.parameters).flatMap(([name, parameter]) => {
-    if (!("dimension" in parameter)) return [];
-    const symbol = settingSymbol(name, (parameter as NumberParameter).dimension, parameter.meaning);
-    const [text, tex] = sub(name, "set");
-    return [[inputName(name), taken.includes(symbol.text) ? { ...symbol, text, tex } : symbol]];
-  });
-  return { ...Object.fromEntries(own), ...counts.symbols, ...INPUTS, ...RESULTS };
-}
-
-/** Returns the symbols on which the given ones depend, including themselves. */
-export function neededFor(equations: Equations, wanted: readonly string[]): Set<string> {
-  const needed = new Set(wanted);
-  for (const name of needed)
-    if (name in equations)
-      symbolsOf(readEquation("derive", `${name} = ${equations[name]}`).expression, needed);
-  return needed;
-}
-
 /** Lists the settings that shape the formula without appearing in it. */
 function fixedSettings(
   { screened }: Structure,
   inputs: readonly string[],
+  hasListed: boolean,
 ): NonNullable<DerivedScope["fixed"]> {
-  const { system, workload } = screened.subject;
+  const { system, workload, variables, given } = screened.subject;
   const { keys, cpuPerByte, groupCommit, ...shared } = sharedSettings(system, workload);
-  const own = structuralSettings(system).filter((name) => !isInput(name, inputs));
+  // Listed counts were traced only with the user's settings.
+  const isFree = (name: string): boolean => isInput(name, inputs) && !(hasListed && variables.includes(name));
+  const stated = hasListed ? variables.filter((name) => given[name] === system.settings[name]) : [];
+  const own = [...structuralSettings(system), ...stated].filter((name) => !isFree(name));
   return {
     ...shared,
     ...(screened.dependsOnKeys ? { keys } : {}),
@@ -128,15 +106,20 @@ interface Condition {
 }
 
 const UNBATCHED: Condition = {
-  requires: `utilization < ${UNBATCHED_LIMIT}`,
+  requires: `rate * unbatchedDemand < ${UNBATCHED_LIMIT}`,
   assumes:
     "The latency holds for rates at which the protocol hardly batches. The capacity assumes full batches.",
+};
+
+const SHARED_PACKETS: Condition = {
+  requires: "packetHeaders * (1 - sharesPackets) <= 0 * packetHeaders",
+  assumes: "Messages that wait for a link share their packets, as they do with TCP.",
 };
 
 /** Returns the payloads whose copies leave a shared link as the user's do, if a node sends several copies. */
 function likePayloads({ screened: { subject }, finder, write }: Structure): Condition[] {
   const limit = unsplitPayload(subject.system);
-  const broadcasts = (write.alone ?? write.saturated).roles.some(({ busy }) =>
+  const broadcasts = ALONE(write).roles.some(({ busy }) =>
     finder.shapes.some((shape) => finder.at(busy.egress["bandwidth:payload"] ?? ZERO, shape) > 1),
   );
   if (!(limit > 0 && limit < Infinity && broadcasts)) return [];
@@ -149,8 +132,8 @@ function likePayloads({ screened: { subject }, finder, write }: Structure): Cond
 
 /** Returns the condition under which requests take the derived paths, if the model has its inputs. */
 function likeSettings({ range }: Structure, needed: ReadonlySet<string>): Condition[] {
-  if (!range || ![...namesIn(termOf(range.term.text))].every((name) => needed.has(name))) return [];
-  const requires = `${range.term.text} >= ${range.least}`;
+  if (!range || !namesIn(range.term.term).every((name) => needed.has(name))) return [];
+  const requires = `${textOf(range.term.term)} >= ${range.least}`;
   return [
     { requires, assumes: `${requires}. Otherwise, requests may take a shorter path, so derive again.` },
   ];
@@ -168,21 +151,45 @@ function ignoredBy(structure: Structure): Feature[] {
   ];
 }
 
+/** A model's bandwidths are in bit/s. */
+const IN_BITS = Object.fromEntries(
+  BANDWIDTHS.map((name) => [name, product([symbol(name)], [symbol("bitsPerByte")])]),
+);
+
+/** Returns the equations that a model's outputs and conditions need. A number with a unit stands where it is used. */
+function equationsOf({ basis, system, symbols }: GeneralForms, outputs: readonly string[]): System {
+  const all = { ...basis.structure.screened.subject.counts.equations, ...system };
+  const needed = neededFor(all, [...outputs, "unbatchedDemand"]);
+  return inlined(
+    needed,
+    (name, term) => outputs.includes(name) || !isNumber(term) || symbols[name].dimension === "one",
+  );
+}
+
 /** @param evidence a sentence on how the model fared in its validation */
-export function definitionOf(structure: Structure, counted: Equations, evidence: string): DerivedDefinition {
+export function definitionOf(forms: GeneralForms, evidence: string): DerivedDefinition {
+  const { basis, symbols } = forms;
+  const { structure } = basis;
   const { subject } = structure.screened;
-  const { protocol, system } = subject;
-  const equations = withFraming(system, counted);
-  const packets = packetInputs(system);
-  const symbols = symbolsFor(subject);
-  const outputs = OUTPUTS.filter((name) => name in equations);
-  const needed = neededFor(equations, outputs);
+  const { protocol, system, counts } = subject;
+  const packets = packetInputs(system.network);
+  const outputs = OUTPUTS.filter((name) => name in forms.system);
+  const equations = equationsOf(forms, outputs);
+  const needed = new Set([...Object.keys(equations), ...Object.values(equations).flatMap(namesIn), "rate"]);
+  const sharesPackets = "fullPacketFactor" in equations;
+  if (sharesPackets) needed.add("sharesPackets");
+  const hasListed = Object.values(equations).some((term) => counts.reads(term, "listed"));
   // A formula for any geography follows the messages over the system's own links.
   const followsLinks = PATH_INPUTS.some(({ input }) => needed.has(input));
   const payloads = needed.has("payload") && !followsLinks ? likePayloads(structure) : [];
   if (payloads.length > 0) needed.add("unsplitPayload");
   const ranges = followsLinks ? [] : likeSettings(structure, needed);
-  const conditions = [...(staysUnbatched(structure) ? [UNBATCHED] : []), ...payloads, ...ranges];
+  const conditions = [
+    ...(staysUnbatched(basis) ? [UNBATCHED] : []),
+    ...(sharesPackets ? [SHARED_PACKETS] : []),
+    ...payloads,
+    ...ranges,
+  ];
   const quantities = (names: readonly string[]): Record<string, Quantity> =>
     Object.fromEntries(
       names.map((name) => [
@@ -190,7 +197,7 @@ export function definitionOf(structure: Structure, counted: Equations, evidence:
         { tex: symbols[name].tex, dimension: symbols[name].dimension, meaning: symbols[name].meaning },
       ]),
     );
-  const inputs = Object.keys({ ...INPUTS, ...symbols }).filter(
+  const inputs = Object.keys({ ...SYMBOLS, ...symbols }).filter(
     (name) => needed.has(name) && !(name in equations),
   );
   const defaults: Readonly<Record<string, number>> = {
@@ -231,17 +238,17 @@ export function definitionOf(structure: Structure, counted: Equations, evidence:
       ...(["readShare", "sharesPackets"].includes(name) ? { max: 1 } : {}),
       ...(name in defaults ? { default: defaults[name] } : {}),
     })),
-    between: quantities(Object.keys(equations).filter((name) => needed.has(name) && !outputs.includes(name))),
+    between: quantities(Object.keys(equations).filter((name) => !outputs.includes(name))),
     outputs: quantities(outputs),
-    equations: Object.entries(equations).flatMap(([name, text]) =>
-      needed.has(name) ? [`${name} = ${text}`] : [],
+    equations: Object.entries(equations).map(
+      ([name, term]) => `${name} = ${textOf(substituted(unmarked(term), IN_BITS))}`,
     ),
     requires: conditions.map(({ requires }) => requires),
-    stable: ["utilization < 1"],
+    stable: [basis.batching === null && basis.slots === null ? "utilization < 1" : "rate < capacity"],
     scope: {
       protocol: protocol.name,
       inputs: inputs.filter(isRead),
-      fixed: fixedSettings(structure, inputs),
+      fixed: fixedSettings(structure, inputs, hasListed),
     },
   };
 }

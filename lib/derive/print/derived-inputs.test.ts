@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scripted } from "../behaviors.fixture.ts";
 import { clientsAt, constant, RING, subjectFor, WORKLOAD } from "../structures.fixture.ts";
-import { inputsAt } from "../trace/inputs.ts";
-import { type DerivedScope, derivedInputs, sharedSettings, UNLIMITED } from "./derived-inputs.ts";
+import { inputsAt, UNLIMITED } from "../trace/inputs.ts";
+import { type DerivedScope, derivedInputs, sharedSettings } from "./derived-inputs.ts";
 
 const system = scripted(() => ({}), { width: 3, effort: 2 });
 const read = (scope: Partial<DerivedScope>, workload = WORKLOAD) =>

@@ -1,18 +1,18 @@
 /** Reads the inputs of a derived model from a system. */
+
 import { Memo } from "../../core/collections/memo.ts";
 import { meanOf } from "../../core/distributions.ts";
 import { checkNames, DomainError, show } from "../../core/errors.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { changedSettings } from "../../protocols/idle-settings.ts";
 import { protocolNamed } from "../../protocols/index.ts";
-import { serversOf } from "../../protocols/usual-load.ts";
 import { upgradeScope } from "../../upgrade/derived-model.ts";
-import { inputName, type PACKET_INPUTS, PATH_INPUTS } from "../algebra/symbols.ts";
+import { inputName, PATH_INPUTS } from "../algebra/symbols.ts";
 import { predict } from "../causal/sampling.ts";
-import { BANDWIDTHS, machineCosts } from "../trace/costs.ts";
-
-/** The bandwidth, in bit/s, that stands for an unlimited one. Model inputs must be finite. */
-export const UNLIMITED = 1e18;
+import { packetInputs } from "../terms/packets.ts";
+import { BANDWIDTHS, machineCosts, softwareDelays } from "../trace/costs.ts";
+import { UNLIMITED } from "../trace/inputs.ts";
+import { hasClientsEverywhere } from "../trace/layout.ts";
 
 /** The systems for which a model was derived. */
 export interface DerivedScope<Name extends string = string> {
@@ -21,17 +21,6 @@ export interface DerivedScope<Name extends string = string> {
   readonly inputs: readonly Name[];
   /** Settings that the formula assumes but does not contain, by their names in `simulate`. */
   readonly fixed?: Readonly<Record<string, string | number | boolean>>;
-}
-
-/** Whether clients are colocated with every node, or with every server. */
-export function hasClientsEverywhere(system: SystemSpec, { clients }: WorkloadSpec): boolean {
-  const nodes = system.network.placement.length;
-  const servers = serversOf(protocolNamed(system.protocol), system.settings, nodes);
-  const isAtEach = servers.every((node) => clients.some(({ at }) => at === `node ${node}`));
-  return (
-    isAtEach &&
-    (clients.length === nodes ? nodes > 1 : clients.length === servers.length && servers.length > 1)
-  );
 }
 
 /** Returns the settings of the machines and the workload that change a formula's structure. */
@@ -60,18 +49,6 @@ export function structuralSettings(system: SystemSpec): string[] {
 
 export const isInput = (setting: string, inputs: readonly string[]): boolean =>
   inputs.includes(inputName(setting));
-
-/** Returns the inputs that describe a system's packets. Without framing, they add no bytes. */
-export function packetInputs({ network }: SystemSpec): Record<(typeof PACKET_INPUTS)[number], number> {
-  const { payload = 1, overhead = 0 } = network.framing ?? {};
-  const sharesPackets = network.transport === "tcp" && network.framing !== undefined;
-  return {
-    packetPayload: payload,
-    packetHeaders: overhead,
-    packetAck: sharesPackets ? (network.tcpAckBytes ?? 0) : 0,
-    sharesPackets: Number(sharesPackets),
-  };
-}
 
 const knownPaths = new WeakMap<object, Memo<Record<string, number>>>();
 
@@ -133,12 +110,12 @@ export function derivedInputs<const Name extends string>(
   const values: Readonly<Record<string, number>> = {
     ...Object.fromEntries(costs),
     ...(PATH_INPUTS.some(({ input }) => inputs.includes(input)) && pathInputs(where, system, workload)),
-    ...packetInputs(system),
+    ...packetInputs(system.network),
     nodes: system.network.placement.length,
     rate: workload.arrivals.rate,
     readShare: workload.reads,
     payload: meanOf(workload.payload),
-    requestDelay: system.cpu.requestDelay === undefined ? 0 : meanOf(system.cpu.requestDelay),
+    ...softwareDelays(system),
   };
   const settings = new Map(Object.keys(system.settings).map((name) => [inputName(name), name]));
   if (settings.has("headerBytes")) settings.set("header", "headerBytes");

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { formsFor } from "../bases.fixture.ts";
 import {
   type Counts,
   copies,
@@ -10,12 +11,12 @@ import {
   role,
   roughly,
   structureFor,
+  WRITE,
 } from "../structures.fixture.ts";
-import { exactEquations } from "../terms/limits.ts";
 import { FormulaWriter } from "./formulas.ts";
 
-const writer = new FormulaWriter(structureFor());
-const paths = (...all: Counts[]) => writer.paths(all.map(form));
+const writer = new FormulaWriter(formsFor(structureFor()));
+const paths = (...all: Counts[]) => writer.paths(WRITE, all.map(form));
 
 test("the longest path is critical, but message delays come from the deepest", () => {
   const { critical, messageDelays, syncs, exact } = paths({ delay: roughly(3) }, { cpuSend: 500, fsync: 2 });
@@ -50,7 +51,10 @@ test("the capacity names its bottleneck, and is exact only with exact loads and 
     const structure = structureFor({
       write: kind(load(LEADER, role("node", { ingress: copies(received) }))),
     });
-    const { bottleneck, exact } = new FormulaWriter(structure).capacity(exactEquations(structure, inFlight));
+    const limited = { capacity: `min(1 / max(cpuDemand, linkDemand), ${inFlight} / writeLatency)` };
+    const { bottleneck, exact } = new FormulaWriter(
+      formsFor(structure, inFlight === null ? {} : limited),
+    ).capacity();
     return [bottleneck, exact];
   };
   assert.deepEqual(capacity(9, null), ["the leader's CPU", true]);
@@ -59,15 +63,13 @@ test("the capacity names its bottleneck, and is exact only with exact loads and 
 });
 
 test("the wait is followed by the equations that it needs and that are not shown elsewhere", () => {
+  const forms = formsFor(structureFor(), {
+    utilization: "rate / capacity",
+    fitted1: "2",
+    wait: "fitted1 * utilization",
+  });
   assert.deepEqual(
-    writer
-      .wait({
-        cpuDemand: "cpuSend",
-        capacity: "1 / cpuDemand",
-        utilization: "rate / capacity",
-        wait: "2 * utilization",
-      })
-      .map(({ text }) => text),
+    new FormulaWriter(forms).wait().map(({ text }) => text),
     ["W = 2ρ", "ρ = λ/C"],
   );
 });

@@ -1,20 +1,27 @@
 /** Writes a derivation's results for readers, as plain text and as LaTeX. */
 
-import type { Symbols } from "../../formula/field-symbols.ts";
-import { type Count, ZERO } from "../laws/fitted-counts.ts";
-import { type Form, formAt, isExact } from "../laws/forms.ts";
-import { evaluated } from "../laws/old-terms.ts";
-import { valuesAt } from "../terms/evaluation.ts";
-import { call, countText, FormWriter } from "../terms/form-terms.ts";
-import { withOwnFraming } from "../terms/framing.ts";
-import { type Equations, type Limit, limitsOf } from "../terms/limits.ts";
-import { type Load, RESOURCES } from "../terms/load.ts";
+import { formatTyped } from "../../core/units.ts";
+import type { SymbolInfo, Symbols } from "../../formula/field-symbols.ts";
+import type { ItemRow, Written } from "../../formula/item-list.ts";
+import type { Shape } from "../algebra/named-counts.ts";
+import { typeset } from "../algebra/notation.ts";
+import { inlined, neededFor } from "../algebra/shorten.ts";
+import { FACTORS, RESOURCE_TITLES, WAITS } from "../algebra/symbols.ts";
+import { call, isMarked, isZero, product, type Term, type Values, valueAt, ZERO } from "../algebra/terms.ts";
+import { type Form, formAt, isCovered, undominated } from "../laws/forms.ts";
+import { FormTerms } from "../terms/form-terms.ts";
+import { inBatch } from "../terms/idle.ts";
+import { highest, type Limit, type LoadOf, limitsOf, SATURATED } from "../terms/limits.ts";
+import type { Load } from "../terms/load.ts";
+import type { Packets } from "../terms/packets.ts";
 import type { RequestKind, Structure } from "../terms/structure.ts";
-import { neededFor, symbolsFor } from "./definition.ts";
-import { ROUND_TRIP_SYMBOL, type Typeset, typeset } from "./notation.ts";
+import { FIXED_DELAY } from "../trace/costs.ts";
+import { HANDLER_PER_BYTE, HANDLER_TIME } from "../trace/handler-time.ts";
+import { paperName } from "../trace/roles.ts";
+import { type GeneralForms, ownValues } from "../waits/general-forms.ts";
 
 /** An expression, and whether all of its counts were identified exactly rather than approximated. */
-export interface Formula extends Typeset {
+export interface Formula extends Written {
   readonly exact: boolean;
 }
 
@@ -28,151 +35,186 @@ export interface PathFormula extends Formula {
   readonly syncs: Formula;
 }
 
-/** The work per request at the busiest node of a role. */
-export interface RoleFormulas {
-  readonly role: string;
-  /** False if some nodes of the role do less work. */
-  readonly uniform: boolean;
-  readonly bytesSent: Formula;
-  readonly bytesReceived: Formula;
-  readonly cpuTime: Formula;
-  readonly workerTime: Formula;
-  readonly syncs: Formula;
-}
-
 export interface LoadFormulas {
   /** Messages between nodes per request. */
   readonly messages: Formula;
-  readonly roles: readonly RoleFormulas[];
+  /** Each kind of work at the busiest node of each role. */
+  readonly work: readonly (ItemRow & Formula)[];
   /** Bytes that the busiest node sends per request. */
   readonly busiestBytes: Formula;
 }
 
-/** The term of the capacity that comes from a limit on requests in flight. */
-const WINDOW = /([\d.e+-]+ \/ \w+Latency)/;
+/** Returns the index of the path that is critical at the operating point. */
+export function criticalIndex({ screened, finder }: Structure, paths: readonly Form[]): number {
+  const { subject } = screened;
+  const lengthAt = (form: Form, shape: Shape): number =>
+    formAt(subject, finder, form, { ...subject.at, shape });
+  const lengths = paths.map((form) => lengthAt(form, subject.at.shape));
+  // At one cluster size, several paths can coincide. Choose the one that is also the longest at the others.
+  const overall = paths.map((form, i) =>
+    lengths[i] < 0.98 * Math.max(...lengths)
+      ? -1
+      : finder.shapes.reduce((all, shape) => all + lengthAt(form, shape), 0),
+  );
+  return overall.indexOf(Math.max(...overall));
+}
+
+export const formulaOf = (term: Term, symbols: Symbols): Formula => ({
+  ...typeset(term, symbols),
+  exact: !isMarked(term),
+});
+
+/** Returns the highest rate that each resource allows. */
+export const ratesOf = (structure: Structure, packets: Packets): Term[] =>
+  limitsOf(structure, SATURATED).map(({ demand }) => product([], [packets.busy(demand)]));
+
+/** Returns the resource that is busiest at the operating point, if any takes time. */
+export function bottleneckOf(
+  structure: Structure,
+  loadOf: LoadOf,
+  timeOf: (demand: Term) => number,
+): Limit | undefined {
+  return limitsOf(structure, loadOf).sort((a, b) => timeOf(b.demand) - timeOf(a.demand))[0];
+}
 
 export class FormulaWriter {
-  readonly symbols: Symbols;
+  private readonly forms: GeneralForms;
   private readonly structure: Structure;
-  private readonly forms: FormWriter;
+  private readonly terms: FormTerms;
 
-  constructor(structure: Structure) {
-    this.structure = structure;
-    this.symbols = { ...symbolsFor(structure.screened.subject), delay: ROUND_TRIP_SYMBOL };
-    this.forms = new FormWriter(structure.finder);
+  constructor(forms: GeneralForms) {
+    this.forms = forms;
+    this.structure = forms.basis.structure;
+    this.terms = new FormTerms(this.structure.finder);
   }
 
-  formula(text: string, exact = true): Formula {
-    return { ...typeset(text, this.symbols), exact };
+  formula(term: Term = ZERO): Formula {
+    return formulaOf(term, this.forms.symbols);
   }
 
-  private count(count: Count = ZERO): Formula {
-    return this.formula(countText(count), count.isExact);
+  /** Returns the longest of some paths as the model has it. */
+  private latency(kind: RequestKind, paths: readonly Form[]): Formula {
+    const { batching, packets } = this.forms.basis;
+    return this.formula(packets.alone(inBatch(this.structure, batching, kind, this.terms.maximum(paths))));
   }
 
-  private time(form: Form): Formula {
-    return this.formula(this.forms.time(form), isExact(form));
-  }
-
-  paths(paths: readonly Form[]): PathFormula {
-    const { screened, finder } = this.structure;
-    const { subject } = screened;
-    const length = (form: Form): number => formAt(subject, finder, form, subject.at);
-    const longest = Math.max(...paths.map(length));
-    // At one cluster size, several paths can coincide. Choose the one that is also the longest at the others.
-    const overall = (form: Form): number =>
-      finder.shapes.reduce((sum, shape) => sum + formAt(subject, finder, form, { ...subject.at, shape }), 0);
-    const [critical] = paths
-      .filter((form) => length(form) >= 0.98 * longest)
-      .sort((a, b) => overall(b) - overall(a));
+  paths(kind: RequestKind, paths = kind.paths): PathFormula {
+    const { finder } = this.structure;
+    const critical = paths[criticalIndex(this.structure, paths)];
     const delays = (form: Form): number =>
-      finder.shapes.reduce((sum, shape) => sum + finder.at(form["delay"] ?? ZERO, shape), 0);
+      finder.shapes.reduce((all, shape) => all + finder.at(form["delay"] ?? ZERO, shape), 0);
     const [deepest] = [critical, ...paths].sort((a, b) => delays(b) - delays(a));
     return {
-      ...this.formula(this.forms.maximum(paths), paths.every(isExact)),
-      critical: this.time(critical),
-      messageDelays: this.count(deepest["delay"]),
-      syncs: this.count(critical["fsync"]),
+      ...this.latency(kind, paths),
+      critical: this.latency(kind, [critical]),
+      messageDelays: this.formula(deepest["delay"]),
+      syncs: this.formula(critical["fsync"]),
     };
   }
 
   load({ messages, roles }: Load): LoadFormulas {
-    const { finder } = this.structure;
-    const bytes = (form: Form): Formula => this.formula(this.forms.bytes(form), isExact(form));
-    const isCovered = (a: Form, b: Form): boolean =>
-      Object.entries(a).every(([atom, count]) => finder.isAtMost(count, b[atom] ?? ZERO));
-    const all = roles.map(({ busy }) => busy.egress);
-    const sent = all.filter(
-      (form, i) =>
-        !all.some((other, j) => j !== i && isCovered(form, other) && (j < i || !isCovered(other, form))),
-    );
+    const sent = undominated(roles, (a, b) => isCovered(this.structure.finder, a.busy.egress, b.busy.egress));
+    const work = roles.flatMap(({ role, isUniform, busy, syncs }) => {
+      const amounts = {
+        "bytes sent": this.terms.bytes(busy.egress),
+        "bytes received": this.terms.bytes(busy.ingress),
+        "CPU time": this.terms.time(busy.cpu),
+        "worker time": this.terms.time(busy.worker),
+        fsyncs: syncs,
+      };
+      const who = `${isUniform ? "" : "busiest "}${paperName(this.structure.screened.subject.protocol, role)}`;
+      return Object.entries(amounts).flatMap(([name, term]) =>
+        isZero(term) ? [] : { label: `${who}, ${name}`, ...this.formula(term) },
+      );
+    });
     return {
-      messages: this.count(messages),
-      roles: roles.map(({ role, isUniform, busy, syncs }) => ({
-        role,
-        uniform: isUniform,
-        bytesSent: bytes(busy.egress),
-        bytesReceived: bytes(busy.ingress),
-        cpuTime: this.time(busy.cpu),
-        workerTime: this.time(busy.worker),
-        syncs: this.count(syncs),
-      })),
-      busiestBytes: this.formula(
-        sent.length === 0
-          ? "0"
-          : call(
-              "max",
-              sent.map((form) => this.forms.bytes(form)),
-            ),
-        sent.every(isExact),
-      ),
+      messages: this.formula(messages),
+      work,
+      busiestBytes: this.formula(highest(sent.map(({ busy }) => this.terms.bytes(busy.egress)))),
     };
   }
 
-  /** Returns the capacity, and the resource that limits it at the operating point. */
-  capacity(equations: Equations): Formula & { readonly bottleneck: string } {
-    const { structure } = this;
-    const { system, at } = structure.screened.subject;
-    const values = valuesAt(structure, withOwnFraming(system, equations), at, 0);
-    const valueOfRate = (capacity: string): number =>
-      evaluated(withOwnFraming(system, { capacity })["capacity"], values);
-    const limits = limitsOf(structure, ({ saturated }) => saturated);
-    const window = WINDOW.exec(equations["capacity"])?.slice(1) ?? [];
-    const rates = [...limits.map(({ rate }) => rate), ...window];
-    const lowest = Math.min(...rates.map(valueOfRate));
-    const tightest = limits.find(({ rate }) => valueOfRate(rate) <= lowest * (1 + 1e-9));
-    const isExactLoad = ({ saturated }: RequestKind): boolean =>
-      saturated.roles.every(({ busy }) => RESOURCES.every((name) => isExact(busy[name])));
+  /** Returns the capacity with each demand written out, and the resource that limits it at the operating point. */
+  capacity(): Formula & { readonly bottleneck: string } {
+    const { basis, system } = this.forms;
+    const values = ownValues(this.forms);
+    const demands = inlined(system, (name) => !/(?:Demand|OfWrite|OfRead|PerRequest|PerBatch)$/.test(name));
+    const limits = demands["capacity"].kind === "call" ? demands["capacity"].args : [demands["capacity"]];
+    const rates = limits.flatMap((rate) => {
+      const demand = product([], [rate]);
+      return demand.kind === "call" && demand.name === "max"
+        ? demand.args.map((one) => product([], [one]))
+        : rate;
+    });
+    const timeOf = (demand: Term): number => valueAt(basis.packets.busy(demand), values);
+    const tightest = bottleneckOf(this.structure, SATURATED, timeOf);
+    const isInFlight = limits.length > 1 && valueAt(limits[1], values) < valueAt(limits[0], values);
+    const { text, latex, exact } = this.formula(call("min", rates));
     return {
-      ...this.formula(call("min", rates), window.length === 0 && isExactLoad(structure.write)),
+      text,
+      latex,
+      exact: exact && limits.length === 1,
       bottleneck:
-        tightest === undefined ? "the number of requests that can be in flight" : resourceName(tightest),
+        isInFlight || !tightest
+          ? "the number of requests that can be in flight"
+          : resourceName(this.structure, tightest),
     };
   }
 
-  /** Returns the wait, followed by the equations of the symbols that it uses. */
-  wait(equations: Equations): Typeset[] {
-    const shown = ["writeLatency", "readLatency", "slowPathLatency", "capacity"];
-    const needed = neededFor({ ...equations, ...Object.fromEntries(shown.map((name) => [name, "0"])) }, [
-      "wait",
-    ]);
-    return [...needed].flatMap((name) => {
-      if (!(name in equations) || shown.includes(name)) return [];
-      const { text, latex } = typeset(equations[name], this.symbols);
-      return [
-        { text: `${this.symbols[name].text} = ${text}`, latex: `${this.symbols[name].tex} = ${latex}` },
-      ];
+  /** Returns the meaning of the wait, which is that of its term if it has only one. */
+  waitMeaning(): string {
+    const { system, symbols } = this.forms;
+    const { meaning } = symbols[WAITS[0] in system && !(WAITS[1] in system) ? WAITS[0] : "wait"];
+    return FACTORS[0] in system ? `${meaning}, with fitted factors` : meaning;
+  }
+
+  /** Returns the equation of the wait, followed by those of the symbols that it and the other formulas use. */
+  wait(): Written[] {
+    const { system, symbols, basis } = this.forms;
+    const shown = [
+      "writeLatency",
+      "readLatency",
+      "slowPathLatency",
+      "capacity",
+      ...Object.keys(basis.packets.system),
+    ];
+    const unnamed = [...FACTORS, ...(WAITS[1] in system ? [] : WAITS)];
+    const isTrivial = (name: string, term: Term): boolean =>
+      name !== "wait" && (term.kind === "symbol" || isZero(term));
+    const short = inlined(system, (name, term) => !unnamed.includes(name) && !isTrivial(name, term));
+    const hidden = Object.fromEntries(Object.entries(short).filter(([name]) => !shown.includes(name)));
+    const needed = neededFor(hidden, ["wait", "slots", "batchRequests", "batchWait"]);
+    const names = [...new Set(["wait", ...WAITS, ...Object.keys(needed)])].filter((name) => name in needed);
+    return names.map((name) => {
+      const { text, latex } = typeset(needed[name], symbols);
+      return { text: `${symbols[name].text} = ${text}`, latex: `${symbols[name].tex} = ${latex}` };
     });
   }
 }
 
-const RESOURCE_NAMES = {
-  cpu: "CPU",
-  worker: "worker",
-  egress: "link",
-  ingress: "incoming link",
-  disk: "disk",
-} as const;
+function resourceName({ screened }: Structure, { role, resource }: Limit): string {
+  const name = paperName(screened.subject.protocol, role);
+  const title = resource === "egress" ? "link" : RESOURCE_TITLES[resource][1];
+  if (role.includes(" that ")) return `the ${title} of the ${name}`;
+  return `the ${role === "node" ? "busiest " : ""}${name}'s ${title}`;
+}
 
-const resourceName = ({ role, resource }: Limit): string =>
-  `${role === "node" ? "the busiest node" : `the ${role}`}'s ${RESOURCE_NAMES[resource]}`;
+/** The symbols whose values follow from the network and the protocol, and that no usual setting states. */
+const UNSTATED = [
+  "header",
+  "fieldSize",
+  "setupPackets",
+  "fullPacketFactor",
+  "packetHeaders",
+  "packetAck",
+  HANDLER_TIME,
+  HANDLER_PER_BYTE,
+  FIXED_DELAY,
+];
+
+/** Returns a symbol's meaning, with its value if the user cannot know that. */
+export function meaningAt(name: string, { meaning, dimension }: SymbolInfo, values: Values): string {
+  return UNSTATED.includes(name)
+    ? `${meaning} (${formatTyped(Number(values[name].toPrecision(4)), dimension, 4)})`
+    : meaning;
+}

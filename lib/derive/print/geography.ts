@@ -1,20 +1,23 @@
 /** Replaces the equal-link latency of a derived model with that of the causal graphs. */
 
+import { mapValues } from "../../core/collections/records.ts";
 import { meanOf } from "../../core/distributions.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { listed } from "../../core/words.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
-import { inputName, PATH_INPUTS } from "../algebra/symbols.ts";
+import type { Shape } from "../algebra/named-counts.ts";
+import { inputName, PATH_INPUTS, WAITS } from "../algebra/symbols.ts";
+import { substituted, sum, symbol, ZERO } from "../algebra/terms.ts";
 import { type CausalFormula, formulaOf } from "../causal/formula.ts";
 import { type Graph, type Graphs, graphsOf } from "../causal/graph.ts";
 import { lastingTargets } from "../causal/machines.ts";
 import { quickStream, type Trial } from "../causal/replay.ts";
 import { hasRandomDelays } from "../causal/sampling.ts";
-import type { Equations } from "../terms/limits.ts";
-import type { Structure } from "../terms/structure.ts";
-import { ifAllowed, numberSettings } from "../trace/screening.ts";
-import { type Shape, type Subject, systemAt } from "../trace/subject.ts";
-import { type DerivedDefinition, definitionOf, symbolsFor } from "./definition.ts";
+import { symbolsFor } from "../trace/inputs.ts";
+import { numberSettings } from "../trace/screening.ts";
+import { ifAllowed, type Subject, systemAt } from "../trace/subject.ts";
+import type { GeneralForms } from "../waits/general-forms.ts";
+import { type DerivedDefinition, definitionOf } from "./definition.ts";
 
 /** Whether one delay and one fsync time fail to describe a system. */
 export function isUneven(system: SystemSpec): boolean {
@@ -34,23 +37,24 @@ export function isUneven(system: SystemSpec): boolean {
   );
 }
 
-/** The graphs include group commit, so the fitted wait loses its fsync terms. */
-export const withoutSyncWait = (equations: Equations): Equations =>
-  "syncLoad" in equations ? { ...equations, syncLoad: "0" } : equations;
+/** Removes the fsyncs from the wait, because the graphs include group commit. */
+export function withoutSyncWait(forms: GeneralForms): GeneralForms {
+  const system = mapValues(forms.system, (term, name) =>
+    WAITS.includes(name) ? substituted(term, { fsync: ZERO }) : term,
+  );
+  return { ...forms, system };
+}
 
 /** Like `definitionOf`, but every latency is an input that the graphs supply, plus the wait. */
 export function causalDefinition(
-  structure: Structure,
-  equations: Equations,
+  forms: GeneralForms,
   evidence: string,
   formulas: readonly GeographyFormula[],
 ): DerivedDefinition {
-  const latencies = Object.fromEntries(PATH_INPUTS.map(({ input, output }) => [output, `${input} + wait`]));
-  const definition = definitionOf(
-    structure,
-    { ...withoutSyncWait(equations), ...latencies },
-    `On equal links: ${evidence}`,
-  );
+  const { structure } = forms.basis;
+  const latencies = PATH_INPUTS.map(({ input, output }) => [output, sum([symbol(input), symbol("wait")])]);
+  const system = { ...withoutSyncWait(forms).system, ...Object.fromEntries(latencies) };
+  const definition = definitionOf({ ...forms, system }, `On equal links: ${evidence}`);
   const [origin, , ...others] = definition.assumes;
   return {
     ...definition,

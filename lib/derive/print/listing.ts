@@ -1,29 +1,40 @@
 /** Writes the steps of a request and the work of each role for readers. Every printer of a derivation uses it. */
+
 import { listed } from "../../core/words.ts";
 import type { ItemList, ItemRow, ItemSection, Written } from "../../formula/item-list.ts";
+import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { sumOfCounts } from "../algebra/count-sums.ts";
-import { definitionText } from "../algebra/named-counts.ts";
-import { namesIn, number, partsOf, product, type Term, textOf } from "../algebra/terms.ts";
-import { FormWriter } from "../terms/form-terms.ts";
-import { isDeepest } from "../terms/idle.ts";
+import type { Definition, NamedCount, Shape } from "../algebra/named-counts.ts";
+import { neededFor } from "../algebra/shorten.ts";
+import { RESOURCE_TITLES } from "../algebra/symbols.ts";
+import {
+  isZero,
+  namesIn,
+  number,
+  partsOf,
+  product,
+  sum,
+  symbol,
+  type Term,
+  textOf,
+  valueAt,
+} from "../algebra/terms.ts";
+import { FormTerms } from "../terms/form-terms.ts";
+import { type DelaySymbols, isDeepest } from "../terms/idle.ts";
 import { formOfItems, type Item } from "../terms/items.ts";
-import { mixesReads } from "../terms/limits.ts";
-import { RESOURCES, type Resource } from "../terms/load.ts";
+import { ALONE, mixesReads } from "../terms/limits.ts";
+import { RESOURCES } from "../terms/load.ts";
 import type { ItemPath, RequestClass, Step } from "../terms/path-items.ts";
 import { type RoleItems, resourceOf } from "../terms/role-items.ts";
+import { costInputs } from "../terms/situation.ts";
 import type { KindItems, Structure } from "../terms/structure.ts";
 import { REPLY, REQUEST } from "../trace/ledger.ts";
+import { paperName } from "../trace/roles.ts";
 import { numberSettings } from "../trace/screening.ts";
-import type { Shape } from "../trace/subject.ts";
+import { bottleneckOf, criticalIndex } from "./formulas.ts";
 
-/** Writes an expression of a derivation in a printer's notation. It returns null if all of its costs are 0. */
-export type Printer = (expression: string) => Written | null;
-
-/** The symbols that a formula has for the network's delay on the path and to the clients, unless it counts hops. */
-export interface DelaySymbols {
-  readonly path?: string;
-  readonly client?: string;
-}
+/** Writes a term in one of the two styles. It returns null if all of its costs are 0. */
+export type Printer = (term: Term) => Written | null;
 
 const MAJORITY = ["floor(nodes / 2)", "floor(nodes / 2) + 1"];
 
@@ -53,43 +64,30 @@ function copyOf({ kind, from, items }: Step, roles: readonly RoleItems[]): strin
   return `, the copy that the reply needs${counts.some(isMean) ? ", at its mean position in the broadcast" : ""}`;
 }
 
-/** Lists a node's actions before the message of a step leaves. */
-function actionsOf({ items, kind }: Step): string[] {
-  const [hops] = items.flatMap(({ activity, count }) => (activity === "delay" ? textOf(count) : []));
-  const actions = items.flatMap((item) => {
-    const many = ["1", hops].includes(textOf(item.count)) ? "" : "several ";
-    if (item.activity === "receive") return `receives ${many}${item.kind}`;
-    if (item.activity === "in") return `waits for ${many}${item.kind} on its incoming link`;
-    if (["send", "reply", "out"].includes(item.activity))
-      return item.kind === kind ? [] : `sends ${many}${item.kind}`;
-    const others = {
-      disk: "writes to disk",
-      timer: `waits for ${item.kind}`,
-      execute: "executes",
-      compute: "computes",
-      work: "computes",
-    };
-    return others[item.activity as keyof typeof others] ?? [];
+const plural = (name: string): string =>
+  `${name
+    .replace(/(?<=[^aeiou])y$/, "ie")
+    .replace(/af$/, "ave")
+    .replace(/(s|x|ch)$/, "$1e")}s`;
+
+/** Labels the steps of one class, as in `primary → backups: prePrepare`. Each starts where the previous one ended. */
+function stepLabels(protocol: AnyProtocol, steps: readonly Step[], roles: readonly RoleItems[]): string[] {
+  const receiverOf = ({ kind, to }: Step): string =>
+    protocol.roleNames?.[`to ${kind}`] ?? paperName(protocol, to);
+  return steps.map((step, i) => {
+    const { kind, isOfClient, items } = step;
+    const earlier = steps[i - 1];
+    const entry =
+      (isOfClient ? undefined : protocol.roleNames?.[`to ${REQUEST}`]) ?? paperName(protocol, step.from);
+    const from =
+      i === 0 ? entry : earlier.to === step.from ? receiverOf(earlier) : paperName(protocol, step.from);
+    const timer = items.find(({ activity }) => activity === "timer");
+    const after = timer === undefined ? "" : `, after the timer ${timer.kind}`;
+    if (kind === REPLY && !isOfClient) return `${from} replies${after}`;
+    const to = step.isBroadcast ? plural(receiverOf(step)) : receiverOf(step);
+    return `${from} → ${to}: ${kind}${copyOf(step, roles)}${after}`;
   });
-  const all = [...new Set(actions)];
-  return all.filter((action) => !all.includes(action.replace(" ", " several ")));
 }
-
-function stepLabel(step: Step, roles: readonly RoleItems[]): string {
-  const { from, to, kind, isOfClient } = step;
-  const before = actionsOf(step);
-  const after = before.length === 0 ? "" : ` (${from} first ${listed(before)})`;
-  if (kind === REPLY && !isOfClient) return `${from}: ${listed([...before, "replies"])}`;
-  return `${from} → ${to}: ${kind}${copyOf(step, roles)}${after}`;
-}
-
-const RESOURCE_NAMES: Readonly<Record<Resource, string>> = {
-  cpu: "CPU",
-  worker: "worker",
-  egress: "outgoing link",
-  ingress: "incoming link",
-  disk: "disk",
-};
 
 const VERBS: Partial<Record<Item["activity"], string>> = {
   send: "sends",
@@ -101,31 +99,31 @@ const VERBS: Partial<Record<Item["activity"], string>> = {
 class Lister {
   private readonly structure: Structure;
   private readonly print: Printer;
-  private readonly writer: FormWriter;
+  private readonly terms: FormTerms;
   private readonly delays: DelaySymbols;
-  /** The expressions that have been printed. */
-  readonly printed: string[] = [];
+  /** The symbols that have been printed. */
+  readonly printed = new Set<string>();
 
   constructor(structure: Structure, print: Printer, delays: DelaySymbols) {
     this.structure = structure;
     this.delays = delays;
     this.print = print;
-    this.writer = new FormWriter(structure.finder);
+    this.terms = new FormTerms(structure.finder);
   }
 
-  private written(expression: string): Written | null {
-    const written = expression === "0" ? null : this.print(expression);
-    if (written !== null) this.printed.push(expression);
+  private written(term: Term): Written | null {
+    const written = isZero(term) ? null : this.print(term);
+    if (written !== null) for (const name of namesIn(term)) this.printed.add(name);
     return written;
   }
 
-  private row(label: string, expression: string): ItemRow[] {
-    const written = this.written(expression);
+  private row(label: string, term: Term): ItemRow[] {
+    const written = this.written(term);
     return written === null ? [] : [{ label, ...written }];
   }
 
-  private time(items: readonly Item[]): string {
-    return this.writer.time(formOfItems(this.structure.screened.subject, items));
+  private time(items: readonly Item[]): Term {
+    return this.terms.time(formOfItems(this.structure.screened.subject, items));
   }
 
   private delayOf({ isOfClient }: Step): string | undefined {
@@ -141,7 +139,7 @@ class Lister {
         items.some(({ cost }) => cost === "delay") ? kind : [],
       );
       const of = kinds.length === 0 ? "" : ` of ${listed(kinds)}`;
-      return this.row(`network's delay${of}${isShared ? ", as a mean over all requests" : ""}`, name);
+      return this.row(`network's delay${of}${isShared ? ", as a mean over all requests" : ""}`, symbol(name));
     });
   }
 
@@ -151,25 +149,25 @@ class Lister {
     roles: readonly RoleItems[],
     title: string,
   ): ItemSection {
+    const { protocol } = this.structure.screened.subject;
     const others = classes.filter((one) => one.steps !== steps);
     const own = kinds.filter((kind) => others.some((one) => !one.kinds.includes(kind)));
     const absent = [...new Set(others.flatMap((one) => one.kinds))].filter((kind) => !kinds.includes(kind));
     const which = others.some((one) => one.entry === entry)
       ? `causes ${listed(own) || `no ${absent.join(" or ")}`}`
-      : `enters at the ${entry}`;
+      : `enters at the ${paperName(protocol, entry)}`;
+    const labels = stepLabels(protocol, steps, roles);
     const isShown = (step: Step): boolean => !step.isOfClient || step.from !== step.to;
     return {
       title: others.length === 0 ? title : `${title} that ${which}`,
       rows: [
-        ...(others.length === 0 ? [] : this.row("fraction of all", textOf(share))),
-        ...steps.filter(isShown).flatMap((step) => {
+        ...(others.length === 0 ? [] : this.row("fraction of all", share)),
+        ...steps.flatMap((step, i) => {
           // Printing a cost defines its symbol, so a delay that another symbol covers is not printed.
           const isCovered = ({ cost }: Item): boolean => cost === "delay" && this.delayOf(step) !== undefined;
-          const items = step.items.filter(
-            (item) => isCovered(item) || this.print(this.time([item])) !== null,
-          );
-          const counted = items.filter((item) => !isCovered(item));
-          return this.row(stepLabel({ ...step, items }, roles), this.time(counted));
+          return isShown(step)
+            ? this.row(labels[i], this.time(step.items.filter((item) => !isCovered(item))))
+            : [];
         }),
         ...this.network(steps, others.length > 0 || mixesReads(this.structure)),
       ],
@@ -181,18 +179,29 @@ class Lister {
     const inFormula = paths.filter(
       ({ form }) => this.delays.path === undefined || isDeepest(this.structure.finder, form, forms),
     );
-    return inFormula.flatMap((path, i) => {
-      const title = `${i === 0 ? "Steps" : "At other costs or sizes, the steps"} of a ${request}`;
-      return path.classes.map((one) => this.ofClass(one, path, roles, title));
-    });
+    const critical =
+      inFormula[
+        criticalIndex(
+          this.structure,
+          inFormula.map(({ form }) => form),
+        )
+      ];
+    const sectionsOf = (path: ItemPath, title: string): ItemSection[] =>
+      path.classes.map((one) => this.ofClass(one, path, roles, `${title} of a ${request}`));
+    const others = inFormula.filter((path) => path !== critical);
+    const details = others.flatMap((path) => sectionsOf(path, "At other costs or sizes, the steps"));
+    return [
+      ...(critical ? sectionsOf(critical, "Steps") : []),
+      ...details.map((one) => ({ ...one, isDetail: true })),
+    ];
   }
 
   /** Writes the messages or the disk writes of one kind as their count times their size. */
   private messages(label: string, counted: readonly Item[], sized: readonly Item[]): ItemRow[] {
-    const count = this.written(textOf(sumOfCounts(counted.map((one) => one.count))));
+    const count = this.written(sumOfCounts(counted.map((one) => one.count)));
     const { subject } = this.structure.screened;
-    const each = (item: Item): string =>
-      this.writer.bytes(formOfItems(subject, [{ ...item, cost: "bandwidth", count: number(1) }]));
+    const each = (item: Item): Term =>
+      this.terms.bytes(formOfItems(subject, [{ ...item, cost: "bandwidth", count: number(1) }]));
     const size = sized.length === 1 ? this.written(each(sized[0])) : null;
     if (count === null) return [];
     if (size === null) return [{ label, ...count }];
@@ -203,7 +212,7 @@ class Lister {
     return [{ label, text: factors("text").join(" × "), latex: factors("latex").join(" \\times ") }];
   }
 
-  work({ role, isUniform, isSingle, items }: RoleItems, request: string): ItemSection {
+  work({ role, isUniform, isSingle, items }: RoleItems, request: string, isBusiest: boolean): ItemSection {
     const { subject } = this.structure.screened;
     const counted = items.filter(
       ({ activity, cost }) => activity in VERBS && /^(cpu(?!PerByte)|fsync)/.test(cost),
@@ -216,7 +225,7 @@ class Lister {
           (one) => one.activity === onWire && one.kind === kind && one.cost !== "fsync",
         );
         const isOnLink = sized.length === 1 && textOf(sized[0].count) === textOf(own[0].count);
-        return activity === "disk" && this.print("fsync") === null
+        return activity === "disk" && this.print(symbol("fsync")) === null
           ? []
           : this.messages(label, own, isOnLink ? sized : []);
       },
@@ -229,33 +238,38 @@ class Lister {
     ];
     const demands = RESOURCES.flatMap((resource) =>
       this.row(
-        `in all, its ${RESOURCE_NAMES[resource]}`,
+        `in all, its ${RESOURCE_TITLES[resource][1]}`,
         this.time(items.filter((item) => resourceOf(subject, item) === resource)),
       ),
     );
-    const who = isSingle ? "the" : isUniform ? "each" : "the busiest";
+    const hasIdle = this.structure.write.items?.roles.some(
+      (one) => one.role.startsWith(`${role} `) && one.items.length === 0 && !one.isSingle,
+    );
+    const each = hasIdle ? "each working" : "each";
+    const who = isSingle ? "the" : isUniform ? each : "the busiest";
     return {
-      title: `Work of ${who} ${role} per ${request}`,
+      title: `Work of ${who} ${paperName(subject.protocol, role)} per ${request}`,
+      ...(!isBusiest && { isDetail: true }),
       rows: [...messages, ...times.flatMap(([label, own]) => this.row(label, this.time(own))), ...demands],
     };
   }
 
   /** Defines the names that have been printed. */
   counts(): ItemRow[] {
-    const used = new Set(this.printed.flatMap((text) => text.match(/\w+/g) ?? []));
-    const all = [...this.structure.screened.subject.counts.all.values()];
-    for (const { name, definition } of [...all].reverse())
-      if (used.has(name) && "law" in definition) for (const other of namesIn(definition.law)) used.add(other);
-    return all.flatMap((count) => {
-      const [name, definition] = [count.name, definitionText(count)].map(
-        (text) => used.has(count.name) && this.print(text),
-      );
-      if (!name || !definition) return [];
-      return {
-        label: count.meaning,
-        text: `${name.text} = ${definition.text}`,
-        latex: `${name.latex} = ${definition.latex}`,
-      };
+    const { counts } = this.structure.screened.subject;
+    const used = neededFor(counts.equations, [...this.printed]);
+    return Object.entries(used).flatMap(([name, term]) => {
+      const { meaning, definition } = counts.all.get(name) as NamedCount;
+      const left = this.print(symbol(name));
+      const right = this.print(term);
+      const [sign, tex] = definition.kind === "bound" ? ["≤", "\\leq"] : ["=", "="];
+      return left && right
+        ? {
+            label: meaning,
+            text: `${left.text} ${sign} ${right.text}`,
+            latex: `${left.latex} ${tex} ${right.latex}`,
+          }
+        : [];
     });
   }
 }
@@ -266,7 +280,12 @@ const rangeOf = (shapes: readonly Shape[], name: string, less = 0): string =>
   );
 
 /** States when the list holds, and where traces confirmed it. */
-function notesOf({ screened, write, range }: Structure, print: Printer, masters: number): string[] {
+function notesOf(
+  { screened, write, range }: Structure,
+  print: Printer,
+  masters: number,
+  printed: ReadonlySet<string>,
+): string[] {
   const { paths, roles } = write.items as KindItems;
   const { variables, counts, protocol } = screened.subject;
   const shapes = paths[0]?.shapes ?? roles[0].shapes;
@@ -278,9 +297,9 @@ function notesOf({ screened, write, range }: Structure, print: Printer, masters:
     steps.some(({ items }) => items.some(({ count }) => /\bg_/i.test(textOf(count)))),
   );
   const bound =
-    term?.text === "nodes"
+    term && textOf(term.term) === "nodes"
       ? `${Number(least) - masters} or more nodes`
-      : term && `${print(term.text)?.text} ≥ ${least}`;
+      : term && `${print(term.term)?.text} ≥ ${least}`;
   const condition = bound && (range || !isGated) ? `, as they do with ${bound}` : "";
   const ranges = [
     `${rangeOf(shapes, "nodes", masters)} nodes`,
@@ -293,17 +312,14 @@ function notesOf({ screened, write, range }: Structure, print: Printer, masters:
   );
   const divisions = items.flatMap(({ equalGroups }) =>
     equalGroups
-      ? `${equalGroups.setting} divides ${print(equalGroups.spared ? "nodes - 1" : "nodes")?.text}`
+      ? `${equalGroups.setting} divides ${print(sum([symbol("nodes"), number(-equalGroups.spared)]))?.text}`
       : [],
   );
   const fixed = numberSettings(screened.subject).flatMap(([name, value, { dimension }]) =>
     protocol.isUserDefined && dimension === "one" && !variables.includes(name) ? `${name}=${value}` : [],
   );
-  const isListed = items.some(({ count }) =>
-    textOf(count)
-      .match(/\w+/g)
-      ?.some((name) => counts.isListed(name)),
-  );
+  const has = (kind: Definition["kind"]): boolean =>
+    printed.values().some((name) => counts.reads(symbol(name), kind));
   return [
     `${kinds.length === 0 ? "The" : `This holds for requests that cause ${listed(kinds)}${condition}. The`} counts were traced at ${listed(ranges)}.`,
     ...(divisions.length === 0
@@ -312,8 +328,13 @@ function notesOf({ screened, write, range }: Structure, print: Printer, masters:
           `They are exact if ${listed([...new Set(divisions)])}. With unequal groups, some are off by about one.`,
         ]),
     ...(fixed.length === 0 ? [] : [`They were traced only with ${listed(fixed)}.`]),
-    ...(isListed
-      ? ["A count with a capital letter has no law, so it holds only at the traced sizes and your settings."]
+    ...(has("bound")
+      ? ["A count with ≤ has no exact law. It reaches its bound at your size, but not at all others."]
+      : []),
+    ...(has("listed")
+      ? [
+          "A count with a capital letter has no law, so it has a value only at the listed sizes and your settings.",
+        ]
       : []),
   ];
 }
@@ -350,13 +371,17 @@ export function itemListOf(
       })),
     })),
   });
+  const inputs = costInputs(structure.screened.subject, structure.screened.subject.at, 0);
+  const busiest = bottleneckOf(structure, ALONE, (demand) => valueAt(demand, inputs))?.role;
   const sections = [
     ...kinds.flatMap(([items, request]) => lister.steps(shown(items), request)),
-    ...kinds.flatMap(([{ roles }, request]) => roles.map((role) => lister.work(role, request))),
+    ...kinds.flatMap(([{ roles }, request]) =>
+      roles.map((role) => lister.work(role, request, role.role === busiest)),
+    ),
   ];
   return {
     sections: sections.filter(({ rows }) => rows.length > 0),
     counts: lister.counts(),
-    notes: notesOf(structure, print, masters),
+    notes: notesOf(structure, print, masters, lister.printed),
   };
 }

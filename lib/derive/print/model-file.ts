@@ -26,7 +26,7 @@ export function modelFile(definition: DerivedDefinition): string {
     definition;
   return [
     `// A model of ${scope.protocol}, written by \`protolab derive\`. Edit it freely.`,
-    "// The idle latencies and the demands are counted from the protocol's messages. The factors in `wait` are fitted.",
+    "// The idle latencies and the demands are counted from the protocol's messages. The equations `fitted1` to `fitted3` are fitted.",
     'import { defineModel, derivedInputs } from "protolab";',
     "",
     `export const ${id} = defineModel({`,

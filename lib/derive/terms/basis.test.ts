@@ -4,11 +4,10 @@ import { mapValues } from "../../core/collections/records.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { termOf } from "../algebra/read-term.ts";
 import { solved } from "../algebra/shorten.ts";
-import { symbol, textOf, valueAt } from "../algebra/terms.ts";
+import { symbol, textOf, type Values, valueAt } from "../algebra/terms.ts";
 import { batchingFor, nearValues, singleQueue, situationFor } from "../bases.fixture.ts";
 import { rounds } from "../behaviors.fixture.ts";
 import { form, kind, load, MACHINES, role, structureFor, subjectFor } from "../structures.fixture.ts";
-import type { Values } from "../trace/inputs.ts";
 import { type Basis, basisOf, weighted } from "./basis.ts";
 import type { Batching } from "./batching.ts";
 import type { Load } from "./load.ts";
@@ -50,7 +49,7 @@ test("a probe confirms the capacity of a single queue, which has no slots", asyn
   const basis = await basisAt(singleQueue());
   nearValues(valuesOf(basis), { capacity: 1 / 30e-6, utilization: 0.003 });
   assert.deepEqual([basis.capacityRatio, basis.slots, basis.rounds, basis.isAtClient], [1, null, [], false]);
-  assert.equal(textOf(basis.onWire(termOf("payload / bandwidth"))), "payload / bandwidth");
+  assert.equal(textOf(basis.packets.alone(termOf("payload / bandwidth"))), "payload / bandwidth");
 });
 
 test("a capacity that misses the probe's by more than 10% is reported", async () => {
@@ -61,9 +60,13 @@ test("a capacity that misses the probe's by more than 10% is reported", async ()
 });
 
 test("the packets' headers lengthen the times on a link", async () => {
-  const { onWire } = await basisAt(singleQueue(), { setupPackets: 1.05 });
+  const { packets } = await basisAt(singleQueue(), { setupPackets: 1.05 });
   near(
-    valueAt(onWire(termOf("payload / bandwidth")), { payload: 100, bandwidth: 10, setupPackets: 1.05 }),
+    valueAt(packets.alone(termOf("payload / bandwidth")), {
+      payload: 100,
+      bandwidth: 10,
+      setupPackets: 1.05,
+    }),
     10.5,
   );
 });
@@ -89,5 +92,5 @@ test("one batch in flight serves its limit of requests per round", async () => {
   const values = valuesOf(basis);
   assert.equal(basis.slots, null);
   near(values["capacity"], 2 / 0.00209);
-  near(valueAt(termOf(basis.rounds[0]), values), 0.00209);
+  near(valueAt(basis.rounds[0], values), 0.00209);
 });

@@ -1,35 +1,31 @@
-/** The counted parts of a sweep's closed forms, which hold for an open load and for closed-loop users alike. */
+/** The counted parts of the formulas, which hold for an open load and for closed-loop users alike. */
+
 import { mapValues } from "../../core/collections/records.ts";
 import type { Symbols } from "../../formula/field-symbols.ts";
 import { termOf } from "../algebra/read-term.ts";
 import { type System, solved } from "../algebra/shorten.ts";
-import { inputName } from "../algebra/symbols.ts";
+import { FACTORS, inputName } from "../algebra/symbols.ts";
 import {
-  APPROXIMATE,
   call,
   number,
+  ONE,
   product,
   substituted,
   symbol,
   type Term,
-  textOf,
   valueAt,
+  ZERO,
 } from "../algebra/terms.ts";
-import type { Form } from "../laws/forms.ts";
 import type { Point } from "../trace/subject.ts";
-import { capacityOf, type Expected, utilizationAt } from "../trace/under-load.ts";
-import { FACTORS } from "../waits/old-symbols.ts";
+import { type Expected, utilizationAt } from "../trace/under-load.ts";
 import { type Batching, mostAt, withSetting } from "./batching.ts";
 import { type Demands, demandsOf, withWindow } from "./demands.ts";
-import { countText } from "./form-terms.ts";
 import { type Idle, idleOf } from "./idle.ts";
 import { IdleGaps } from "./idle-gaps.ts";
-import { utilizationOf } from "./idle-load.ts";
-import { inFlightLimit } from "./in-flight.ts";
-import { UNLIMITED_RATE } from "./limits.ts";
-import type { Load } from "./load.ts";
-import { byResource } from "./load.ts";
-import { withPackets } from "./packets.ts";
+import { type Utilization, utilizationOf } from "./idle-load.ts";
+import { capacityOf, inFlightLimit } from "./in-flight.ts";
+import { ALONE, UNLIMITED_RATE } from "./limits.ts";
+import { type Packets, packetsAnywhere, packetsAt } from "./packets.ts";
 import type { Situation } from "./situation.ts";
 import type { RequestKind, Structure } from "./structure.ts";
 
@@ -45,14 +41,13 @@ export interface Basis {
   /** The most requests in flight, if that limits the capacity and there are no batches. */
   readonly slots: number | null;
   /** The time for which a batch holds one of a limited number of slots. Empty if there is no such limit. */
-  readonly rounds: readonly string[];
+  readonly rounds: readonly Term[];
   /** The throughput of saturated probes over the equation's capacity. It is 1 if they agree, and NaN without a limit. */
   readonly capacityRatio: number;
   readonly idleGaps: IdleGaps;
   /** Whether the wait is that of the client's latency, which includes the queue in front of the server. */
   readonly isAtClient: boolean;
-  /** Adds the packets' headers to the times on links. */
-  onWire(term: Term): Term;
+  readonly packets: Packets;
 }
 
 /** All equations, and the symbols of the waits that were chosen for them. */
@@ -63,33 +58,6 @@ export interface Completed {
 
 const CAPACITY_BUDGET = 3e5;
 const CAPACITY_TOLERANCE = 0.1;
-
-/** Wraps each count that has no exact form, so that the equations that contain it can be marked. */
-function withMarks(structure: Structure): Structure {
-  const marked = (form: Form): Form =>
-    mapValues(form, (count) =>
-      count.isExact
-        ? count
-        : { parts: [{ factor: 1, term: `${APPROXIMATE}(${countText(count)})` }], isExact: false },
-    );
-  const ofLoad = (load: Load): Load => ({
-    ...load,
-    roles: load.roles.map((role) => ({ ...role, busy: byResource((name) => marked(role.busy[name])) })),
-  });
-  const ofKind = ({ paths, toClient, alone, saturated, byEntry, ...others }: RequestKind): RequestKind => {
-    const full = ofLoad(saturated);
-    return {
-      ...others,
-      paths: paths.map(marked),
-      toClient: toClient && marked(toClient),
-      alone: alone === saturated ? full : alone && ofLoad(alone),
-      saturated: full,
-      byEntry: byEntry && { ...byEntry, own: ofLoad(byEntry.own), others: ofLoad(byEntry.others) },
-    };
-  };
-  const { write, read, slow } = structure;
-  return { ...structure, write: ofKind(write), read: read && ofKind(read), slow: slow && marked(slow) };
-}
 
 /** Returns the structure of the same protocol with batches of one request. */
 function unbatched(structure: Structure, { limit }: Batching): Structure {
@@ -104,20 +72,31 @@ function unbatched(structure: Structure, { limit }: Batching): Structure {
   };
 }
 
-/** The values of a request that is alone. */
-export const ALONE = { batchRequests: number(1) };
+/** The size of the batch of a request that is alone. */
+const SINGLE = { batchRequests: number(1) };
 
-const aloneIn = ({ batching, idle }: Pick<Basis, "batching" | "idle">): System => ({
-  ...ALONE,
-  batchWait: batching?.timer
-    ? termOf(batching.limit ? `${batching.timer} * min(1, ${inputName(batching.limit)} - 1)` : batching.timer)
-    : number(0),
-  ...idle.system,
-});
+/** Returns the equations of a request that is alone. It waits for a batch's whole timer, unless it fills the batch. */
+function aloneIn(batching: Batching | null, idle: Idle): System {
+  const timer = batching?.timer ? symbol(batching.timer) : ZERO;
+  const isOpen = batching?.limit ? termOf(`min(1, ${inputName(batching.limit)} - 1)`) : ONE;
+  return { ...SINGLE, batchWait: product([timer, isOpen]), ...idle.system };
+}
 
-function expectedIn(system: System, { inputs }: Situation): Expected {
-  const { idleLatency, clientTrip, capacity } = solved(system, inputs);
-  return { idleLatency: idleLatency + clientTrip, capacity, fullRate: capacity, messages: 0 };
+/** Returns the values of the equations that determine how long to probe a situation. */
+export function expectedIn(
+  { finder, write }: Structure,
+  system: System,
+  { point, inputs }: Situation,
+  served = 1,
+): Expected {
+  const { capacity, idleLatency, clientTrip, batchRequests = 1 } = solved(system, inputs);
+  const messages = finder.at(ALONE(write).messages, point.shape) / batchRequests;
+  return {
+    idleLatency: idleLatency + clientTrip,
+    capacity,
+    fullRate: Math.min(served * capacity, 1e12),
+    messages,
+  };
 }
 
 /**
@@ -147,7 +126,7 @@ async function capacityRatioOf(
   situations: readonly Situation[],
 ): Promise<number> {
   const byCapacity = situations
-    .map((one) => ({ ...one, expected: expectedIn(system, one) }))
+    .map((one) => ({ ...one, expected: expectedIn(structure, system, one) }))
     .sort((a, b) => a.expected.capacity - b.expected.capacity);
   const ends = [...new Set([byCapacity[0], byCapacity[byCapacity.length - 1]])];
   const measured = await Promise.all(
@@ -184,53 +163,78 @@ function isLimitBusy(
   return Math.abs(found - 0.5) < Math.abs(found - ofMachines);
 }
 
+/** The demands and the idle latency, with the packets' headers. */
+type Counted = Pick<Basis, "demands" | "idle" | "packets">;
+
+export function countedOf(
+  structure: Structure,
+  batching: Batching | null,
+  situations: readonly Situation[],
+): Counted {
+  const points = situations.map(({ inputs }) => inputs);
+  const demands = withWindow(
+    demandsOf(structure, batching, points[batching ? points.length - 1 : 0]),
+    points,
+  );
+  const packets = situations.some(({ point }) => point.real)
+    ? packetsAt(points, demands.fixed["linkOfWrite"] ?? demands.fixed["linkDemand"])
+    : packetsAnywhere(structure.screened.subject.system.network);
+  const idle = idleOf(structure, batching, situations);
+  const fixed = { ...packets.system, ...mapValues(demands.fixed, packets.busy) };
+  return {
+    demands: { ...demands, fixed, ofBatches: mapValues(demands.ofBatches, packets.busy) },
+    idle: { ...idle, system: mapValues(idle.system, packets.alone) },
+    packets,
+  };
+}
+
+/** A limit on the requests or the batches in flight. */
+interface Slots {
+  readonly count: number;
+  /** The time for which a lone request holds a slot, over the number of slots. */
+  readonly round: Term;
+  /** The highest rate that the slots allow. */
+  readonly rate: Term;
+}
+
+async function slotsOf(structure: Structure, batching: Batching | null, idle: Idle): Promise<Slots | null> {
+  if (batching !== null && batching.limit === undefined) return null;
+  const count = await inFlightLimit(batching ? unbatched(structure, batching) : structure);
+  if (count === null) return null;
+  const single = substituted(idle.system["writeLatency"], { ...SINGLE, batchWait: ZERO });
+  const slots = count === 1 ? ONE : symbol("slots");
+  const perSlot = batching?.limit ? symbol(inputName(batching.limit)) : ONE;
+  const rate = product([slots, perSlot], [batching === null ? symbol("idleLatency") : single]);
+  return { count, round: product([single], [slots]), rate };
+}
+
+/** @param latencies the latencies that are wanted, the main one first */
 export async function basisOf(
-  given: Structure,
+  structure: Structure,
   batching: Batching | null,
   situations: readonly Situation[],
   latencies: readonly string[],
 ): Promise<Basis> {
-  const structure = withMarks(given);
-  const counted = withWindow(
-    demandsOf(structure, batching, situations[batching ? situations.length - 1 : 0].inputs),
-    situations.map(({ inputs }) => inputs),
-  );
-  const onWire = withPackets(
-    situations.map(({ inputs }) => inputs),
-    counted.fixed["linkOfWrite"] ?? counted.fixed["linkDemand"],
-  );
-  const demands = { ...counted, fixed: mapValues(counted.fixed, onWire) };
-  const plain = idleOf(structure, batching, situations);
-  const idle = { ...plain, system: mapValues(plain.system, onWire) };
-  const slots =
-    batching !== null && batching.limit === undefined
-      ? null
-      : await inFlightLimit(batching ? unbatched(given, batching) : given);
-  const single = substituted(idle.system["writeLatency"], { ...ALONE, batchWait: number(0) });
-  const round = batching === null ? symbol("idleLatency") : single;
-  const slotTerm = slots === 1 ? number(1) : symbol("slots");
+  const { demands, idle, packets } = countedOf(structure, batching, situations);
+  const slots = await slotsOf(structure, batching, idle);
   const { capacity: ofMachines, ...others } = demands.fixed;
-  const fixed = { ...(slots && { slots: number(slots) }), ...others };
-  const window =
-    slots && product([slotTerm, batching?.limit ? symbol(inputName(batching.limit)) : number(1)], [round]);
-  const systemWith = (capacity: Term): System => ({
-    ...fixed,
-    ...aloneIn({ batching, idle }),
-    ...demands.ofBatches,
-    capacity,
-  });
-  const limited = window ? call("min", [ofMachines, window]) : ofMachines;
+  const fixed = { ...(slots && { slots: number(slots.count) }), ...others };
+  const alone = { ...packets.system, ...aloneIn(batching, idle) };
+  const systemWith = (capacity: Term): System => ({ ...fixed, ...alone, ...demands.ofBatches, capacity });
+  const limited = slots ? call("min", [ofMachines, slots.rate]) : ofMachines;
   const capacityRatio = await capacityRatioOf(structure, batching, systemWith(limited), situations);
   // An unconfirmed limit may still shape the wait, but it must not declare a swept point overloaded.
   const isOverloaded = ({ inputs }: Situation): boolean =>
     inputs["rate"] >= solved(systemWith(limited), inputs)["capacity"];
-  const capacity = capacityRatio === 1 || !situations.some(isOverloaded) ? limited : ofMachines;
-  const isBusy =
-    capacity !== ofMachines && isLimitBusy(structure, systemWith(capacity), situations[0], demands.busiest);
-  const utilization =
-    isBusy || batching !== null
-      ? { term: isBusy ? termOf("rate / capacity") : product([symbol("rate"), demands.busiest]), system: {} }
-      : utilizationOf(structure.screened.subject, fixed, demands.busiest, situations);
+  const hasSlots = slots !== null && (capacityRatio === 1 || !situations.some(isOverloaded));
+  const capacity = hasSlots ? limited : ofMachines;
+  const loadOf = (): Utilization => {
+    if (hasSlots && isLimitBusy(structure, systemWith(capacity), situations[0], demands.busiest))
+      return { term: termOf("rate / capacity"), system: {} };
+    if (batching !== null) return { term: product([symbol("rate"), demands.busiest]), system: {} };
+    return utilizationOf(structure.screened.subject, fixed, demands.busiest, situations);
+  };
+  const utilization = loadOf();
   const isAtClient =
     latencies[0] === "clientLatency" && Object.keys(structure.write.toClient ?? {}).length > 0;
   return {
@@ -241,12 +245,12 @@ export async function basisOf(
     idle,
     capacity,
     utilization: utilization.term,
-    slots: batching === null && capacity !== ofMachines ? slots : null,
-    rounds: slots && batching ? [`(${textOf(single)}) / ${textOf(slotTerm)}`] : [],
+    slots: batching === null && hasSlots ? slots.count : null,
+    rounds: slots && batching ? [slots.round] : [],
     capacityRatio,
-    idleGaps: new IdleGaps(structure.screened, aloneIn({ batching, idle }), isAtClient),
+    idleGaps: new IdleGaps(structure.screened, alone, isAtClient),
     isAtClient,
-    onWire,
+    packets,
   };
 }
 

@@ -1,9 +1,10 @@
 /** Finds the items that each request of a large batch still needs, so that its counts need no fit. */
+
 import { sum } from "../../core/math/sum.ts";
 import { sumOfCounts } from "../algebra/count-sums.ts";
 import { subsets } from "../algebra/least-squares.ts";
-import { type Count, countFrom } from "../laws/fitted-counts.ts";
-import { type Form, formAt } from "../laws/forms.ts";
+import { isMarked, type Term } from "../algebra/terms.ts";
+import { type Form, formAt, formWith } from "../laws/forms.ts";
 import type { TimedShapes } from "../laws/shapes.ts";
 import { type Atom, atomValue } from "../trace/costs.ts";
 import { atomsIn, type Item } from "./items.ts";
@@ -25,18 +26,18 @@ export function fromItems(
 ): Form {
   const { subject, typical } = screened;
   const points = near.map((shape) => ({ ...typical, shape }));
-  const secondsOf = (atom: Atom, count: Count): number[] =>
+  const secondsOf = (atom: Atom, count: Term): number[] =>
     points.map(
       ({ shape, costs, payload }) => finder.at(count, shape) * atomValue(atom, costs, payload, subject),
     );
   const wholes = points.map((point) => formAt(subject, finder, measured, point));
-  const entries = Object.entries(measured).flatMap(([atom, count]): [Atom, Count][] => {
-    if (count.isExact) return [[atom, count]];
+  const entries = Object.entries(measured).flatMap(([atom, count]): [Atom, Term][] => {
+    if (!isMarked(count)) return [[atom, count]];
     // A measurement cannot tell fields from headers.
     const atoms = [...new Set([atom, atom.replace(":header", ":field")])];
     const parts = items
       .flatMap((item) => Object.entries(atomsIn(subject, [item])))
-      .map(([name, term]) => ({ name, term, seconds: secondsOf(name, countFrom(term)) }))
+      .map(([name, term]) => ({ name, term, seconds: secondsOf(name, term) }))
       .filter(({ name, seconds }) => atoms.includes(name) && seconds.some((one) => one > 0));
     const wanted = secondsOf(atom, count);
     const missOf = (chosen: typeof parts): number =>
@@ -51,8 +52,8 @@ export function fromItems(
     if (!(missOf(best) <= TOLERANCE)) return [[atom, count]];
     return atoms.map((name) => [
       name,
-      countFrom(sumOfCounts(best.flatMap((part) => (part.name === name ? part.term : []))), subject.counts),
+      subject.counts.marked(sumOfCounts(best.flatMap((part) => (part.name === name ? part.term : [])))),
     ]);
   });
-  return Object.fromEntries(entries.filter(([, { parts }]) => parts.length > 0));
+  return formWith(entries);
 }

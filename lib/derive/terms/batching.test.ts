@@ -4,12 +4,11 @@ import { scenario, study } from "../../index.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { slow } from "../../slow.fixture.ts";
 import { solved } from "../algebra/shorten.ts";
-import { valueAt } from "../algebra/terms.ts";
+import { symbol, type Values, valueAt } from "../algebra/terms.ts";
 import { batchingFor } from "../bases.fixture.ts";
 import { rounds } from "../behaviors.fixture.ts";
 import { MACHINES, screenedFor, subjectFor } from "../structures.fixture.ts";
 import type { Cost } from "../trace/costs.ts";
-import type { Values } from "../trace/inputs.ts";
 import { screen } from "../trace/screening.ts";
 import { subjectOf } from "../trace/subject.ts";
 import { type Batching, batchForms, batchingOf, withoutLimit } from "./batching.ts";
@@ -17,7 +16,7 @@ import { type Batching, batchForms, batchingOf, withoutLimit } from "./batching.
 /** Returns the size and the wait of each form, at 1,000 requests per second and rounds of 3 ms. */
 function formsAt(batching: Partial<Batching>, inputs: Values): { sizes: number[]; waits: number[] } {
   const values = solved({}, { rate: 1000, round: 0.003, linger: 0.004, ...inputs });
-  const forms = batchForms(batchingFor(batching), "rate", ["round"]);
+  const forms = batchForms(batchingFor(batching), symbol("rate"), [symbol("round")]);
   const sizes = forms.map(({ size }) => valueAt(size, values));
   return { sizes, waits: forms.map(({ wait }, i) => valueAt(wait, { ...values, batchRequests: sizes[i] })) };
 }

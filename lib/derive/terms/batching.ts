@@ -1,13 +1,26 @@
 /** Finds the settings with which a protocol batches, by their effects, and writes the size of its batches. */
 
+import { negated } from "../algebra/count-sums.ts";
 import { termOf } from "../algebra/read-term.ts";
 import { inputName } from "../algebra/symbols.ts";
-import { call, number, type Term, valueAt } from "../algebra/terms.ts";
-import type { Values } from "../trace/inputs.ts";
+import {
+  call,
+  number,
+  ONE,
+  power,
+  product,
+  sum,
+  symbol,
+  type Term,
+  type Values,
+  valueAt,
+  ZERO,
+} from "../algebra/terms.ts";
 import { evenGaps, probe } from "../trace/probe.ts";
-import { ifAllowed, numberSettings, type Screened } from "../trace/screening.ts";
+import { numberSettings, type Screened } from "../trace/screening.ts";
 import { quietGap, shrunk } from "../trace/slopes.ts";
 import type { Subject } from "../trace/subject.ts";
+import { ifAllowed } from "../trace/subject.ts";
 import { batches } from "./load.ts";
 
 export interface Batching {
@@ -46,6 +59,13 @@ export function withoutLimit(subject: Subject, { limit, fullAt }: Partial<BatchL
   };
   return lifted(lifted(subject, limit, UNREACHED), fullAt, UNREACHED_BYTES);
 }
+
+/** Prepares a protocol for counting its work per request and per batch. */
+export const forCounting = (screened: Screened, batching: Batching | null): Screened => ({
+  ...screened,
+  subject: withoutLimit(screened.subject, batching ?? {}),
+  hasBatchTimer: batching?.timer !== undefined,
+});
 
 function limitOf({ subject, typical, latency }: Screened): string | undefined {
   const messagesOf = (one: Subject): number | null =>
@@ -138,28 +158,38 @@ export interface BatchForm {
  * @param rate the rate of the requests that join batches
  * @param rounds the times during which a busy server may gather requests
  */
-export function batchForms(batching: Batching, rate: string, rounds: readonly string[]): BatchForm[] {
+export function batchForms(batching: Batching, rate: Term, rounds: readonly Term[]): BatchForm[] {
   const { timer } = batching;
   const most = mostOf(batching);
   const limited = (size: Term): Term => (most ? call("min", [termOf(most), size]) : size);
+  const keepUp = symbol("keepUp");
   if (timer === undefined) {
-    const loads = ["keepUp", ...rounds.map((time) => `max(keepUp, ${rate} * ${time})`)];
+    const loads = [keepUp, ...rounds.map((time) => call("max", [keepUp, product([rate, time])]))];
     // Some requests arrive during a round. If none does, the next one starts a batch alone.
-    const sizes = loads.flatMap((load) => [`max(1, ${load})`, `${load} + exp(-${load})`, `1 + ${load}`]);
-    return sizes.map((size) => ({ size: limited(termOf(size)), wait: number(0) }));
+    const sizes = loads.flatMap((load) => [
+      call("max", [ONE, load]),
+      sum([load, call("exp", [negated(load)])]),
+      sum([ONE, load]),
+    ]);
+    return sizes.map((size) => ({ size: limited(size), wait: ZERO }));
   }
-  const gathered = termOf(`1 + ${rate} * ${timer}`);
+  const gatheredIn = (time: Term): Term => sum([ONE, product([rate, time])]);
+  const gathered = gatheredIn(symbol(timer));
   // The first request of a batch waits for the whole timer, and the others for half of it on average.
   const byTimer = termOf(`${timer} * (1 + 1 / batchRequests) / 2`);
-  const wait = most ? call("min", [byTimer, termOf(`(${most} - 1) / (2 * ${rate})`)]) : byTimer;
-  const exactly = (name: string): Term => termOf(`${name}(${rate}, ${timer}, ${most})`);
-  const plain = [
-    { size: limited(gathered), wait },
-    ...(most ? [{ size: exactly("gathered"), wait: exactly("waited") }] : []),
-  ];
-  const busy = rounds.map((time) => ({ size: limited(termOf(`1 + ${rate} * (${timer} + ${time})`)), wait }));
-  const growing = { size: limited(call("max", [gathered, termOf("keepUp")])), wait };
+  const wait = most ? call("min", [byTimer, product([termOf(`(${most} - 1) / 2`)], [rate])]) : byTimer;
+  const exactly = (name: string, limit: string): Term => call(name, [rate, symbol(timer), termOf(limit)]);
+  const exact = most ? [{ size: exactly("gathered", most), wait: exactly("waited", most) }] : [];
   // Near saturation, the timer waits for the CPU too. The root is a smooth maximum of the two sizes.
-  const smooth = { size: limited(termOf(`sqrt((1 + ${rate} * ${timer}) ^ 2 + keepUp ^ 2)`)), wait };
-  return [...plain, growing, ...busy, smooth];
+  const smooth = call("sqrt", [sum([gathered, keepUp].map((size) => power(size, number(2))))]);
+  const others = [
+    call("max", [gathered, keepUp]),
+    ...rounds.map((time) => gatheredIn(sum([symbol(timer), time]))),
+    smooth,
+  ];
+  return [
+    { size: limited(gathered), wait },
+    ...exact,
+    ...others.map((size) => ({ size: limited(size), wait })),
+  ];
 }

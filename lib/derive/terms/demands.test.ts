@@ -2,10 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { solved } from "../algebra/shorten.ts";
-import { valueAt } from "../algebra/terms.ts";
+import { type Values, valueAt } from "../algebra/terms.ts";
 import { batchingFor, nearValues, situationFor } from "../bases.fixture.ts";
 import { BATCHED, kind, LEADER, load, MIXED, READ, role, structureFor } from "../structures.fixture.ts";
-import type { Values } from "../trace/inputs.ts";
 import { demandsOf, keepUpSizes, withWindow } from "./demands.ts";
 
 const INPUTS = situationFor().inputs;

@@ -2,16 +2,34 @@
 
 import { termOf } from "../algebra/read-term.ts";
 import { type System, solved } from "../algebra/shorten.ts";
-import { call, number, product, symbol, type Term, textOf, valueAt } from "../algebra/terms.ts";
-import { ZERO } from "../laws/fitted-counts.ts";
+import { QUEUE_TITLES } from "../algebra/symbols.ts";
+import {
+  call,
+  isZero,
+  product,
+  sum,
+  symbol,
+  type Term,
+  textOf,
+  type Values,
+  valueAt,
+  ZERO,
+} from "../algebra/terms.ts";
 import type { Form } from "../laws/forms.ts";
-import type { Values } from "../trace/inputs.ts";
-import { QUEUE_TITLES } from "../waits/old-symbols.ts";
 import { type Batching, mostAt, mostOf } from "./batching.ts";
-import { demandOf, type Limit, limitsOf, mixesReads, QUEUES } from "./limits.ts";
+import {
+  ALONE,
+  demandOf,
+  highest,
+  type Limit,
+  type LoadOf,
+  limitsOf,
+  mixesReads,
+  QUEUES,
+  SATURATED,
+} from "./limits.ts";
 import type { Load } from "./load.ts";
 import { byResource } from "./load.ts";
-import { inBytes } from "./situation.ts";
 import type { RequestKind, Structure } from "./structure.ts";
 
 export interface Demands {
@@ -31,7 +49,7 @@ export function perBatchOf({ finder }: Structure, { alone, saturated }: RequestK
     Object.fromEntries(
       Object.entries(whole).flatMap(([atom, count]) => {
         const rest = finder.difference(count, part[atom] ?? ZERO);
-        return rest.parts.length > 0 && finder.isAtMost(ZERO, rest) ? [[atom, rest]] : [];
+        return !isZero(rest) && finder.isAtMost(ZERO, rest) ? [[atom, rest]] : [];
       }),
     );
   const whole = alone ?? saturated;
@@ -42,51 +60,72 @@ export function perBatchOf({ finder }: Structure, { alone, saturated }: RequestK
   return { ...whole, roles };
 }
 
-const highest = (terms: readonly Term[]): Term => (terms.length === 0 ? number(0) : call("max", terms));
-
-/** Returns the time per request at the node and resource of a queue that are busiest at some inputs and size of batches. */
-function busiestOf(structure: Structure, queue: string, inputs: Values, batchSize = 1) {
-  const timeOf = ({ role, resource, demand }: Limit): number => {
-    const full = demandOf(structure, ({ saturated }) => saturated, role, resource).demand;
-    const [alone, shared] = [demand, full].map((text) => valueAt(inBytes(text), inputs));
+/** Returns the role and the resource of a queue that are busiest at some inputs and size of batches. */
+function busiestOf(structure: Structure, queue: string, inputs: Values, batchSize = 1): Limit {
+  const timeOf = ({ role, resource }: Limit): number => {
+    const [alone, shared] = [ALONE, SATURATED].map((loadOf) =>
+      valueAt(demandOf(structure, loadOf, role, resource), inputs),
+    );
     return shared + (alone - shared) / batchSize;
   };
-  const ofLoad = (loadOf: (kind: RequestKind) => Load): Limit[] =>
-    limitsOf(structure, loadOf).map(({ role, resource }) =>
-      demandOf(structure, ({ alone, saturated }) => alone ?? saturated, role, resource),
-    );
-  const [{ role, resource }] = [
-    ...ofLoad(({ alone, saturated }) => alone ?? saturated),
-    ...ofLoad(({ saturated }) => saturated),
-  ]
-    .filter((one) => QUEUES[one.resource] === queue)
-    .sort((a, b) => timeOf(b) - timeOf(a));
-  return (loadOf: (kind: RequestKind) => Load): Term =>
-    inBytes(demandOf(structure, loadOf, role, resource).demand);
+  const all = [...limitsOf(structure, ALONE), ...limitsOf(structure, SATURATED)];
+  return all
+    .filter(({ resource }) => QUEUES[resource] === queue)
+    .reduce((a, b) => (timeOf(b) > timeOf(a) ? b : a));
 }
 
 /** The size of a batch under load if neither a timer nor a limit gives it. */
 const USUAL_BATCH = 8;
 
-function splitDemands(structure: Structure, batching: Batching, inputs: Values): System {
+/** The time of each request and of each batch at one resource. */
+type Split = readonly [perRequest: Term, perBatch: Term];
+
+/** Lists a queue's busiest resource at the usual size of a batch, and then any other that is busiest at another size. */
+function splitsOf(structure: Structure, batching: Batching, queue: string, inputs: Values): Split[] {
   const { timer } = batching;
   const gathered = timer && inputs["rate"] > 0 ? 1 + inputs["rate"] * inputs[timer] : USUAL_BATCH;
-  const size = Math.min(gathered, mostAt(batching, inputs) ?? gathered);
-  const limits = limitsOf(structure, ({ alone, saturated }) => alone ?? saturated);
-  const entries = [...new Set(limits.map(({ resource }) => QUEUES[resource]))].flatMap((queue) => {
-    const timeOf = busiestOf(structure, queue, inputs, size);
-    return [
-      [`${queue}PerRequest`, timeOf(({ saturated }) => saturated)],
-      [`${queue}PerBatch`, timeOf((kind) => perBatchOf(structure, kind))],
-    ];
-  });
-  return Object.fromEntries(entries);
+  const most = mostAt(batching, inputs) ?? Number.POSITIVE_INFINITY;
+  const busiest = [Math.min(gathered, most), 1, most].map((size) =>
+    busiestOf(structure, queue, inputs, size),
+  );
+  const distinct = new Map(busiest.map((one) => [`${one.role} ${one.resource}`, one]));
+  return [...distinct.values()].map(({ role, resource }) => [
+    demandOf(structure, SATURATED, role, resource),
+    demandOf(structure, (kind) => perBatchOf(structure, kind), role, resource),
+  ]);
+}
+
+function batchedDemands(structure: Structure, batching: Batching, inputs: Values): Demands {
+  const batched = queuesOf(limitsOf(structure, ALONE));
+  const splits = new Map(batched.map((queue) => [queue, splitsOf(structure, batching, queue, inputs)]));
+  const parts = [...splits].flatMap(([queue, [[perRequest, perBatch]]]) => [
+    [`${queue}PerRequest`, perRequest],
+    [`${queue}PerBatch`, perBatch],
+  ]);
+  const withSize = (queue: string, size: Term | undefined): Term => {
+    const [, ...others] = splits.get(queue) ?? [];
+    const all: Split[] = [[symbol(`${queue}PerRequest`), symbol(`${queue}PerBatch`)], ...others];
+    return highest(all.map(([each, shared]) => (size ? sum([each, product([shared], [size])]) : each)));
+  };
+  const most = mostOf(batching);
+  const full = highest(
+    batched.map((queue) => withSize(queue, most === undefined ? undefined : termOf(most))),
+  );
+  return {
+    fixed: { ...Object.fromEntries(parts), capacity: product([], [full]) },
+    ofBatches: Object.fromEntries(
+      batched.map((queue) => [`${queue}Demand`, withSize(queue, symbol("batchRequests"))]),
+    ),
+    busiest: highest(batched.map((queue) => symbol(`${queue}Demand`))),
+    batched,
+  };
 }
 
 /** Writes the demand on a queue as a mix of those of a write and a read, which a wait of M/G/1 needs. */
 function mixedDemand(structure: Structure, queue: string, all: readonly Term[], inputs: Values): System {
-  const timeOf = busiestOf(structure, queue, inputs);
-  const whole = timeOf(({ saturated }) => saturated);
+  const { role, resource } = busiestOf(structure, queue, inputs);
+  const timeOf = (loadOf: LoadOf): Term => demandOf(structure, loadOf, role, resource);
+  const whole = timeOf(SATURATED);
   const write = timeOf(() => structure.write.saturated);
   const read = timeOf(() => (structure.read as RequestKind).saturated);
   if (textOf(write) === textOf(read)) return { [`${queue}Demand`]: highest(all) };
@@ -98,38 +137,23 @@ function mixedDemand(structure: Structure, queue: string, all: readonly Term[], 
   };
 }
 
-const QUEUE_NAMES = Object.keys(QUEUE_TITLES);
+const queuesOf = (limits: readonly Limit[]): string[] =>
+  Object.keys(QUEUE_TITLES).filter((queue) => limits.some(({ resource }) => QUEUES[resource] === queue));
 
 /** @param inputs those of a typical point, at which the busiest node of each queue is chosen */
 export function demandsOf(structure: Structure, batching: Batching | null, inputs: Values): Demands {
-  if (batching === null) {
-    const limits = limitsOf(structure, ({ saturated }) => saturated);
-    const queues = QUEUE_NAMES.filter((queue) => limits.some(({ resource }) => QUEUES[resource] === queue));
-    const demands = queues.map((queue): System => {
-      const own = limits
-        .filter(({ resource }) => QUEUES[resource] === queue)
-        .map(({ demand }) => inBytes(demand));
-      return mixesReads(structure)
-        ? mixedDemand(structure, queue, own, inputs)
-        : { [`${queue}Demand`]: highest(own) };
-    });
-    const busiest = highest(queues.map((queue) => symbol(`${queue}Demand`)));
-    const capacity = queues.length === 0 ? call("min", []) : product([], [busiest]);
-    return { fixed: Object.assign({}, ...demands, { capacity }), ofBatches: {}, busiest, batched: [] };
-  }
-  const parts = splitDemands(structure, batching, inputs);
-  const batched = QUEUE_NAMES.filter((queue) => `${queue}PerBatch` in parts);
-  const withSize = (queue: string, size: string | undefined): Term =>
-    termOf(size === undefined ? `${queue}PerRequest` : `${queue}PerRequest + ${queue}PerBatch / ${size}`);
-  const full = highest(batched.map((queue) => withSize(queue, mostOf(batching))));
-  return {
-    fixed: { ...parts, capacity: product([], [full]) },
-    ofBatches: Object.fromEntries(
-      batched.map((queue) => [`${queue}Demand`, withSize(queue, "batchRequests")]),
-    ),
-    busiest: highest(batched.map((queue) => symbol(`${queue}Demand`))),
-    batched,
-  };
+  if (batching !== null) return batchedDemands(structure, batching, inputs);
+  const limits = limitsOf(structure, SATURATED);
+  const queues = queuesOf(limits);
+  const demands = queues.map((queue): System => {
+    const own = limits.flatMap(({ resource, demand }) => (QUEUES[resource] === queue ? demand : []));
+    return mixesReads(structure)
+      ? mixedDemand(structure, queue, own, inputs)
+      : { [`${queue}Demand`]: highest(own) };
+  });
+  const busiest = highest(queues.map((queue) => symbol(`${queue}Demand`)));
+  const capacity = queues.length === 0 ? call("min", []) : product([], [busiest]);
+  return { fixed: Object.assign({}, ...demands, { capacity }), ofBatches: {}, busiest, batched: [] };
 }
 
 /** A TCP window gets a term if it is at least this busy, relative to the busiest machine, at some point. */

@@ -1,8 +1,8 @@
 /** Splits the load of nodes that all take requests into that of a request's entry node and that of each other node. */
+
 import { sum } from "../../core/math/sum.ts";
-import { number, type Term } from "../algebra/terms.ts";
+import { number, type Term, ZERO } from "../algebra/terms.ts";
 import type { CountLaws } from "../laws/count-laws.ts";
-import { ZERO } from "../laws/fitted-counts.ts";
 import type { Shapes } from "../laws/shapes.ts";
 import { type Booked, REQUEST } from "../trace/ledger.ts";
 import { Splitter } from "../trace/pieces.ts";

@@ -2,31 +2,18 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random/random.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
+import { textOf, valueAt } from "../algebra/terms.ts";
 import { formAt } from "../laws/forms.ts";
-import { type Counts, count, FINDER, form, structureFor, subjectFor } from "../structures.fixture.ts";
-import { valuesAt } from "./evaluation.ts";
-import { countText, FormWriter, product, sum } from "./form-terms.ts";
+import { type Counts, FINDER, form, subjectFor } from "../structures.fixture.ts";
+import { FormTerms } from "./form-terms.ts";
+import { costInputs } from "./situation.ts";
 
 const subject = subjectFor();
-const writer = new FormWriter(FINDER);
-
-test("sums and products omit neutral elements, and group only where needed", () => {
-  assert.deepEqual(
-    [product("1", "a"), product("a", "1"), product("f(a) - b", "g(c + d)")],
-    ["a", "a", "(f(a) - b) * g(c + d)"],
-  );
-  assert.deepEqual([sum(["0"]), sum(["a", "0", "-b"])], ["0", "a - b"]);
-});
-
-test("linear terms are collected, and negative ones come last", () => {
-  assert.equal(countText(count({ "nodes - 1": 1, 1: 3 })), "nodes + 2");
-  assert.equal(countText(count({ "nodes - 1": -1, "1 / nodes": 0.5 })), "0.5 / nodes - (nodes - 1)");
-  assert.equal(countText(count({ nodes: 1, "nodes - 1": -1, 1: -3, "log(nodes)": 1 })), "log(nodes) - 2");
-});
+const terms = new FormTerms(FINDER);
 
 test("payloads and headers share a factor where that is shorter", () => {
   const bytes = (payloads: Counts[string], headers: Counts[string]) =>
-    writer.bytes(form({ "bandwidth:payload": payloads, "bandwidth:header": headers }));
+    textOf(terms.bytes(form({ "bandwidth:payload": payloads, "bandwidth:header": headers })));
   assert.deepEqual(
     [
       bytes(3, 3),
@@ -45,11 +32,11 @@ test("payloads and headers share a factor where that is shorter", () => {
       "payload - 2 * header",
     ],
   );
-  assert.equal(writer.bytes({}), "0");
+  assert.equal(textOf(terms.bytes({})), "0");
 });
 
 test("a maximum has everything that its paths share in front", () => {
-  const maximum = (...paths: Counts[]) => writer.maximum(paths.map(form));
+  const maximum = (...paths: Counts[]) => textOf(terms.maximum(paths.map(form)));
   assert.equal(
     maximum({ delay: 2, fsync: 2, cpuSend: 2, cpuReceive: 2 }),
     "2 * delay + 2 * fsync + 2 * (cpuSend + cpuReceive)",
@@ -81,11 +68,10 @@ test("the written maximum of random paths equals the longest of them", () => {
           .map((atom) => [atom, [1, 2, 4, "nodes"][random.integer(4)]]),
       ),
     );
-  const structure = structureFor();
   for (let i = 0; i < 40; i++) {
     const paths = [path(), path(), path()];
     near(
-      valuesAt(structure, { time: writer.maximum(paths) }, point, 0).time,
+      valueAt(terms.maximum(paths), costInputs(subject, point, 0)),
       Math.max(...paths.map((one) => formAt(subject, FINDER, one, point))),
     );
   }
@@ -93,5 +79,5 @@ test("the written maximum of random paths equals the longest of them", () => {
 
 test("paths that share a cost are grouped, however many others there are", () => {
   const paths: Counts[] = [{ a: 1, b: 1 }, { a: 1, c: 1 }, { d: 1 }, { e: 1 }];
-  assert.equal(writer.maximum(paths.map(form)), "max(a + max(b, c), d, e)");
+  assert.equal(textOf(terms.maximum(paths.map(form))), "max(a + max(b, c), d, e)");
 });

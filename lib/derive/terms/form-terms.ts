@@ -1,183 +1,138 @@
-/** Writes counts and forms as short expressions in the syntax of `defineModel`. */
-import { loadMathjs } from "../../formula/mathjs.ts";
-import { type Count, type CountFinder, ZERO } from "../laws/fitted-counts.ts";
-import type { Form } from "../laws/forms.ts";
+/** Adds up forms as short terms, in which sizes and bandwidths have the same unit. */
+
+import {
+  call,
+  isOne,
+  isZero,
+  ONE,
+  product,
+  sum,
+  symbol,
+  type Term,
+  textOf,
+  unmarked,
+  ZERO,
+} from "../algebra/terms.ts";
+import type { CountFinder } from "../laws/fitted-counts.ts";
+import { type Form, formWith } from "../laws/forms.ts";
 import { BANDWIDTHS } from "../trace/costs.ts";
 
-/** Returns whether an expression is a sum or a difference at its top level. */
-function isSum(text: string): boolean {
-  let depth = 0;
-  for (const character of text) {
-    depth += character === "(" ? 1 : character === ")" ? -1 : 0;
-    if (depth === 0 && (character === "+" || character === "-")) return true;
-  }
-  return false;
-}
+/** A count, and the size or the time that it multiplies. */
+type Pair = readonly [count: Term, unit: Term];
 
-export const grouped = (text: string): string => (isSum(text) ? `(${text})` : text);
+const PAYLOAD = symbol("payload");
+const HEADER = symbol("header");
+const FIELD_SIZE = symbol("fieldSize");
+const MESSAGE = sum([PAYLOAD, HEADER]);
 
-export const product = (a: string, b: string): string =>
-  a === "1" ? b : b === "1" ? a : `${grouped(a)} * ${grouped(b)}`;
+const isSame = (a: Term, b: Term): boolean => textOf(a) === textOf(b);
+const lengthOf = (count: Term): number => textOf(unmarked(count)).length;
 
-export const sum = (terms: readonly string[]): string =>
-  terms
-    .filter((term) => term !== "0")
-    .join(" + ")
-    .replaceAll("+ -", "- ") || "0";
-
-export const call = (name: "max" | "min", terms: readonly string[]): string =>
-  terms.length === 1 ? terms[0] : `${name}(${terms.join(", ")})`;
-
-const LINEAR = /^(1|[A-Za-z]\w*( - \d)?)$/;
-const collected = new Map<string, string>();
-
-function scaled(factor: number, term: string): string {
-  const size = String(Number(Math.abs(factor).toPrecision(4)));
-  const text = term.startsWith("1 / ") ? `${size}${term.slice(1)}` : product(size, term);
-  return factor < 0 ? `-${grouped(text)}` : text;
-}
-
-/** Writes a count. Linear terms are collected, so that (n − 1) + 3 becomes n + 2. */
-export function countText({ parts, total }: Count): string {
-  if (total !== undefined) return `${grouped(countText(total))} / nodes`;
-  const linear = parts.filter(({ term, factor }) => LINEAR.test(term) && Number.isInteger(factor));
-  const rest = parts.filter((part) => linear.length < 2 || !linear.includes(part));
-  const texts = [...rest]
-    .sort((a, b) => Number(a.factor < 0) - Number(b.factor < 0))
-    .map(({ factor, term }) => scaled(factor, term));
-  if (linear.length < 2) return sum(texts);
-  const polynomial = linear.map(({ factor, term }) => `(${factor}) * (${term})`).join(" + ");
-  const simple =
-    collected.get(polynomial) ?? loadMathjs().rationalize(polynomial).toString({ implicit: "show" });
-  collected.set(polynomial, simple);
-  return sum(simple.startsWith("-") ? [...texts, simple] : [simple, ...texts]);
-}
-
-/** A product of a count and a time. */
-type Product = readonly [count: string, time: string];
-
-export class FormWriter {
+export class FormTerms {
   private readonly finder: CountFinder;
 
   constructor(finder: CountFinder) {
     this.finder = finder;
   }
 
-  /** Writes the number of bytes to which a cost per byte applies, as a count and a size. */
-  private size(form: Form, cost: string): Product {
+  /** Returns the bytes to which a cost per byte applies. */
+  private size(form: Form, cost: string): Pair {
     const [count, size] = this.sizeWithoutFields(form, cost);
-    const fields = countText(form[`${cost}:field`] ?? ZERO);
-    if (fields === "0") return [count, size];
-    if (count === "0") return [fields, "fieldSize"];
-    return fields === count
-      ? [count, sum([size, "fieldSize"])]
-      : ["1", sum([product(count, size), product(fields, "fieldSize")])];
+    const fields = form[`${cost}:field`] ?? ZERO;
+    if (isZero(fields)) return [count, size];
+    if (isZero(count)) return [fields, FIELD_SIZE];
+    if (isSame(fields, count)) return [count, sum([size, FIELD_SIZE])];
+    return [ONE, sum([product([count, size]), product([fields, FIELD_SIZE])])];
   }
 
-  private sizeWithoutFields(form: Form, cost: string): Product {
+  private sizeWithoutFields(form: Form, cost: string): Pair {
     const payloads = form[`${cost}:payload`] ?? ZERO;
     const headers = form[`${cost}:header`] ?? ZERO;
-    if (headers.parts.length === 0) return [countText(payloads), "payload"];
-    if (payloads.parts.length === 0) return [countText(headers), "header"];
+    if (isZero(headers)) return [payloads, PAYLOAD];
+    if (isZero(payloads)) return [headers, HEADER];
     const more = this.finder.difference(headers, payloads);
-    if (more.parts.length === 0) return [countText(payloads), "payload + header"];
-    const isShorter = this.finder.isAtMost(ZERO, more) && countText(more).length < countText(headers).length;
-    if (this.finder.difference(more, payloads).parts.length === 0)
-      return [countText(payloads), "payload + 2 * header"];
-    const [first, second] = isShorter ? ["payload + header", more] : ["payload", headers];
-    const fixed = countText(second);
-    const headerPart = /^-[\d.]+$/.test(fixed)
-      ? `-${product(fixed.slice(1), "header")}`
-      : product(fixed, "header");
-    return ["1", sum([product(countText(payloads), first), headerPart])];
+    if (isZero(more)) return [payloads, MESSAGE];
+    if (isZero(this.finder.difference(more, payloads))) return [payloads, sum([MESSAGE, HEADER])];
+    const isShorter = this.finder.isAtMost(ZERO, more) && lengthOf(more) < lengthOf(headers);
+    const [first, others] = isShorter ? [MESSAGE, more] : [PAYLOAD, headers];
+    return [ONE, sum([product([payloads, first]), product([others, HEADER])])];
   }
 
-  /** Writes the bytes that a link or disk carries. */
-  bytes(form: Form, cost = "bandwidth"): string {
-    return Object.keys(form).length === 0 ? "0" : product(...this.size(form, cost));
+  /** Returns the bytes that a link or a disk carries. */
+  bytes(form: Form, cost = "bandwidth"): Term {
+    return product(this.size(form, cost));
   }
 
-  private products(form: Form): Product[] {
+  private pairs(form: Form): Pair[] {
     const costs = [...new Set(Object.keys(form).map((atom) => atom.split(":")[0]))];
-    return costs.map((cost): Product => {
-      if (form[cost] !== undefined) return [countText(form[cost]), cost];
+    return costs.map((cost): Pair => {
+      if (form[cost] !== undefined) return [form[cost], symbol(cost)];
       const [count, size] = this.size(form, cost);
       return [
         count,
-        BANDWIDTHS.includes(cost) ? `${grouped(size)} * bitsPerByte / ${cost}` : product(size, cost),
+        BANDWIDTHS.includes(cost) ? product([size], [symbol(cost)]) : product([size, symbol(cost)]),
       ];
     });
   }
 
-  /** Writes a form. CPU times with equal counts share one factor, as in 2·(send + receive). */
-  time(form: Form): string {
-    const groups = new Map<string, { readonly count: string; readonly times: string[] }>();
-    for (const [count, time] of this.products(form)) {
-      const key = count !== "1" && time.startsWith("cpu") ? count : time;
-      groups.set(key, { count, times: [...(groups.get(key)?.times ?? []), time] });
-    }
-    return sum([...groups.values()].map(({ count, times }) => product(count, sum(times))));
+  /** Returns the time of a form. CPU times with equal counts share one factor, as in 2·(send + receive). */
+  time(form: Form): Term {
+    const groups = Map.groupBy(this.pairs(form), ([count, time]) => {
+      const sharesFactor = !isOne(count) && time.kind === "symbol" && !["delay", "fsync"].includes(time.name);
+      return textOf(sharesFactor ? count : time);
+    });
+    return sum(
+      [...groups.values()].map((pairs) => product([pairs[0][0], sum(pairs.map(([, time]) => time))])),
+    );
   }
 
-  /** Writes the maximum of several forms, with everything that they share in front. */
-  maximum(forms: readonly Form[]): string {
+  /** Returns the maximum of several forms, with everything that they share in front. */
+  maximum(forms: readonly Form[]): Term {
     if (forms.length === 1) return this.time(forms[0]);
-    const common = this.common(forms);
     // Paths that cross the network belong together. A path through one busy node stands beside them.
     const crossing = forms.filter((form) => form["delay"] !== undefined);
-    if (crossing.length > 0 && crossing.length < forms.length)
-      return call(
-        "max",
-        [crossing, forms.filter((form) => !crossing.includes(form))].map((group) => this.maximum(group)),
-      );
-    const rests = forms.map((form) => this.without(form, common));
-    return sum([this.time(common), this.maximumOfRests(rests)]);
+    const local = forms.filter((form) => !crossing.includes(form));
+    if (crossing.length > 0 && local.length > 0)
+      return call("max", [this.maximum(crossing), this.maximum(local)]);
+    const common = this.common(forms);
+    return sum([this.time(common), this.maximumOfRests(forms.map((form) => this.without(form, common)))]);
   }
 
-  private maximumOfRests(rests: readonly Form[]): string {
-    const products = rests.map((rest) => this.products(rest));
-    const [count] = products[0][0] ?? [];
-    if (products.every((list) => list.length === 1 && list[0][0] === count))
-      return product(
+  private maximumOfRests(rests: readonly Form[]): Term {
+    const pairs = rests.map((rest) => this.pairs(rest));
+    const [count = ZERO] = pairs[0][0] ?? [];
+    if (pairs.every((own) => own.length === 1 && isSame(own[0][0], count)))
+      return product([
         count,
         call(
           "max",
-          products.map(([[, time]]) => time),
+          pairs.map(([[, time]]) => time),
         ),
-      );
-    const sharing = Object.keys(Object.assign({}, ...rests))
+      ]);
+    const [sharing = []] = Object.keys(Object.assign({}, ...rests))
       .map((atom) => rests.filter((rest) => rest[atom] !== undefined))
-      .filter(
-        (group) =>
-          group.length > 1 && group.length < rests.length && Object.keys(this.common(group)).length > 0,
-      )
-      .sort((a, b) => b.length - a.length)[0];
-    if (sharing === undefined)
-      return call(
-        "max",
-        rests.map((rest) => this.time(rest)),
-      );
-    return call("max", [
-      this.maximum(sharing),
-      ...rests.filter((rest) => !sharing.includes(rest)).map((rest) => this.time(rest)),
-    ]);
+      .filter((group) => group.length > 1 && group.length < rests.length)
+      .filter((group) => Object.keys(this.common(group)).length > 0)
+      .sort((a, b) => b.length - a.length);
+    const others = rests.filter((rest) => !sharing.includes(rest)).map((rest) => this.time(rest));
+    return call("max", sharing.length === 0 ? others : [this.maximum(sharing), ...others]);
   }
 
   /** Returns, for each atom of all forms, the count that is the smallest at every shape, if there is one. */
   private common(forms: readonly Form[]): Form {
-    const shared = Object.keys(forms[0]).flatMap((atom) => {
+    const shared = Object.keys(forms[0]).map((atom) => {
       const counts = forms.map((form) => form[atom] ?? ZERO);
       const least = counts.find((count) => counts.every((other) => this.finder.isAtMost(count, other)));
-      return least === undefined || least.parts.length === 0 ? [] : [[atom, least] as const];
+      return [atom, least ?? ZERO] as const;
     });
-    return Object.fromEntries(shared);
+    return formWith(shared);
   }
 
   private without(form: Form, part: Form): Form {
-    const rest = Object.keys({ ...form, ...part }).map((atom) => {
-      const own = form[atom] ?? ZERO;
-      return [atom, part[atom] === undefined ? own : this.finder.difference(own, part[atom])] as const;
-    });
-    return Object.fromEntries(rest.filter(([, { parts }]) => parts.length > 0));
+    const rest = Object.entries(form).map(
+      ([atom, own]) =>
+        [atom, part[atom] === undefined ? own : this.finder.difference(own, part[atom])] as const,
+    );
+    return formWith(rest);
   }
 }

@@ -63,7 +63,7 @@ export function headStartOf(
     item.activity === activity && item.kind === kind;
   const [copies, ...otherSizes] = items.filter(is("out"));
   const sends = items.filter(is("send"));
-  if (copies === undefined || otherSizes.length > 0 || !laws.isExact(copies.count)) return [];
+  if (copies === undefined || otherSizes.length > 0 || !subject.counts.isExact(copies.count)) return [];
   const effects = positions.flatMap(({ shape, value: position }) => {
     const tally = [...(tallies.get(shape)?.values() ?? [])];
     const each = (activity: Item["activity"]): number =>

@@ -20,6 +20,8 @@ export class IdleGaps {
 
   /** Returns the measured idle latency near a swept point, less that of the equations. */
   at(swept: Situation, near: Situation): number {
+    // The counts come from the very system that a counted point probes.
+    if (swept.point.real === undefined) return 0;
     const key = JSON.stringify({ ...swept.inputs, rate: 0, userCount: 0 });
     const ratio = this.ratios.get(key) ?? this.ratioAt(swept);
     this.ratios.set(key, ratio);

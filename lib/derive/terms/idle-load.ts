@@ -1,10 +1,20 @@
 /** Adds the work that no request causes, such as heartbeats and empty rounds, to the utilization. */
+
 import { idleLoads } from "../../protocols/idle-loads.ts";
 import { termOf } from "../algebra/read-term.ts";
 import { type System, solved } from "../algebra/shorten.ts";
 import { inputName } from "../algebra/symbols.ts";
-import { call, namesIn, number, product, sum, symbol, type Term, valueAt } from "../algebra/terms.ts";
-import type { Values } from "../trace/inputs.ts";
+import {
+  call,
+  namesIn,
+  number,
+  product,
+  sum,
+  symbol,
+  type Term,
+  type Values,
+  valueAt,
+} from "../algebra/terms.ts";
 import { numberSettings } from "../trace/screening.ts";
 import type { Subject } from "../trace/subject.ts";
 import { utilizationAt } from "../trace/under-load.ts";

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { solved } from "../algebra/shorten.ts";
+import type { Values } from "../algebra/terms.ts";
 import { batchingFor, nearValues, situationFor } from "../bases.fixture.ts";
 import {
   type Counts,
@@ -20,7 +21,6 @@ import {
   WRITE,
   withCpu,
 } from "../structures.fixture.ts";
-import type { Values } from "../trace/inputs.ts";
 import type { Batching } from "./batching.ts";
 import { idleOf, mayNeedDelays } from "./idle.ts";
 import type { Structure } from "./structure.ts";

@@ -4,16 +4,26 @@ import { hasJitter } from "../../core/spec/one-way-delay.ts";
 import { SETTING_VALUES } from "../../core/spec/setting-values.ts";
 import { termOf } from "../algebra/read-term.ts";
 import type { System } from "../algebra/shorten.ts";
-import { isNumber, number, substituted, sum, symbol, type Term, termsIn, textOf } from "../algebra/terms.ts";
-import { type Count, type CountFinder, ZERO } from "../laws/fitted-counts.ts";
+import { QUEUE_TITLES } from "../algebra/symbols.ts";
+import {
+  isNumber,
+  number,
+  substituted,
+  sum,
+  symbol,
+  type Term,
+  termsIn,
+  textOf,
+  ZERO,
+} from "../algebra/terms.ts";
+import type { CountFinder } from "../laws/fitted-counts.ts";
 import type { Form } from "../laws/forms.ts";
 import type { Point } from "../trace/subject.ts";
-import { QUEUE_TITLES } from "../waits/old-symbols.ts";
 import type { Batching } from "./batching.ts";
-import { FormWriter } from "./form-terms.ts";
+import { FormTerms } from "./form-terms.ts";
 import { mixed, mixesReads, QUEUES } from "./limits.ts";
 import { RESOURCES } from "./load.ts";
-import { type Covered, inBytes, type Situation } from "./situation.ts";
+import type { Covered, Situation } from "./situation.ts";
 import type { RequestKind, Structure } from "./structure.ts";
 
 /** Random delays get their own symbol once they move the path by this fraction of its counted delays. */
@@ -29,9 +39,9 @@ export const mayNeedDelays = (one: Covered): boolean =>
 const withoutAtom = (form: Form, atom: string | undefined): Form =>
   Object.fromEntries(Object.entries(form).filter(([name]) => name !== atom));
 
-const delaysOn = (form: Form | null): Count => form?.["delay"] ?? ZERO;
+const delaysOn = (form: Form | null): Term => form?.["delay"] ?? ZERO;
 
-const mostDelays = (finder: CountFinder, paths: readonly Form[]): Count =>
+const mostDelays = (finder: CountFinder, paths: readonly Form[]): Term =>
   paths.map(delaysOn).reduce((most, count) => (finder.isAtMost(count, most) ? most : count));
 
 /** Whether no other path has more delays. Only such paths remain if the network's delay is a symbol. */
@@ -55,7 +65,7 @@ function missesDelay(
 }
 
 /** Names the times that the path spends on each kind of queue, which some waits read. */
-function timesOnPath(structure: Structure, writer: FormWriter): System {
+function timesOnPath(structure: Structure, terms: FormTerms): System {
   const { roles } = structure.write.saturated;
   const entries = Object.keys(QUEUE_TITLES).map((queue): [string, Term] => {
     const resources = RESOURCES.filter((resource) => QUEUES[resource] === queue);
@@ -63,7 +73,7 @@ function timesOnPath(structure: Structure, writer: FormWriter): System {
       roles.some(({ busy }) => resources.some((one) => atom in busy[one]));
     const own = ({ paths }: RequestKind): Form =>
       Object.fromEntries(Object.entries(paths[0]).filter(([atom]) => isOwn(atom)));
-    return [`${queue}OnPath`, inBytes(mixed(structure, (kind) => writer.time(own(kind))))];
+    return [`${queue}OnPath`, mixed(structure, (kind) => terms.time(own(kind)))];
   });
   return Object.fromEntries(entries.filter(([, term]) => !isNumber(term)));
 }
@@ -75,6 +85,24 @@ function withNames(term: Term, named: System): Term {
     const others = termsIn(whole).filter((one) => !own.includes(textOf(one)));
     return others.length + own.length === termsIn(whole).length ? sum([...others, symbol(name)]) : whole;
   }, term);
+}
+
+/** Lets a lone request's path carry a whole batch, and wait only as long as that batch does. */
+export function inBatch(
+  { write }: Structure,
+  batching: Batching | null,
+  kind: RequestKind,
+  alone: Term,
+): Term {
+  if (batching === null || (kind !== write && !batching.hasReads)) return alone;
+  const payload = termOf("batchRequests * payload");
+  return substituted(alone, { payload, ...(batching.timer && { [batching.timer]: symbol("batchWait") }) });
+}
+
+/** The symbols that a formula has for the network's delay on the path and to the clients, unless it counts hops. */
+export interface DelaySymbols {
+  readonly path?: string;
+  readonly client?: string;
 }
 
 export interface Idle {
@@ -90,10 +118,10 @@ export function idleOf(
   situations: readonly Situation[],
 ): Idle {
   const { screened, finder, write, read, slow } = structure;
-  const writer = new FormWriter(finder);
-  const deepest = ({ paths }: RequestKind): Count => mostDelays(finder, paths);
+  const terms = new FormTerms(finder);
+  const deepest = ({ paths }: RequestKind): Term => mostDelays(finder, paths);
   const meanCount =
-    (countOf: (kind: RequestKind) => Count) =>
+    (countOf: (kind: RequestKind) => Term) =>
     ({ shape, reads }: Point): number => {
       const ofWrites = finder.at(countOf(write), shape);
       const ofReads = mixesReads(structure) ? finder.at(countOf(read as RequestKind), shape) : ofWrites;
@@ -112,17 +140,10 @@ export function idleOf(
           .filter((path) => isDeepest(finder, path, kind.paths))
           .map((path) => withoutAtom(path, "delay"))
       : kind.paths;
-    const alone = inBytes(writer.maximum(paths));
-    const isBatched = batching !== null && (kind === write || batching.hasReads);
-    if (!isBatched) return alone;
-    const ofBatch = { payload: termOf("batchRequests * payload") };
-    return substituted(alone, {
-      ...ofBatch,
-      ...(batching.timer && { [batching.timer]: symbol("batchWait") }),
-    });
+    return inBatch(structure, batching, kind, terms.maximum(paths));
   };
   const network = hasPath ? symbol("setupPath") : number(0);
-  const onPath = batching === null ? timesOnPath(structure, writer) : {};
+  const onPath = batching === null ? timesOnPath(structure, terms) : {};
   const ofKinds: System = mixesReads(structure)
     ? {
         writeLatency: latencyOf(write),
@@ -134,22 +155,19 @@ export function idleOf(
         idleLatency: symbol("writeLatency"),
       };
   const toClient = mixed(structure, (kind) =>
-    writer.time(withoutAtom(kind.toClient ?? {}, hasClient ? "delay" : undefined)),
+    terms.time(withoutAtom(kind.toClient ?? {}, hasClient ? "delay" : undefined)),
   );
   const { requestDelay, readDelay } = screened.subject.system.cpu;
-  const software = mixed(structure, (kind) =>
-    kind !== write && readDelay !== undefined
-      ? "readDelay"
-      : requestDelay === undefined
-        ? "0"
-        : "requestDelay",
-  );
+  const software = mixed(structure, (kind) => {
+    if (kind !== write && readDelay !== undefined) return symbol("readDelay");
+    return requestDelay === undefined ? ZERO : symbol("requestDelay");
+  });
   return {
     system: {
       ...onPath,
       ...ofKinds,
-      ...(slow !== null && !hasPath && { slowPathLatency: inBytes(writer.time(slow)) }),
-      clientTrip: sum([hasClient ? symbol("setupClient") : number(0), inBytes(toClient), termOf(software)]),
+      ...(slow !== null && !hasPath && { slowPathLatency: terms.time(slow) }),
+      clientTrip: sum([hasClient ? symbol("setupClient") : number(0), toClient, software]),
     },
     countsDelays: !hasPath,
   };

@@ -1,18 +1,19 @@
 /** An item is a number of like uses, such as the copies of one message on a link. Items add up to forms. */
+
 import { median } from "simple-statistics";
-import { mapValues } from "../../core/collections/records.ts";
 import { sumOfCounts } from "../algebra/count-sums.ts";
-import type { Wish } from "../algebra/named-counts.ts";
-import { number, product, type Term, textOf } from "../algebra/terms.ts";
+import type { Shape, Wish } from "../algebra/named-counts.ts";
+import { isZero, number, product, type Term } from "../algebra/terms.ts";
 import type { CountLaws, Found } from "../laws/count-laws.ts";
-import { type Count, countFrom, type Measured, meanOf } from "../laws/fitted-counts.ts";
 import { headersAndFields } from "../laws/fixed-bytes.ts";
 import type { Form } from "../laws/forms.ts";
+import { formWith } from "../laws/forms.ts";
 import type { Sample } from "../laws/laws.ts";
 import type { Atom } from "../trace/costs.ts";
 import type { Activity } from "../trace/ledger.ts";
+import { type Measured, meanOf } from "../trace/measured.ts";
 import { keyOf, type Label, OWN_TIME, type Piece } from "../trace/pieces.ts";
-import type { Point, Shape, Subject } from "../trace/subject.ts";
+import type { Point, Subject } from "../trace/subject.ts";
 
 export interface Item extends Label, Pick<Found, "equalGroups"> {
   readonly count: Term;
@@ -103,7 +104,7 @@ export function itemsOf(subject: Subject, laws: CountLaws, series: Series): Item
     const all = [...tallies].map(([shape, tally]) => ({ shape, item: tally.get(key) }));
     const present = all.flatMap(({ shape, item }) => (item ? { shape, item } : []));
     const wish = { letter: "k", index: kind || cost, meaning: `${WHAT[activity](kind)} ${where}` };
-    /** Returns a law, or else the law of larger clusters or a plain number if that is close enough, or else listed values. */
+    /** Returns a law, or else the law of larger clusters or a plain number if that is close enough, or a bound, or listed values. */
     const termOf = (
       samples: readonly Sample[],
       own: Wish,
@@ -118,17 +119,14 @@ export function itemsOf(subject: Subject, laws: CountLaws, series: Series): Item
         miss * perUnit(shape) <= MINOR * wholeAt(shape);
       const plain = Math.round(median(samples.map(({ value }) => value)));
       const isPlain = samples.every(({ shape, value }) => isMinor(shape, Math.abs(value - plain)));
-      return (
-        laws.beyondSmallest(samples, own, isMinor) ?? {
-          term: isPlain ? number(plain) : laws.listed(samples, own),
-        }
-      );
+      const close = laws.beyondSmallest(samples, own, isMinor) ?? (isPlain ? { term: number(plain) } : null);
+      return close ?? laws.bound(samples, own, isMinor) ?? { term: laws.listed(samples, own) };
     };
     const once = { value: 1, error: 0 };
     const counts = all.map(({ shape, item }) => ({ shape, ...(item?.count ?? { value: 0, error: 0 }) }));
     const each = secondsOf(subject, { ...present[0].item, count: once }, point);
     const { term: count, equalGroups } = termOf(counts, wish, () => each, members);
-    if (textOf(count) === "0") return [];
+    if (isZero(count)) return [];
     const sizeOf = (part: "payloads" | "bytes", unit: number, letter: string): Term => {
       const samples = present.map(({ shape, item }) => ({ shape, value: item[part] / unit, error: 0 }));
       const bytes = part === "payloads" ? point.payload : unit;
@@ -155,10 +153,8 @@ export function atomsIn(subject: Subject, items: readonly Item[]): Record<Atom, 
   return Object.fromEntries(byAtom.map(([atom, own]) => [atom, sumOfCounts(own.map(([, term]) => term))]));
 }
 
-export function formFrom(subject: Subject, atoms: Readonly<Record<Atom, Term>>): Form {
-  const counts = mapValues(atoms, (term): Count => countFrom(term, subject.counts));
-  return Object.fromEntries(Object.entries(counts).filter(([, { parts }]) => parts.length > 0));
-}
+export const formFrom = ({ counts }: Subject, atoms: Readonly<Record<Atom, Term>>): Form =>
+  formWith(Object.entries(atoms).map(([atom, count]) => [atom, counts.marked(count)]));
 
 export const formOfItems = (subject: Subject, items: readonly Item[]): Form =>
   formFrom(subject, atomsIn(subject, items));

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { near } from "../../models/queueing/checks.fixture.ts";
+import { solved } from "../algebra/shorten.ts";
+import { symbol, textOf, ZERO } from "../algebra/terms.ts";
+import { formsFor } from "../bases.fixture.ts";
 import {
-  atRate,
-  BATCHED,
   copies,
   form,
   kind,
@@ -15,25 +15,21 @@ import {
   role,
   structureFor,
   subjectFor,
-  WRITE,
   withCpu,
 } from "../structures.fixture.ts";
-import { expectedAt, valuesAt } from "./evaluation.ts";
-import { exactEquations, limitsOf, mixed, mixesReads, staysUnbatched } from "./limits.ts";
+import { waitInputsOf } from "../waits/wait-inputs.ts";
+import { limitsOf, mixed, mixesReads } from "./limits.ts";
 import type { Structure } from "./structure.ts";
 
 /** Checks values at 1000 requests per second. `undefined` means that there is no such equation. */
-function assertValues(
-  structure: Structure,
-  expected: Record<string, number | undefined>,
-  inFlight: number | null = null,
-): void {
-  const values = valuesAt(structure, exactEquations(structure, inFlight), structure.screened.typical, 1000);
+function assertValues(structure: Structure, expected: Record<string, number | undefined>): void {
+  const { basis, system } = formsFor(structure);
+  const values = solved({ ...system, ...waitInputsOf(basis) }, { ...basis.situations[0].inputs, rate: 1000 });
   for (const [name, value] of Object.entries(expected))
     assert.equal(values[name]?.toPrecision(9), value?.toPrecision(9), name);
 }
 
-test("the busiest resource, or a limit on requests in flight, sets the capacity", () => {
+test("the busiest resource sets the capacity", () => {
   assertValues(structureFor(), {
     writeLatency: 0.002,
     cpuDemand: 100e-6,
@@ -41,10 +37,9 @@ test("the busiest resource, or a limit on requests in flight, sets the capacity"
     capacity: 1e4,
     utilization: 0.1,
     syncLoad: undefined,
-    idleLatency: undefined,
     unbatchedDemand: undefined,
   });
-  assertValues(structureFor({ slow: form({ delay: 4 }) }), { capacity: 2000, slowPathLatency: 0.004 }, 4);
+  assertValues(structureFor({ slow: form({ delay: 4 }) }), { slowPathLatency: 0.004 });
   assertValues(structureFor({}, subjectFor(withCpu({ cores: 2 }))), { cpuDemand: 50e-6, capacity: 2e4 });
   assertValues(structureFor({}, subjectFor(withCpu({ cores: 4 }))), { capacity: 1 / 41.6e-6 });
 });
@@ -83,32 +78,14 @@ test("reads are mixed in only if the protocol and the workload both have them", 
     false,
     false,
   ]);
-  assertValues(
-    MIXED,
-    { idleLatency: 0.0015025, cpuDemand: 77.5e-6, linkDemand: 31.2e-6, capacity: 2 / 0.0015025 },
-    2,
-  );
+  assertValues(MIXED, {
+    idleLatency: 0.0015025,
+    cpuDemand: 77.5e-6,
+    linkDemand: 31.2e-6,
+    capacity: 1 / 77.5e-6,
+  });
   assert.deepEqual(
-    [mixed(MIXED, () => "a"), mixed(MIXED, (one) => (one === READ ? "a" : "0"))],
+    [mixed(MIXED, () => symbol("a")), mixed(MIXED, (one) => (one === READ ? symbol("a") : ZERO))].map(textOf),
     ["a", "readShare * a"],
   );
-  near(expectedAt(MIXED, exactEquations(MIXED, null), MIXED.screened.typical).idleLatency, 0.0015025);
-});
-
-test("a batching protocol is modeled by lone requests until they would use 85% of a resource", () => {
-  const [light, heavy] = [8400, 8600].map((rate) =>
-    structureFor({ write: BATCHED }, subjectFor(RING, atRate(rate))),
-  );
-  assertValues(light, { capacity: 1e5, cpuDemand: 100e-6, utilization: 0.1, unbatchedDemand: undefined });
-  assertValues(heavy, { capacity: 1e5, cpuDemand: 10e-6, utilization: 0.01, unbatchedDemand: 100e-6 });
-  assert.deepEqual(
-    [WRITE, { ...WRITE, alone: null }].map((write) => staysUnbatched(structureFor({ write }))),
-    [false, false],
-  );
-  const { capacity, fullRate, messages } = expectedAt(
-    light,
-    exactEquations(light, null),
-    light.screened.typical,
-  );
-  assert.deepEqual([capacity, fullRate, messages].map(Math.round), [1e5, 1e4, 5]);
 });

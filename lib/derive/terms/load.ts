@@ -1,12 +1,14 @@
 /** The work that one request causes at each kind of node, and its measurement in bursts, where requests share work. */
+
 import { mean } from "simple-statistics";
 import { mapValues } from "../../core/collections/records.ts";
 import { sum } from "../../core/math/sum.ts";
 import type { NodeUsage } from "../../simulation/timed/stepped-run.ts";
-import type { Count, Measured } from "../laws/fitted-counts.ts";
+import type { Term } from "../algebra/terms.ts";
 import type { Form, MeasuredForm } from "../laws/forms.ts";
 import { atomValue, type Cost } from "../trace/costs.ts";
 import { clientsAtEntries } from "../trace/layout.ts";
+import type { Measured } from "../trace/measured.ts";
 import { evenGaps, inTurns, probe, type Reading, succeeded } from "../trace/probe.ts";
 import { isLed, rolesAt } from "../trace/roles.ts";
 import type { Screened } from "../trace/screening.ts";
@@ -24,7 +26,7 @@ export interface RoleLoad {
   readonly isUniform: boolean;
   /** Busy seconds of each resource. */
   readonly busy: Readonly<Record<Resource, Form>>;
-  readonly syncs: Count;
+  readonly syncs: Term;
   /** If the role's nodes take turns at some duty, the busy seconds of a node whose turn it is. */
   readonly onDuty?: RoleLoad["busy"];
 }
@@ -34,7 +36,7 @@ export const byResource = (formFor: (resource: Resource) => Form): RoleLoad["bus
 
 export interface Load {
   /** Messages between nodes per request. Requests from clients and replies to them are not counted. */
-  readonly messages: Count;
+  readonly messages: Term;
   readonly roles: readonly RoleLoad[];
 }
 

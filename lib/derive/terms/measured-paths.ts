@@ -85,5 +85,5 @@ export async function slowPath({ screened, near: shapes }: TimedShapes): Promise
   const [apart] = slowest(1)(regime, gap, 0);
   // A wait as long as the gap is a wait for a timer, which has no formula in the costs.
   const isSlower = together > apart + regime.costs["delay"] / 2 && together < gap;
-  return isSlower ? pathAt(screened, new CountFinder(regular, subject.variables), slowest(0), regime) : null;
+  return isSlower ? pathAt(screened, new CountFinder(regular), slowest(0), regime) : null;
 }

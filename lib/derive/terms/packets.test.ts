@@ -1,9 +1,25 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { NetworkSpec, SystemSpec } from "../../core/spec/system.ts";
+import { near } from "../../models/queueing/checks.fixture.ts";
 import { termOf } from "../algebra/read-term.ts";
-import { textOf, valueAt } from "../algebra/terms.ts";
-import type { Values } from "../trace/inputs.ts";
-import { withOwnPackets, withPackets } from "./packets.ts";
+import { textOf, type Values, valueAt } from "../algebra/terms.ts";
+import { formsFor } from "../bases.fixture.ts";
+import { definitionOf, modelOf } from "../print/definition.ts";
+import { FormulaWriter } from "../print/formulas.ts";
+import {
+  constant,
+  copies,
+  kind,
+  load,
+  RING,
+  role,
+  structureFor,
+  subjectFor,
+  WORKLOAD,
+} from "../structures.fixture.ts";
+import { packetsAt, withOwnPackets } from "./packets.ts";
+import type { Structure } from "./structure.ts";
 
 const LARGE = {
   payload: 900,
@@ -11,12 +27,13 @@ const LARGE = {
   bandwidth: 1,
   setupPackets: 1.125,
   cpuPerByte: 1,
-  packetOverhead: 125,
+  packetHeaders: 125,
+  packetPayload: 999,
 };
-const SMALL = { ...LARGE, packetHeader: 125 };
+const SMALL = { ...LARGE, packetPayload: 1000 };
 
 function bytesOf(demand: string, points: readonly Values[], term = demand): number {
-  return Math.round(valueAt(withPackets(points, termOf(demand))(termOf(term)), points[0]));
+  return Math.round(valueAt(packetsAt(points, termOf(demand)).alone(termOf(term)), points[0]));
 }
 
 test("messages without a value get their own packets if they share the busiest link with the values", () => {
@@ -37,4 +54,58 @@ test("a value without a header takes no header away from the other messages", ()
     textOf(withOwnPackets(termOf("(3 * payload + 2 * header) / bandwidth"))),
     "(3 * payload + 2 * header) * setupPackets / bandwidth",
   );
+});
+
+const FRAMING = { payload: 1000, overhead: 50 };
+const systemWith = (network: Partial<NetworkSpec>): SystemSpec => ({
+  ...RING,
+  network: { ...RING.network, ...network },
+});
+const TCP = systemWith({ transport: "tcp", framing: FRAMING });
+
+/** The leader sends four copies, and a write waits for one copy and one small reply. A byte takes 10 ns. */
+function structureOn(system: SystemSpec, cpuSend = 1): Structure {
+  const leader = role("leader", { cpu: { cpuSend }, egress: copies(4) });
+  const path = { "bandwidth:payload": 1, "bandwidth:header": 2 };
+  return structureFor({ write: kind(load(leader), path) }, subjectFor(system));
+}
+
+const define = (structure: Structure): ReturnType<typeof definitionOf> =>
+  definitionOf(formsFor(structure, { wait: "linkDemand" }), "It fits.");
+
+/** Returns the bytes on a write's path, at the capacity, and in the link's demand. */
+function bytesOn(system: SystemSpec, payload: number, derivedOn = system): number[] {
+  const model = modelOf(define(structureOn(derivedOn, 0.01)));
+  const inputs = model.fromSystem?.(system, { ...WORKLOAD, payload: constant(payload) });
+  const { writeLatency, capacity, wait } = model(inputs ?? {});
+  return [writeLatency, 1 / capacity, wait].map((seconds) => Number((seconds / 1e-8).toFixed(6)));
+}
+
+test("a lone message has its own packets, and the messages of a busy connection fill theirs", () => {
+  assert.deepEqual(bytesOn(TCP, 160), [160 + 2 * 90, 4 * 210, 4 * 210]);
+  assert.deepEqual(bytesOn(TCP, 1960), [1960 + 50 + 2 * 90, 4 * 2100, 4 * 2100]);
+  assert.equal(bytesOn(TCP, 1961)[0], 1961 + 100 + 2 * 90);
+});
+
+test("the model reads the packets of the system to which it is applied", () => {
+  assert.deepEqual(bytesOn(RING, 160, TCP), [240, 800, 800]);
+  assert.deepEqual(bytesOn(systemWith({ framing: FRAMING }), 160), [340, 1000, 1000]);
+  assert.throws(() => bytesOn(systemWith({ framing: FRAMING }), 160, TCP), /sharesPackets/);
+  near(bytesOn(systemWith({ ...TCP.network, tcpAckBytes: 30 }), 160)[1], 4 * 170 * 1.08);
+});
+
+test("only a model that was derived without packets ignores framing", () => {
+  assert.deepEqual(
+    [TCP, RING].map((system) => define(structureOn(system)).ignores.includes("framing")),
+    [false, true],
+  );
+});
+
+test("packet headers can make the link the bottleneck", () => {
+  // The CPU takes 42 µs. The link takes 41.6 µs without headers.
+  const bottlenecks = [RING, TCP].map((system) => {
+    const structure = structureOn(system, 2.1);
+    return new FormulaWriter(formsFor(structure)).capacity().bottleneck;
+  });
+  assert.deepEqual(bottlenecks, ["the leader's CPU", "the leader's link"]);
 });

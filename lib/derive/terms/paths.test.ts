@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { slow } from "../../slow.fixture.ts";
+import { NamedCounts } from "../algebra/named-counts.ts";
+import { ONE } from "../algebra/terms.ts";
 import { LOCAL, rivals, scripted } from "../behaviors.fixture.ts";
 import { CountLaws } from "../laws/count-laws.ts";
 import { formAt } from "../laws/forms.ts";
@@ -12,7 +14,6 @@ import {
   finderFor,
   form,
   MACHINES,
-  roughly,
   screenedFor,
   structureFor,
   subjectFor,
@@ -33,8 +34,11 @@ const target = (weight = 1, error = 0) => ({
 const path = (ratios: number[], price = 0.01) => ({ ratios, price });
 
 test("a path's price grows with its costs, and steeply with a count that has no law", () => {
-  near(priceOf(form({ delay: count({ nodes: 1, 1: 2 }), fsync: 1 })), 2e-4);
-  near(priceOf(form({ delay: roughly(2) })), 0.0401);
+  const counts = new NamedCounts();
+  const wish = { letter: "k", index: "up", meaning: "" };
+  near(priceOf(form({ delay: count({ nodes: 1, 1: 2 }), fsync: 1 }), counts), 2e-4);
+  near(priceOf({ delay: counts.define(wish, { kind: "listed", values: [[3, 2]] }) }, counts), 0.0401);
+  near(priceOf({ delay: counts.define(wish, { kind: "bound", term: ONE }) }, counts), 0.0051);
 });
 
 test("the error is that of the longest path, less the sampling error", () => {

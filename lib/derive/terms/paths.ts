@@ -1,18 +1,21 @@
 /** Chooses the paths whose maximum is the idle latency, at the user's costs and around them. */
+
 import { mapValues } from "../../core/collections/records.ts";
 import { sum } from "../../core/math/sum.ts";
 import { randomStreams } from "../../core/random/random.ts";
+import type { NamedCounts, Shape } from "../algebra/named-counts.ts";
+import { textOf } from "../algebra/terms.ts";
 import type { CountLaws } from "../laws/count-laws.ts";
-import { type Measured, meanOf } from "../laws/fitted-counts.ts";
 import { type Form, formAt, isExact } from "../laws/forms.ts";
 import type { Shapes, TimedShapes } from "../laws/shapes.ts";
 import type { Cost } from "../trace/costs.ts";
 import { stepsOf } from "../trace/hops.ts";
+import { type Measured, meanOf } from "../trace/measured.ts";
 import { Splitter, secondsIn } from "../trace/pieces.ts";
 import { pointNear } from "../trace/samples.ts";
-import { ifAllowed } from "../trace/screening.ts";
 import { byWeight, separated, shrunk, variableCosts } from "../trace/slopes.ts";
-import type { Point, Shape } from "../trace/subject.ts";
+import type { Point } from "../trace/subject.ts";
+import { ifAllowed } from "../trace/subject.ts";
 import type { Traces } from "../trace/traces.ts";
 import { withStaggeredCopies } from "./head-start.ts";
 import { type ItemPath, itemPath } from "./path-items.ts";
@@ -37,8 +40,8 @@ interface Effort {
 const FOR_SWEEP: Effort = { paths: 5, attempts: 24, failures: 4, atomPrice: 1e-4 };
 /** Each round of a protocol can be limited by its sends, its link, or its receives, so two rounds have many paths. */
 const FOR_ANY_COSTS: Effort = { paths: 12, attempts: 60, failures: 6, atomPrice: 3e-5 };
-/** A count without a law must reduce the mean relative error by this much. */
-const LISTED_PRICE = 0.04;
+/** A bound must reduce the mean relative error by this much, and a count that has only listed values by that much. */
+const PRICES = { bound: 0.005, listed: 0.04 };
 /** A path that is too long by this fraction does not describe a cluster in which it has other steps. */
 const OTHER_PATH = 0.05;
 
@@ -172,8 +175,12 @@ interface Candidate {
 }
 
 /** A long path is harder to read, and one with a count without a law holds only where that is listed. */
-export const priceOf = (form: Form, { atomPrice }: Effort = FOR_SWEEP): number =>
-  atomPrice * Object.keys(form).length + (isExact(form) ? 0 : LISTED_PRICE);
+export function priceOf(form: Form, counts: NamedCounts, { atomPrice }: Effort = FOR_SWEEP): number {
+  const reads = (kind: keyof typeof PRICES): boolean =>
+    Object.values(form).some((count) => counts.reads(count, kind));
+  const ofCounts = reads("listed") ? PRICES.listed : reads("bound") ? PRICES.bound : 0;
+  return atomPrice * Object.keys(form).length + ofCounts;
+}
 
 /** Returns the relative error at each target, less its sampling error. */
 export const errorsOf = (paths: readonly Candidate[], targets: readonly Target[]): number[] =>
@@ -259,9 +266,9 @@ export async function criticalPaths(
         targets = targets.filter(({ point }) => !others.includes(point.shape));
       }
       const ratios = targets.map((target) => ratioAt(path, target));
-      const text = JSON.stringify(path.form);
+      const text = JSON.stringify(mapValues(path.form, textOf));
       if (!candidates.has(text))
-        candidates.set(text, { path, ratios, price: priceOf(path.form, goal.effort) });
+        candidates.set(text, { path, ratios, price: priceOf(path.form, subject.counts, goal.effort) });
       const before = chosen;
       chosen = improved(before, [...candidates.values()], targets, goal.effort.paths);
       failures = chosen.every((one) => before.includes(one)) ? failures + 1 : 0;

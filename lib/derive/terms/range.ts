@@ -1,13 +1,13 @@
 /** Finds the points of a sweep that one derivation covers. */
+
 import { meanOf } from "../../core/distributions.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { inputName } from "../algebra/symbols.ts";
-import { namesIn } from "../algebra/terms.ts";
-import { type Count, expressionOf } from "../laws/fitted-counts.ts";
+import { namesIn, type Term } from "../algebra/terms.ts";
 import { isExact } from "../laws/forms.ts";
 import { machineCosts } from "../trace/costs.ts";
-import { ifAllowed, numberSettings, type Screened } from "../trace/screening.ts";
-import { type Point, type Subject, systemAt, workloadAt } from "../trace/subject.ts";
+import { numberSettings, type Screened } from "../trace/screening.ts";
+import { ifAllowed, isTied, type Point, type Subject, systemAt, workloadAt } from "../trace/subject.ts";
 import { type BatchLimits, withoutLimit } from "./batching.ts";
 import { mixesReads } from "./limits.ts";
 import type { Structure } from "./structure.ts";
@@ -18,21 +18,16 @@ export interface Case {
   readonly workload: WorkloadSpec;
 }
 
-/** The changes of the cluster size that must all be rejected for a setting to count as fixing it. */
-const OTHER_SIZES = [1, 2, 3, 4, -1, -2];
-
 /**
  * Frees the stated settings that only restate the cluster size, such as a balancer's `servers`. Probes could not vary
  * the size otherwise.
  */
 export function withFreeSize(subject: Subject): Subject {
-  const settingsAt = (one: Subject, more: number): SystemSpec["settings"] | null =>
-    ifAllowed(() => systemAt(one, { ...one.at, shape: { nodes: one.at.shape.nodes + more } }).settings);
-  if (OTHER_SIZES.some((more) => subject.at.shape.nodes + more > 0 && settingsAt(subject, more) !== null))
-    return subject;
+  if (!isTied(subject)) return subject;
   for (const [name, value, { integer, default: usual }] of numberSettings(subject)) {
     const freed = { ...subject, given: { ...subject.given, [name]: usual } };
-    if (integer && subject.given[name] !== usual && settingsAt(freed, 0)?.[name] === value) return freed;
+    const follows = (): boolean => ifAllowed(() => systemAt(freed, freed.at).settings[name]) === value;
+    if (integer && subject.given[name] !== usual && follows()) return freed;
   }
   return subject;
 }
@@ -128,13 +123,13 @@ export function describes(structure: Structure, { shape, reads }: Point, needsLa
         ]
       : [],
   );
-  const listed = structure.listed.find(({ nodes }) => nodes === shape.nodes) ?? at.shape;
-  const isListed = variables.map(inputName).every((name) => shape[name] === listed[name]);
+  const listed = structure.listed.find(({ nodes }) => nodes === shape.nodes);
+  const isListed =
+    listed !== undefined && variables.map(inputName).every((name) => shape[name] === listed[name]);
   // The levels of a tree are a logarithm, which has no value at a fan-out of 1.
   const values = counts.at({ ...at.shape, ...shape });
   const hasValues = forms
-    .flatMap(Object.values<Count>)
-    .flatMap(expressionOf)
+    .flatMap(Object.values<Term>)
     .flatMap(namesIn)
     .every((name) => !counts.all.has(name) || Number.isFinite(values[name]));
   const hasCounts = hasValues && (isListed || forms.every(isExact));

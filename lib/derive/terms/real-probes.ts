@@ -1,10 +1,11 @@
 /** Runs the user's own system near the swept points. No formula is fitted to the sweep's runs. */
+
 import { mean } from "simple-statistics";
 import { randomStreams } from "../../core/random/random.ts";
 import { machineCosts } from "../trace/costs.ts";
 import { evenGaps, inTurns, probe, succeeded } from "../trace/probe.ts";
-import { ifAllowed, type Screened } from "../trace/screening.ts";
-import { type Point, type Subject, turnsAt } from "../trace/subject.ts";
+import type { Screened } from "../trace/screening.ts";
+import { ifAllowed, type Point, type Subject, turnsAt } from "../trace/subject.ts";
 import { type Situation, withCosts } from "./situation.ts";
 
 /** A probe's costs and load differ from those of a swept point by up to this factor. */

@@ -3,15 +3,17 @@
 import { sum } from "../../core/math/sum.ts";
 import { listed } from "../../core/words.ts";
 import { sumOfCounts } from "../algebra/count-sums.ts";
+import type { Shape } from "../algebra/named-counts.ts";
 import { number, type Term } from "../algebra/terms.ts";
 import type { CountLaws } from "../laws/count-laws.ts";
-import { countFrom, meanOf } from "../laws/fitted-counts.ts";
+import type { RoleSizes } from "../laws/role-sizes.ts";
 import type { Shapes } from "../laws/shapes.ts";
-import { type Booked, byCodePoint, ON_CPU } from "../trace/ledger.ts";
+import { type Booked, ON_CPU } from "../trace/ledger.ts";
+import { meanOf } from "../trace/measured.ts";
 import { type Label, type Piece, Splitter, secondsIn } from "../trace/pieces.ts";
 import { rolesAt } from "../trace/roles.ts";
-import { type Shape, type Subject, turnsAt } from "../trace/subject.ts";
-import { type Traces, turnsOf } from "../trace/traces.ts";
+import { type Subject, turnsAt } from "../trace/subject.ts";
+import { kindsByNode, type NodeKinds, type Traces, turnsOf } from "../trace/traces.ts";
 import { heaviestDuty, itemsOfDuty } from "./duties.ts";
 import { formOfItems, type Item, itemsOf, scaledItems, secondsOf, type Tally, tallyOf } from "./items.ts";
 import {
@@ -53,30 +55,22 @@ export function resourceOf({ system }: Subject, { activity, cost }: Label): Reso
 }
 
 /** The nodes of a role that send and receive the same kinds of messages, as the middle of a chain does. */
-interface Part {
+interface Part extends NodeKinds {
   readonly role: string;
-  readonly sends: readonly string[];
-  readonly receives: readonly string[];
   readonly nodes: readonly number[];
 }
 
 function partsIn(
   booked: readonly Booked[],
   roles: readonly string[],
-  rotating: ReadonlySet<string>,
+  { rotating, divided }: Traces,
 ): Map<string, Part> {
-  const kinds = roles.map(() => ({ sends: new Set<string>(), receives: new Set<string>() }));
-  for (const { activity, node, peer, kind, seconds } of booked.flatMap(({ uses }) => uses)) {
-    if (node >= roles.length || rotating.has(roles[node]) || seconds === 0) continue;
-    if (activity === "send" || activity === "reply") kinds[node].sends.add(kind);
-    if (activity === "receive" && peer >= 0) kinds[node].receives.add(kind);
-  }
-  const all = roles.map((role, node) => ({
-    role,
-    node,
-    sends: [...kinds[node].sends].sort(byCodePoint),
-    receives: [...kinds[node].receives].sort(byCodePoint),
-  }));
+  const kinds = kindsByNode(booked, roles.length);
+  const all = roles.map((role, node) => {
+    // A short trace shows only some of the jobs that a node takes in turn.
+    const isKnown = !rotating.has(role) || divided.has(role);
+    return { role, node, ...(isKnown ? kinds[node] : { sends: [], receives: [] }) };
+  });
   const parts = Map.groupBy(all, ({ role, sends, receives }) => `${role}|${sends}|${receives}`);
   return new Map([...parts].map(([key, own]) => [key, { ...own[0], nodes: own.map(({ node }) => node) }]));
 }
@@ -107,16 +101,28 @@ export class Parts {
   private readonly byShape = new Map<Shape, ReadonlyMap<string, Part>>();
   /** The name of each part that the user's clusters have, or much larger ones. */
   readonly names: ReadonlyMap<string, string>;
+  /** The sizes of the protocol's own roles, or else the numbers of nodes that receive each kind of message. */
+  readonly sizes: RoleSizes;
 
-  constructor({ screened, finder, swept, listed: own, traces }: Shapes) {
+  constructor({ screened, finder, swept, regular, listed: own, traces }: Shapes) {
     for (const shape of finder.shapes) {
       const { point, booked } = traces.ofLoad(shape);
-      this.byShape.set(shape, partsIn(booked, rolesAt(screened.subject, point), traces.rotating));
+      this.byShape.set(shape, partsIn(booked, rolesAt(screened.subject, point), traces));
     }
     const largest = own.reduce((a, b) => (b.nodes > a.nodes ? b : a));
     this.names = namesOf(
       new Map([...swept, largest].flatMap((shape) => [...(this.byShape.get(shape) ?? [])])),
     );
+    const hasRoles = screened.subject.protocol.role !== undefined;
+    const sizesAt = (shape: Shape): Map<string, number> => {
+      const sizes = new Map<string, number>();
+      for (const { role, receives, nodes } of this.byShape.get(shape)?.values() ?? []) {
+        const name = hasRoles ? role : `${role} that receives ${receives[0] ?? "nothing"}`;
+        sizes.set(name, (sizes.get(name) ?? 0) + nodes.length);
+      }
+      return sizes;
+    };
+    this.sizes = new Map(regular.map((shape) => [shape, sizesAt(shape)]));
   }
 
   /** Lists the nodes of each named part. */
@@ -168,7 +174,9 @@ function workAt(traces: Traces, splitter: Splitter, parts: Parts, shape: Shape):
         byNode.map((turn) => busy(turn[node])),
         traces.loadVaries,
       );
-    const members = sharesEqually ? all : busiestAmong(all, workOf);
+    const working = traces.divided.has(role) ? all.filter((node) => workOf(node).value > 0) : [];
+    const sharing = working.length > 0 ? working : all;
+    const members = sharesEqually ? sharing : busiestAmong(all, workOf);
     const samples = byNode.map((turn) => members.flatMap((node) => turn[node]));
     const tally = tallyOf(samples, traces.loadVaries, size * members.length);
     return [name, { tally, members, isUniform: members.length === all.length }] as const;
@@ -199,7 +207,7 @@ export function loadOfRole(
     role,
     isUniform,
     busy: busyWith(subject, gated),
-    syncs: countFrom(sumOfCounts(syncs), subject.counts),
+    syncs: subject.counts.marked(sumOfCounts(syncs)),
   };
 }
 
@@ -207,13 +215,12 @@ export function loadOfRole(
 function dutyOf(
   { listed: own }: Shapes,
   traces: Traces,
-  laws: CountLaws,
   { items, gate, shapes, busiest }: RoleItems,
 ): Pick<RoleLoad, "onDuty"> {
   const [largest] = shapes.filter((shape) => own.includes(shape)).sort((a, b) => b.nodes - a.nodes);
   const duty = largest && heaviestDuty(traces.ofLoad(largest).booked, busiest.get(largest) ?? []);
   const work = duty ? itemsOfDuty(items, duty) : [];
-  return work.length > 0 && work.every(({ count }) => laws.isExact(count))
+  return work.length > 0 && work.every(({ count }) => traces.screened.subject.counts.isExact(count))
     ? { onDuty: busyWith(traces.screened.subject, scaledItems(work, gate)) }
     : {};
 }
@@ -277,8 +284,8 @@ export async function itemLoad(
   return {
     roles,
     load: {
-      messages: countFrom(sumOfCounts(messages.map(({ count }) => count)), subject.counts),
-      roles: roles.map((role) => ({ ...loadOfRole(subject, role), ...dutyOf(shapes, traces, laws, role) })),
+      messages: subject.counts.marked(sumOfCounts(messages.map(({ count }) => count))),
+      roles: roles.map((role) => ({ ...loadOfRole(subject, role), ...dutyOf(shapes, traces, role) })),
     },
   };
 }

@@ -1,9 +1,9 @@
 /** Writes the work per request at saturation as counts in the cluster size. */
+import type { Shape } from "../algebra/named-counts.ts";
 import { CountFinder } from "../laws/fitted-counts.ts";
 import { formOf } from "../laws/forms.ts";
 import type { TimedShapes } from "../laws/shapes.ts";
 import { type CallOf, resultsOf } from "../trace/jobs.ts";
-import type { Shape } from "../trace/subject.ts";
 import { byResource, type Load, type MeasuredLoad, type RoleNodes, SATURATED_JOB } from "./load.ts";
 
 /** After this many events, that many shapes are enough. */
@@ -28,8 +28,7 @@ export async function saturatedLoad(
     if (measured.size >= LEAST_SHAPES && subject.spent.events > lastEvent && screened.behavior !== "timed")
       break;
   }
-  const finderOf = (shapes: readonly Shape[]): CountFinder =>
-    new CountFinder(shapes, subject.variables, all.swept);
+  const finderOf = (shapes: readonly Shape[]): CountFinder => new CountFinder(shapes, all.swept);
   const loads = [...measured.values()];
   return {
     messages: finderOf([...measured.keys()]).find(loads.map(({ messages }) => messages)),

@@ -5,29 +5,15 @@
  * A few random shapes do not show where that begins, so every value is traced at some sizes.
  */
 
+import type { Shape } from "../algebra/named-counts.ts";
 import { inputName } from "../algebra/symbols.ts";
-import type { Threshold } from "../laws/count-laws.ts";
-import { type LawTerm, lawTerms } from "../laws/dictionary.ts";
+import { lawTerms } from "../laws/dictionary.ts";
 import type { Form } from "../laws/forms.ts";
+import { type Threshold, widestThreshold } from "../laws/laws.ts";
 import type { Shapes } from "../laws/shapes.ts";
-import type { Shape } from "../trace/subject.ts";
 import { takesShortcut } from "./paths.ts";
 
 const SIZES = [5, 8, 13, 25];
-
-/** Returns the condition that excludes all of `bad`, and admits `own` and the most of `good`. The earlier term wins a tie. */
-export function widestThreshold(
-  terms: readonly LawTerm[],
-  own: Shape,
-  good: readonly Shape[],
-  bad: readonly Shape[],
-): Threshold | null {
-  const valid = terms
-    .map((term) => ({ term, least: Math.floor(Math.max(...bad.map(term.at))) + 1 }))
-    .filter(({ term, least }) => Number.isFinite(least) && term.at(own) >= least);
-  const admitted = valid.map(({ term, least }) => good.filter((shape) => term.at(shape) >= least).length);
-  return valid[admitted.indexOf(Math.max(...admitted))] ?? null;
-}
 
 /** Returns null if no value gives a shorter path, or if no short condition excludes those that do. */
 export async function settingRange(shapes: Shapes, forms: readonly Form[]): Promise<Threshold | null> {

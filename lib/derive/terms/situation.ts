@@ -1,17 +1,18 @@
-/** The points of a sweep that one derivation covers, and the inputs of its equations at them and near them. */
+/** The points at which a derivation must hold, and the inputs of its equations at them and near them. */
+
 import { mapValues } from "../../core/collections/records.ts";
-import { type DistributionSpec, meanOf } from "../../core/distributions.ts";
+import { meanOf } from "../../core/distributions.ts";
 import { windowOf } from "../../core/spec/tcp.ts";
 import { idleDelays, windowDelay } from "../../protocols/idle-delays.ts";
 import { idleLoads } from "../../protocols/idle-loads.ts";
 import { SETUP_SYMBOLS } from "../../protocols/setup-symbols.ts";
-import { termOf } from "../algebra/read-term.ts";
 import { inputName } from "../algebra/symbols.ts";
-import { number, substituted, type Term } from "../algebra/terms.ts";
-import { BANDWIDTHS } from "../trace/costs.ts";
-import { inputsAt, type Values } from "../trace/inputs.ts";
+import type { Values } from "../algebra/terms.ts";
+import { BANDWIDTHS, softwareDelays } from "../trace/costs.ts";
+import { inputsAt } from "../trace/inputs.ts";
 import { numberSettings } from "../trace/screening.ts";
 import type { Point, Subject } from "../trace/subject.ts";
+import { packetInputs } from "./packets.ts";
 
 /** A point of the sweep, and the inputs of the derivation there. */
 export interface Covered {
@@ -24,35 +25,40 @@ export interface Situation extends Covered {
   readonly inputs: Values;
 }
 
-const meanOrZero = (spec: DistributionSpec | undefined): number => (spec === undefined ? 0 : meanOf(spec));
-
-/** Reads an expression of a derivation. Sizes and bandwidths then have the same unit. */
-export const inBytes = (text: string): Term => substituted(termOf(text), { bitsPerByte: number(1) });
-
 /** Returns the inputs that follow from a point's shape and costs. */
 export const costInputs = (subject: Subject, point: Point, rate: number): Values =>
   mapValues(inputsAt(subject, point, rate), (value, name) => (BANDWIDTHS.includes(name) ? value / 8 : value));
 
 export const isClosed = ({ subject }: Covered): boolean => subject.workload.arrivals.process === "closed";
 
-/** @param needsDelays whether to find the network's delays, which takes a probe */
+/** Returns a point at which probes have constant costs, equal delays, and no packets, as the counts assume. */
+export function countedSituation(subject: Subject, point: Point, rate: number): Situation {
+  const inputs = {
+    ...Object.fromEntries(numberSettings(subject).map(([name, value]) => [inputName(name), value])),
+    ...costInputs(subject, point, rate),
+    ...packetInputs({}),
+    requestDelay: 0,
+    readDelay: 0,
+  };
+  return { subject, point, inputs };
+}
+
+/**
+ * Returns a point at which probes run the user's own system.
+ *
+ * @param needsDelays whether to find the network's delays, which takes a probe
+ */
 export function situationOf({ subject, point }: Covered, needsDelays: boolean): Situation {
   const { system, workload } = subject;
   const { arrivals } = workload;
-  const { framing } = system.network;
-  const { requestDelay, readDelay = requestDelay } = system.cpu;
   const delays = needsDelays ? idleDelays(system, workload) : undefined;
   const window = windowDelay(system, workload);
   const idle = idleLoads(system, workload);
   const inputs = {
-    ...Object.fromEntries(numberSettings(subject).map(([name, value]) => [inputName(name), value])),
-    ...costInputs(subject, point, "rate" in arrivals ? arrivals.rate : 0),
-    requestDelay: meanOrZero(requestDelay),
-    readDelay: meanOrZero(readDelay),
+    ...countedSituation(subject, point, "rate" in arrivals ? arrivals.rate : 0).inputs,
+    ...softwareDelays(system),
+    ...packetInputs(system.network),
     setupPackets: SETUP_SYMBOLS.packetFactor.valueAt(system, workload),
-    ...(framing &&
-      meanOf(workload.payload) + subject.header <= framing.payload && { packetHeader: framing.overhead }),
-    ...(framing && { packetOverhead: framing.overhead }),
     ...(window !== undefined && { setupWindow: window, tcpWindow: windowOf(system.network) }),
     ...(idle && { setupIdleCpu: idle.cpu, setupIdleLink: idle.link }),
     ...(delays && { setupPath: delays.path, setupClient: delays.client, setupSpread: delays.spread }),

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { slow } from "../../slow.fixture.ts";
 import { rounds, scripted } from "../behaviors.fixture.ts";
+import { isExact } from "../laws/forms.ts";
 import { count, MACHINES, roughly, screenedFor, subjectFor } from "../structures.fixture.ts";
 import { epochs } from "../topologies.fixture.ts";
 import { structureOf } from "./structure.ts";
@@ -34,7 +35,7 @@ slow(
       const subject = { ...given, costs: given.costs.slice(0, 1), at: { ...given.at, costs: free } };
       const { screened, write, read } = await structureOf(screenedFor(subject, { variables: ["width"] }));
       assert.deepEqual(
-        [screened.subject.variables, read, write.paths[0].delay.isExact],
+        [screened.subject.variables, read, isExact(write.paths[0])],
         [["width"], null, expected],
       );
       assert.equal(write.alone, write.saturated);

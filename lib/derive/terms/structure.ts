@@ -2,20 +2,19 @@
 
 import { mapValues } from "../../core/collections/records.ts";
 import { replyQuorumOf } from "../../simulation/protocol.ts";
-import { termOf } from "../algebra/read-term.ts";
-import { product } from "../algebra/terms.ts";
-import { CountLaws, type Threshold } from "../laws/count-laws.ts";
-import { type Count, countFrom } from "../laws/fitted-counts.ts";
+import type { Shape } from "../algebra/named-counts.ts";
+import { approximate, ONE, product, type Term } from "../algebra/terms.ts";
+import { CountLaws } from "../laws/count-laws.ts";
 import type { Form } from "../laws/forms.ts";
+import type { Threshold } from "../laws/laws.ts";
 import { type Shapes, type SweptSettings, shapesFor, type TimedShapes, timedShapes } from "../laws/shapes.ts";
 import { FIXED_DELAY } from "../trace/costs.ts";
 import { probe } from "../trace/probe.ts";
-import { ifAllowed, type Screened } from "../trace/screening.ts";
-import { type Point, type Shape, workloadAt } from "../trace/subject.ts";
+import type { Screened } from "../trace/screening.ts";
+import { ifAllowed, type Point, workloadAt } from "../trace/subject.ts";
 import { Traces } from "../trace/traces.ts";
 import { fromItems } from "./batch-items.ts";
 import { type EntryLoad, entryLoad } from "./entry-load.ts";
-import { countText } from "./form-terms.ts";
 import { batches, byResource, type Load, type RoleNodes } from "./load.ts";
 import { slowPath, timedClientPath } from "./measured-paths.ts";
 import type { ItemPath } from "./path-items.ts";
@@ -87,10 +86,7 @@ function inBatches({ shapes }: Deriving, alone: Load, roles: readonly RoleItems[
     const measured = full.roles.find(({ role }) => role === usual.role);
     if (measured === undefined) return usual;
     const { gate, items } = roles[i];
-    const gated = (count: Count): Count => ({
-      ...countFrom(product([gate, termOf(countText(count))]), subject.counts),
-      isExact: count.isExact,
-    });
+    const gated = (count: Term): Term => subject.counts.marked(product([gate, count]));
     const busy = byResource((name) => {
       const form = fromItems(
         shapes,
@@ -149,8 +145,7 @@ async function timedStructure(given: Screened, sweep?: Sweep): Promise<Structure
   const { subject, typical } = screened;
   const { form, fixedDelay } = await timedPath(screened, finder, subject.at.reads);
   const saturated = await saturatedLoad(shapes, subject.at.reads);
-  const once = { parts: [{ factor: 1, term: "1" }], isExact: false };
-  const paths = [fixedDelay > 0 ? { ...form, [FIXED_DELAY]: once } : form];
+  const paths = [fixedDelay > 0 ? { ...form, [FIXED_DELAY]: approximate(ONE) } : form];
   const add = (point: Point): Point => ({ ...point, costs: { ...point.costs, [FIXED_DELAY]: fixedDelay } });
   const toClient = sweep ? await timedClientPath(shapes, subject.at.reads) : null;
   return {
@@ -174,7 +169,8 @@ function servesReads({ subject, typical, latency }: Screened): boolean {
 function derivingOf(given: Screened, sweep?: Sweep): Deriving {
   const { workload, at } = given.subject;
   const shapes = shapesFor(given, workload.semantics === undefined ? 0 : at.reads, sweep?.settings);
-  return { shapes, laws: new CountLaws(shapes), parts: new Parts(shapes) };
+  const parts = new Parts(shapes);
+  return { shapes, laws: new CountLaws(shapes, parts.sizes), parts };
 }
 
 /** Lists the probed shapes that lack a step or a role which the forms always count. */
@@ -202,7 +198,7 @@ export async function structureOf(given: Screened, sweep?: Sweep): Promise<Struc
     (usesReads || !sweep) && servesReads(given)
       ? await kindOf(
           deriving,
-          new Traces(screened, 1),
+          new Traces(screened, 1, shapes.traces.roomy),
           goalWith(PATH_BUDGET / (usesReads ? 1 : 6)),
           usesReads,
         )
@@ -240,7 +236,10 @@ export async function loadStructureOf(given: Screened): Promise<Structure> {
     ...shapes,
     parts: deriving.parts.nodesAt,
     write: await kindFor(shapes.traces),
-    read: reads > 0 && servesReads(given) ? await kindFor(new Traces(shapes.screened, 1)) : null,
+    read:
+      reads > 0 && servesReads(given)
+        ? await kindFor(new Traces(shapes.screened, 1, shapes.traces.roomy))
+        : null,
     slow: null,
   };
 }

@@ -4,10 +4,12 @@
  * A request's latency then depends on when it arrives within a round, and a small change of a cost shifts all
  * later rounds. The counts therefore come from large changes of the mean latency, and are less precise.
  */
+
 import { mean, sampleStandardDeviation } from "simple-statistics";
-import type { CountFinder, Measured } from "../laws/fitted-counts.ts";
+import type { CountFinder } from "../laws/fitted-counts.ts";
 import { type Form, formOf, type MeasuredForm } from "../laws/forms.ts";
 import { atomsOf, atomValue, type Cost, FIXED_DELAY } from "../trace/costs.ts";
+import type { Measured } from "../trace/measured.ts";
 import { probe, succeeded } from "../trace/probe.ts";
 import { GOLDEN_RATIO, type Screened } from "../trace/screening.ts";
 import { variableCosts } from "../trace/slopes.ts";

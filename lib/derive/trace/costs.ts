@@ -94,3 +94,12 @@ export function atomValue(atom: Atom, costs: CostValues, payload: number, sizes:
   const [name, part] = atom.split(":") as [string, ("payload" | keyof FixedSizes)?];
   return (costs[name] ?? 0) * (part === undefined ? 1 : part === "payload" ? payload : sizes[part]);
 }
+
+/** Returns the mean delays that software adds to a client's round trip. */
+export function softwareDelays({ cpu }: SystemSpec): CostValues {
+  const { requestDelay, readDelay = requestDelay } = cpu;
+  return {
+    requestDelay: requestDelay ? meanOf(requestDelay) : 0,
+    readDelay: readDelay ? meanOf(readDelay) : 0,
+  };
+}

@@ -10,6 +10,8 @@ export interface Hop {
   readonly kind: string;
   /** Whether the step is part of the client's latency only. */
   readonly isOfClient: boolean;
+  /** Whether the sender sent this kind of message to several nodes. */
+  readonly isBroadcast?: boolean;
 }
 
 /** Hops of one kind are one step, because a path that repeats them may visit the roles in any order. */
@@ -36,8 +38,10 @@ export function stepsOf(
   for (const [i, { activity, node, peer, kind }] of uses.entries()) {
     if (activity !== "delay") continue;
     const isOfClient = i === 0 && kind === REQUEST;
+    const isCopy = (use: Use): boolean => use.activity === "delay" && use.node === node && use.kind === kind;
+    const isBroadcast = booked.uses.some((use) => isCopy(use) && use.peer !== peer);
     steps.push({
-      hop: { from: roleOf(node), to: roleOf(peer), kind, isOfClient },
+      hop: { from: roleOf(node), to: roleOf(peer), kind, isOfClient, isBroadcast },
       uses: uses.slice(begun, i + 1),
     });
     begun = i + 1;

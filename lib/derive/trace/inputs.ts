@@ -1,11 +1,15 @@
-/** Converts a point to the inputs of a model. */
+/** The inputs of a subject's equations: their values at a point, and their symbols. */
 
 import { mapValues } from "../../core/collections/records.ts";
-import { UNLIMITED } from "../print/derived-inputs.ts";
+import type { NumberParameter } from "../../core/settings/numbers.ts";
+import { type Symbols, settingSymbol, sub } from "../../formula/field-symbols.ts";
+import { inputName, SYMBOLS } from "../algebra/symbols.ts";
+import type { Values } from "../algebra/terms.ts";
 import { BANDWIDTHS } from "./costs.ts";
 import type { Point, Subject } from "./subject.ts";
 
-export type Values = Readonly<Record<string, number>>;
+/** The bandwidth, in bit/s, that stands for an unlimited one. Model inputs must be finite. */
+export const UNLIMITED = 1e18;
 
 /** Returns the model inputs at a point. */
 export const inputsAt = (
@@ -23,3 +27,15 @@ export const inputsAt = (
   readShare: reads,
   rate,
 });
+
+/** Returns the notation of everything that the equations can contain. */
+export function symbolsFor({ protocol, counts }: Subject): Symbols {
+  const taken = [...Object.values(SYMBOLS).map(({ text }) => text), ..."cdjLQR"];
+  const own = Object.entries(protocol.parameters).flatMap(([name, parameter]) => {
+    if (!("dimension" in parameter)) return [];
+    const symbol = settingSymbol(name, (parameter as NumberParameter).dimension, parameter.meaning);
+    const [text, tex] = sub(name, "set");
+    return [[inputName(name), taken.includes(symbol.text) ? { ...symbol, text, tex } : symbol]];
+  });
+  return { ...Object.fromEntries(own), ...counts.symbols, ...SYMBOLS };
+}

@@ -1,10 +1,11 @@
 /** Lays out the nodes and the clients of a probe that counts costs. All of its delays are equal. */
+
 import { deterministic } from "../../core/distributions.ts";
 import { realPlacement } from "../../core/spec/real-sites.ts";
-import type { ClientSpec, NetworkSpec, SystemSpec } from "../../core/spec/system.ts";
+import type { ClientSpec, NetworkSpec, SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
+import { protocolNamed } from "../../protocols/index.ts";
 import { serversOf } from "../../protocols/usual-load.ts";
 import { placeOf } from "../../simulation/timed/clients/clients.ts";
-import { hasClientsEverywhere } from "../print/derived-inputs.ts";
 import type { Subject } from "./subject.ts";
 
 const SITE = "lan";
@@ -92,4 +93,15 @@ export function clientsAt(
     shares.set(at, (shares.get(at) ?? 0) + one.share);
   }
   return [...shares].map(([at, share]) => ({ at, share: shares.size === 1 ? 1 : share }));
+}
+
+/** Whether clients are colocated with every node, or with every server. */
+export function hasClientsEverywhere(system: SystemSpec, { clients }: WorkloadSpec): boolean {
+  const nodes = system.network.placement.length;
+  const servers = serversOf(protocolNamed(system.protocol), system.settings, nodes);
+  const isAtEach = servers.every((node) => clients.some(({ at }) => at === `node ${node}`));
+  return (
+    isAtEach &&
+    (clients.length === nodes ? nodes > 1 : clients.length === servers.length && servers.length > 1)
+  );
 }

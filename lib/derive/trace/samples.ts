@@ -2,9 +2,10 @@
 
 import { mapValues } from "../../core/collections/records.ts";
 import type { RandomStream } from "../../core/random/random.ts";
+import type { Shape } from "../algebra/named-counts.ts";
 import { FIXED_DELAY } from "./costs.ts";
 import type { Screened } from "./screening.ts";
-import type { Point, Shape } from "./subject.ts";
+import type { Point } from "./subject.ts";
 
 /** Each machine cost is multiplied or divided by up to this factor. */
 export const COST_SPREAD = 4;

@@ -6,7 +6,8 @@ import { slow } from "../../slow.fixture.ts";
 import { LOCAL, scripted } from "../behaviors.fixture.ts";
 import { clientsAt, constant, MACHINES, RING, subjectFor } from "../structures.fixture.ts";
 import { epochs } from "../topologies.fixture.ts";
-import { headerOf, ifAllowed, pace, screen } from "./screening.ts";
+import { headerOf, pace, screen } from "./screening.ts";
+import { ifAllowed } from "./subject.ts";
 
 const screened = (...given: Parameters<typeof scripted>) => screen(subjectFor(scripted(...given)));
 

@@ -1,7 +1,7 @@
 /** Finds out what a protocol's latency depends on, and which cluster sizes it allows. */
+
 import { mean, median } from "simple-statistics";
 import { mapValues } from "../../core/collections/records.ts";
-import { DomainError, LimitError } from "../../core/errors.ts";
 import { greatestDivisor } from "../../core/math/divisor.ts";
 import type { NumberParameter } from "../../core/settings/parameters.ts";
 import { occupiedSites } from "../../core/spec/real-sites.ts";
@@ -14,7 +14,7 @@ import { HANDLER_PER_BYTE } from "./handler-time.ts";
 import { handlerCostOf, rareEffect } from "./hidden-work.ts";
 import { evenGaps, probe, succeeded } from "./probe.ts";
 import type { Point, Subject } from "./subject.ts";
-import { systemAt, workloadAt } from "./subject.ts";
+import { allowedSize, ifAllowed, isTied, systemAt, workloadAt } from "./subject.ts";
 
 /**
  * How requests to an idle system differ from each other:
@@ -75,6 +75,8 @@ interface Sample {
   readonly busy: number;
   readonly messages: number;
   readonly syncs: number;
+  /** The seconds of each node's CPU, worker, and outgoing link together. */
+  readonly work: readonly number[];
 }
 
 /** Returns a latency that exceeds most, and the spacing of requests (see `Screened`). */
@@ -102,25 +104,14 @@ function sampler(subject: Subject, point: Point): Sampler {
     const [{ nodes, messages }] = readings;
     const sum = (key: "cpu" | "worker" | "syncs"): number =>
       nodes.reduce((total, node) => total + node[key], 0);
-    return { latencies, busy: (sum("cpu") + sum("worker")) / REQUESTS, messages, syncs: sum("syncs") };
+    const work = nodes.map(({ cpu, worker, egress }) => cpu + worker + egress);
+    return { latencies, work, busy: (sum("cpu") + sum("worker")) / REQUESTS, messages, syncs: sum("syncs") };
   };
 }
 
 /** Returns the change that at least half of the requests see. */
 const typicalChange = (a: readonly number[], b: readonly number[]): number =>
   median(a.map((value, i) => Math.abs(value - b[i]) || 0));
-
-/** Runs `attempt`, and returns null if the protocol rejects its settings or does not come to rest. */
-export function ifAllowed<Value>(attempt: () => Value): Value | null {
-  try {
-    return attempt();
-  } catch (error) {
-    // A protocol's own code often throws a plain `Error` for a cluster size that it does not support.
-    const isPlain = error instanceof Error && error.name === "Error";
-    if (isPlain || error instanceof DomainError || error instanceof LimitError) return null;
-    throw error;
-  }
-}
 
 export const numberSettings = ({
   protocol,
@@ -235,6 +226,43 @@ function readsRegions(subject: Subject, point: Point): boolean {
   );
 }
 
+/** A setting changes a node's work if it does so by this fraction. */
+const NOTABLE_WORK = 0.1;
+
+/** Whether two samples differ in their latency, their messages, or the work of any node. */
+function differ(a: Sample, b: Sample): boolean {
+  const movesWork = a.work.some((seconds, node) => {
+    const other = b.work[node] ?? 0;
+    return Math.abs(seconds - other) > NOTABLE_WORK * Math.max(seconds, other);
+  });
+  const isSlower = typicalChange(a.latencies, b.latencies) > 1e-12;
+  return movesWork || isSlower || Math.abs(a.messages - b.messages) > REQUESTS / 2;
+}
+
+/** Whether another value of a setting changes some requests. The cluster grows or shrinks if the value needs that. */
+function changesRequests(
+  subject: Subject,
+  point: Point,
+  sample: Sampler,
+  base: Sample,
+  name: string,
+  value: number,
+): boolean {
+  const varied = { ...subject, variables: [name] };
+  const sampleAt = (nodes: number, own: number): Sample | null =>
+    ifAllowed(() => sample(varied, { ...point, shape: { nodes, [inputName(name)]: own } }));
+  const usual = point.shape.nodes;
+  const changed = sampleAt(usual, value);
+  if (changed !== null) return differ(base, changed);
+  if (!subject.protocol.isUserDefined) return false;
+  const nodes = allowedSize(subject, { [name]: value }, isTied(subject) ? 1 : usual);
+  const resized = nodes === undefined || nodes === usual ? null : sampleAt(nodes, value);
+  return (
+    resized !== null &&
+    differ(sampleAt(resized.work.length, Number(subject.system.settings[name])) ?? base, resized)
+  );
+}
+
 /** Changes each setting once, and keeps those that matter. */
 export function screen(stated: Subject): Screened {
   const start = typicalPoint(stated);
@@ -244,7 +272,7 @@ export function screen(stated: Subject): Screened {
     return [point, own, own(given, point)];
   };
   const mix = sampled(start);
-  const [, sample, base] = mix;
+  const [, , base] = mix;
   // Writes are derived however rare they are, and they may have costs that reads do not.
   const hasReads = start.reads > 0 && given.workload.semantics === undefined;
   const writes = hasReads ? ifAllowed(() => sampled({ ...start, reads: 0 })) : null;
@@ -259,23 +287,14 @@ export function screen(stated: Subject): Screened {
   const latency = mean(succeeded(given, base.latencies));
   const sized = { ...machines, field: fieldOf(machines, start, latency) };
   const [subject, typical] = withHandlerCost(...withCosts(sized, start, times), latency);
+  // A setting may matter only to the rarer kind of request.
+  const reads = hasReads && start.reads < 1 ? ifAllowed(() => sampled({ ...start, reads: 1 })) : null;
   const variables = numberSettings(given).flatMap(([name, value, parameter]) => {
-    const changed = otherValues(given, name, value, parameter)
-      .map((other) =>
-        ifAllowed(() =>
-          sample(
-            { ...subject, variables: [name] },
-            { ...typical, shape: { ...typical.shape, [inputName(name)]: other } },
-          ),
-        ),
-      )
-      .filter((one): one is Sample => one !== null);
-    const matters = changed.some(
-      (one) =>
-        typicalChange(base.latencies, one.latencies) > 1e-12 ||
-        Math.abs(one.messages - base.messages) > REQUESTS / 2,
-    );
-    return matters && name !== "initialLeader" ? [name] : [];
+    const matters = (other: number): boolean =>
+      [...kinds, ...(reads === null ? [] : [reads])].some(([{ reads: share }, own, usual]) =>
+        changesRequests(subject, { ...typical, reads: share }, own, usual, name, other),
+      );
+    return name !== "initialLeader" && otherValues(given, name, value, parameter).some(matters) ? [name] : [];
   });
   // Small clusters can hide a choice. For example, it does not matter which of two followers relays a message.
   const larger = { ...typical, shape: { nodes: LARGER_CLUSTER } };

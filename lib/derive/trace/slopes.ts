@@ -5,9 +5,10 @@
  * by an exact multiple. Probes use tiny costs, so that timers rarely fire, and round them to a binary
  * fraction, so that adding them has no rounding error that could reorder simultaneous events.
  */
+
 import { mean, median, sampleStandardDeviation } from "simple-statistics";
-import type { Measured } from "../laws/fitted-counts.ts";
 import { type Atom, type Cost, FIXED_DELAY } from "./costs.ts";
+import type { Measured } from "./measured.ts";
 import type { Point, Subject } from "./subject.ts";
 
 /** For each atom, its number of occurrences in each observed value. */

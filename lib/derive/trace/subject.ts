@@ -5,7 +5,7 @@
  */
 
 import { meanOf } from "../../core/distributions.ts";
-import { DomainError, messageOf } from "../../core/errors.ts";
+import { DomainError, LimitError, messageOf, succeeds } from "../../core/errors.ts";
 import { type ParameterTable, readParameters, type ValuesOf } from "../../core/settings/parameters.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { scaledSpec, withScaledDelays } from "../../core/spec/scaled-delays.ts";
@@ -17,15 +17,13 @@ import { protocolNamed } from "../../protocols/index.ts";
 import { type AnyProtocol, requireHandlers } from "../../simulation/protocol.ts";
 import { factsOf } from "../../simulation/timed/layout-facts.ts";
 import type { RunResult } from "../../simulation/timed/run.ts";
-import { NamedCounts } from "../algebra/named-counts.ts";
+import { NamedCounts, type Shape } from "../algebra/named-counts.ts";
 import { inputName } from "../algebra/symbols.ts";
+import type { Values } from "../algebra/terms.ts";
 import { type Cost, type CostValues, type FixedSizes, machineCosts, machineCostsOf } from "./costs.ts";
 import { type HandlerCost, withHandlerTimes } from "./handler-time.ts";
 import type { JobBackend } from "./jobs.ts";
 import { clientsAt, sitesAt } from "./layout.ts";
-
-/** The cluster size, as `nodes`, and the settings without a unit that a formula may contain, by their input names. */
-export type Shape = Readonly<Record<string, number>> & { readonly nodes: number };
 
 /** Everything that a formula depends on, except the request rate. */
 export interface Point {
@@ -320,4 +318,42 @@ export function workloadAt(subject: Subject, point: Point): WorkloadSpec {
 export function turnsAt(subject: Subject, point: Point): number {
   const { clients } = workloadAt(subject, point);
   return clients.every(({ share }) => Math.abs(share - clients[0].share) < 1e-9) ? clients.length : 1;
+}
+
+/** Runs `attempt`, and returns null if the protocol rejects its settings or does not come to rest. */
+export function ifAllowed<Value>(attempt: () => Value): Value | null {
+  try {
+    return attempt();
+  } catch (error) {
+    // A protocol's own code often throws a plain `Error` for a cluster size that it does not support.
+    const isPlain = error instanceof Error && error.name === "Error";
+    if (isPlain || error instanceof DomainError || error instanceof LimitError) return null;
+    throw error;
+  }
+}
+
+/** The most nodes that a probe gets in order to fit its settings. */
+const MAX_FITTED_SIZE = 130;
+
+/** Returns the first cluster size, from `least` on, that passes the protocol's `check` with other values of some settings. */
+export function allowedSize(
+  { protocol, system }: Subject,
+  values: Values,
+  least: number,
+): number | undefined {
+  const settings = { ...system.settings, ...values };
+  for (let nodes = least; nodes <= Math.max(MAX_FITTED_SIZE, 2 * least); nodes++)
+    if (succeeds([Error], () => protocol.check?.(settings, nodes))) return nodes;
+  return undefined;
+}
+
+/** The changes of the cluster size that must all be rejected for the settings to count as fixing it. */
+const OTHER_SIZES = [1, 2, 3, 4, -1, -2];
+
+/** Whether `check` ties the cluster size to the settings, so that it must follow them. */
+export function isTied(subject: Subject): boolean {
+  const sizes = OTHER_SIZES.map((more) => subject.at.shape.nodes + more).filter((nodes) => nodes > 0);
+  return !sizes.some((nodes) =>
+    ifAllowed(() => systemAt(subject, { ...subject.at, shape: { ...subject.at.shape, nodes } })),
+  );
 }

@@ -2,13 +2,14 @@
 
 import { Memo } from "../../core/collections/memo.ts";
 import { average, sum } from "../../core/math/sum.ts";
-import { meanOf } from "../laws/fitted-counts.ts";
+import type { Shape } from "../algebra/named-counts.ts";
 import { type Booked, byCodePoint, chainOf, type Use } from "./ledger.ts";
+import { meanOf } from "./measured.ts";
 import { evenGaps, inTurns, probe, succeeded } from "./probe.ts";
 import { rolesAt } from "./roles.ts";
-import { ifAllowed, type Screened } from "./screening.ts";
+import type { Screened } from "./screening.ts";
 import { quietGap, shrunk } from "./slopes.ts";
-import { type Point, type Shape, turnsAt } from "./subject.ts";
+import { ifAllowed, type Point, turnsAt } from "./subject.ts";
 
 const WARM_UP = 2;
 /** Requests traced at each shape if they differ at random. */
@@ -34,6 +35,39 @@ const SHORT_TRACE = 0.1;
 /** A node is busier than its role's mean if it exceeds that by this fraction, and by this many standard errors. */
 const UNEVEN_FRACTION = 0.05;
 const UNEVEN_ERRORS = 5;
+
+/** Requests per node after which each node of a role has had every kind of its work, even if chance picks them. */
+const REQUESTS_PER_NODE = 12;
+
+/** The kinds of messages that one node sends and receives. */
+export interface NodeKinds {
+  readonly sends: readonly string[];
+  readonly receives: readonly string[];
+}
+
+export function kindsByNode(booked: readonly Booked[], nodes: number): NodeKinds[] {
+  const kinds = Array.from({ length: nodes }, () => ({
+    sends: new Set<string>(),
+    receives: new Set<string>(),
+  }));
+  for (const { uses } of booked)
+    for (const { activity, node, peer, kind, seconds } of uses) {
+      if (node >= nodes || seconds === 0) continue;
+      if (activity === "send" || activity === "reply") kinds[node].sends.add(kind);
+      if (activity === "receive" && peer >= 0) kinds[node].receives.add(kind);
+    }
+  return kinds.map(({ sends, receives }) => ({
+    sends: [...sends].sort(byCodePoint),
+    receives: [...receives].sort(byCodePoint),
+  }));
+}
+
+/** Groups the nodes of a role by the kinds of their messages. */
+function jobsOf(role: string, roles: readonly string[], booked: readonly Booked[]): number[][] {
+  const kinds = kindsByNode(booked, roles.length);
+  const nodes = [...roles.keys()].filter((node) => roles[node] === role);
+  return [...Map.groupBy(nodes, (node) => JSON.stringify(kinds[node])).values()];
+}
 
 /**
  * Whether some node has more work in total than turns or chance explain.
@@ -69,12 +103,17 @@ export class Traces {
   readonly rotating: ReadonlySet<string>;
   /** Those of them in which some node has more work over all turns than the others, as a fixed backup has. */
   readonly uneven: ReadonlySet<string>;
+  /** Those of them whose nodes keep different jobs, or have none. Only a long trace shows which nodes share a job. */
+  readonly divided: ReadonlySet<string>;
+  /** Shapes at which a role may take turns, although it has too few nodes for that at the user's. */
+  readonly roomy: readonly Shape[];
   /** The uses that one request causes at a cluster size, as far as traces have shown them. */
   private readonly usesAt = new Map<number, number>();
   private readonly known = new Memo<Booked[]>(64);
 
   /** @param reads 1 to trace reads, 0 for writes, or the fraction of reads if they are no separate kind */
-  constructor(screened: Screened, reads: number) {
+  constructor(screened: Screened, reads: number, roomy: readonly Shape[] = []) {
+    this.roomy = roomy;
     this.screened = screened;
     this.reads = reads;
     const { subject, typical } = screened;
@@ -89,23 +128,43 @@ export class Traces {
       const sample = ifAllowed(() => first({ ...typical.shape, nodes }));
       if (sample !== null && samples.push(sample)) break;
     }
+    for (const shape of roomy) {
+      const sample = ifAllowed(() => first(shape));
+      if (sample !== null) samples.push(sample);
+    }
     this.rotating = new Set(
       samples.flatMap(([point, turns]) =>
         rolesAt(subject, point).filter((_, node) => differ(turns.map((turn) => workOf(turn, node)))),
       ),
     );
-    this.uneven = new Set(
-      samples.flatMap(([point, turns]) => {
-        const roles = rolesAt(subject, point);
-        const secondsAt = (node: number): number[] => turns.map((turn) => busyIn(turn, node));
-        return [...this.rotating].filter((role) =>
-          isUneven(roles.flatMap((one, node) => (one === role ? [secondsAt(node)] : []))),
-        );
-      }),
+    const isDivided = (role: string, [point, turns]: [Point, Booked[][]]): boolean =>
+      jobsOf(role, rolesAt(subject, point), turns.flat()).length > 1;
+    const long = samples.map((sample): [Point, Booked[][]] => {
+      const [point] = sample;
+      const mayDivide =
+        subject.protocol.isUserDefined && [...this.rotating].some((role) => isDivided(role, sample));
+      return mayDivide
+        ? [point, turnsOf(this.traced(point, this.longCount(point)), turnsAt(subject, point))]
+        : sample;
+    });
+    const lengthened = long.filter((sample) => !samples.includes(sample));
+    this.divided = new Set(
+      [...this.rotating].filter((role) => lengthened.some((one) => isDivided(role, one))),
     );
+    const hasBusierNode = (role: string, [point, turns]: [Point, Booked[][]]): boolean => {
+      const roles = rolesAt(subject, point);
+      const all = [...roles.keys()].filter((node) => roles[node] === role);
+      const jobs = this.divided.has(role) ? jobsOf(role, roles, turns.flat()) : [all];
+      return jobs.some((nodes) => isUneven(nodes.map((node) => turns.map((turn) => busyIn(turn, node)))));
+    };
+    this.uneven = new Set([...this.rotating].filter((role) => long.some((one) => hasBusierNode(role, one))));
     this.loadVaries =
       screened.hasRareWork || this.uneven.size > 0 || samples.some(([, turns]) => differ(turns.map(loadOf)));
     this.varies = this.loadVaries || samples.some(([, turns]) => differ(turns.map(latencyOf)));
+  }
+
+  private longCount(point: Point): number {
+    return inTurns(REQUESTS_PER_NODE * point.shape.nodes, turnsAt(this.screened.subject, point), 3);
   }
 
   /** Returns the number of requests to trace: one turn if all are alike, and many if keys or rare work decide. */
@@ -113,8 +172,9 @@ export class Traces {
     const { hasRareWork, dependsOnKeys, subject } = this.screened;
     const turns = turnsAt(subject, point);
     if (!varies) return turns;
-    if (!(hasRareWork || this.loadVaries || (dependsOnKeys && subject.workload.keys > 1)))
-      return inTurns(FEW_REQUESTS, turns, 2);
+    // A user's protocol may take turns over many nodes, of which a few requests would reach only the first.
+    const needsMany = hasRareWork || this.loadVaries || subject.protocol.isUserDefined;
+    if (!(needsMany || (dependsOnKeys && subject.workload.keys > 1))) return inTurns(FEW_REQUESTS, turns, 2);
     const wanted = hasRareWork ? RARE_REQUESTS : VARYING_REQUESTS;
     return inTurns(
       Math.min(wanted, Math.max(wanted / 8, MAX_USES / this.usesOfOne(point.shape.nodes))),
@@ -167,7 +227,8 @@ export class Traces {
 
   /** Traces as many requests as the load needs, which can be fewer than the latency does. */
   forLoad(point: Point): Booked[] {
-    return this.traced(point, this.countAt(point, this.loadVaries));
+    const least = this.divided.size > 0 ? this.longCount(point) : 0;
+    return this.traced(point, Math.max(least, this.countAt(point, this.loadVaries)));
   }
 
   /** Returns the trace of a shape at typical costs, from which its messages, roles, and load are read. */

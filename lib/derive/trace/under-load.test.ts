@@ -4,9 +4,9 @@ import { near } from "../../models/queueing/checks.fixture.ts";
 import { slow } from "../../slow.fixture.ts";
 import { LOCAL, rounds, scripted } from "../behaviors.fixture.ts";
 import { BATCHED, MACHINES, screenedFor, structureFor, subjectFor } from "../structures.fixture.ts";
+import { capacityOf } from "../terms/in-flight.ts";
 import {
   batchesOf,
-  capacityOf,
   controlled,
   idealWaits,
   meanLatency,

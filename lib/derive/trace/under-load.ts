@@ -1,15 +1,14 @@
 /** Measures the mean latency and the capacity of a point by simulation. */
+
 import { linearRegression, mean, sampleVariance, shuffle } from "simple-statistics";
 import { randomStreams } from "../../core/random/random.ts";
 import type { ArrivalSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { OK } from "../../simulation/timed/history.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { DEFAULT_LEVEL, type Interval, studentInterval } from "../../statistics/interval.ts";
-import type { Structure } from "../terms/structure.ts";
-import { allResultsOf } from "./jobs.ts";
 import { inTurns, type Probed, type ProbePlan, probe } from "./probe.ts";
-import { ifAllowed, type Screened } from "./screening.ts";
-import { type Point, protocolAt, type Subject, systemAt, turnsAt, workloadAt } from "./subject.ts";
+import type { Screened } from "./screening.ts";
+import { ifAllowed, type Point, protocolAt, type Subject, systemAt, turnsAt, workloadAt } from "./subject.ts";
 
 /** The formula's values at a point, which determine how long to simulate. */
 export interface Expected {
@@ -252,39 +251,6 @@ function closedLoopAt({ subject }: Screened, point: Point, arrivals: Users, run:
 }
 
 export const USERS_JOB = { name: "users", run: closedLoopAt };
-
-/**
- * Measures the highest throughput with enough closed-loop users to saturate the bottleneck. If the protocol
- * batches, comparing two numbers of users cancels the cost per batch.
- *
- * @param budget the most messages to simulate
- * @returns null if the run would exceed the budget or failed
- */
-export async function capacityOf(
-  { screened, finder, write }: Structure,
-  point: Point,
-  expected: Expected,
-  budget: number,
-): Promise<number | null> {
-  const isBatched = write.alone !== write.saturated;
-  const wanted =
-    Math.ceil(3 * expected.capacity * expected.idleLatency) +
-    24 * (screened.behavior === "same" ? 1 : point.shape.nodes);
-  const users = isBatched ? Math.max(wanted, 400) : wanted;
-  if (
-    users *
-      (isBatched ? 18 : 6) *
-      (finder.at(write.saturated.messages, point.shape) + point.shape.nodes / 4) >
-    budget
-  )
-    return null;
-  const calls = (isBatched ? [2 * users, users] : [users]).map((count): [Point, number] => [point, count]);
-  const [cycle, shorter = 0] = await allResultsOf(CYCLE_JOB, screened, calls);
-  if (cycle === null || shorter === null) return null;
-  // By Little's law, throughput is users per cycle time.
-  const capacity = users / (cycle - shorter);
-  return capacity > 0 && Number.isFinite(capacity) ? capacity : null;
-}
 
 /** Requests in the run that measures a utilization. */
 const LOAD_REQUESTS = 1000;

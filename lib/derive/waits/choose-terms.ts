@@ -40,12 +40,14 @@ type Scored = Choice & { readonly score: number };
 /**
  * @param most the most terms to choose
  * @param plainError the error up to which plain terms need no fit
+ * @param factorPrice the reduction of the error that justifies a fitted factor
  */
 export function chooseTerms(
   candidates: readonly Candidate[],
   samples: readonly Sample[],
   most: number,
   plainError = PLAIN_ERROR,
+  factorPrice = FACTOR_PRICE,
 ): Choice {
   const fits = new SubsetFits(
     candidates.map(({ values }) => values),
@@ -62,7 +64,7 @@ export function chooseTerms(
       ...free.map((index, i) => ({ index, factor: Number(fit.factors[i].toPrecision(2)) })),
     ].sort((a, b) => a.index - b.index);
     const error = Math.sqrt(fit.error / total);
-    const price = terms.reduce((all, { index }) => all + candidates[index].price, FACTOR_PRICE * free.length);
+    const price = terms.reduce((all, { index }) => all + candidates[index].price, factorPrice * free.length);
     return [{ terms, error, score: error + price }];
   };
   const search = (mayFit: boolean): Scored => {
@@ -109,12 +111,16 @@ const EMPHASIS = 4;
  * Chooses terms that miss no swept point by much. Among many idle points, one busy point hardly shows in the mean error.
  *
  * @param samples each with the point near which it was taken
+ * @param thrift the factor on the price of a fit, and on the error up to which none is tried
  */
 export function chooseForEachPoint(
   candidates: readonly Candidate[],
   samples: readonly (Sample & { readonly swept: object })[],
   most: number,
+  thrift = 1,
 ): Choice {
+  const choose = (own: readonly Sample[]): Choice =>
+    chooseTerms(candidates, own, most, thrift * PLAIN_ERROR, thrift * FACTOR_PRICE);
   const points = [...Map.groupBy([...samples.keys()], (i) => samples[i].swept).values()];
   const missesOf = ({ terms }: Choice): number[] => {
     const errors = samples.map(
@@ -124,13 +130,13 @@ export function chooseForEachPoint(
     );
     return points.map((own) => Math.abs(average(own.map((i) => errors[i]))));
   };
-  const first = chooseTerms(candidates, samples, most);
+  const first = choose(samples);
   const misses = missesOf(first);
   const missed = points.flatMap((own, i) => (misses[i] > MISSED ? own : []));
   if (missed.length === 0) return first;
   const stressed = samples.map((one, i) =>
     missed.includes(i) ? { ...one, weight: EMPHASIS * one.weight } : one,
   );
-  const second = chooseTerms(candidates, stressed, most);
+  const second = choose(stressed);
   return Math.max(...missesOf(second)) < Math.max(...misses) ? second : first;
 }

@@ -4,6 +4,7 @@ import type { SystemSpec } from "../../core/spec/system.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { slow } from "../../slow.fixture.ts";
 import { solved } from "../algebra/shorten.ts";
+import type { Values } from "../algebra/terms.ts";
 import { basisFor, batchingFor, nearValues, singleQueue } from "../bases.fixture.ts";
 import {
   BATCHED,
@@ -18,7 +19,6 @@ import {
 } from "../structures.fixture.ts";
 import type { Basis } from "../terms/basis.ts";
 import type { Batching } from "../terms/batching.ts";
-import type { Values } from "../trace/inputs.ts";
 import { closedLoopOf, systemOf, waitsOf } from "./closed-loop.ts";
 
 const USERS = { userCount: 4, thinkTime: 0.003 };

@@ -1,20 +1,20 @@
 /** Completes the equations for closed-loop users: the two bounds of operational analysis, and the waits between them. */
+
 import { average } from "../../core/math/sum.ts";
 import { termOf } from "../algebra/read-term.ts";
 import { type System, solved } from "../algebra/shorten.ts";
-import { call, number, product, substituted, sum, symbol, type Term } from "../algebra/terms.ts";
+import { QUEUE_TITLES, WAITS } from "../algebra/symbols.ts";
+import { call, number, product, substituted, sum, symbol, type Term, type Values } from "../algebra/terms.ts";
 import type { Completed } from "../terms/basis.ts";
 import { type Basis, weighted } from "../terms/basis.ts";
 import { mostOf } from "../terms/batching.ts";
 import { keepUpSizes } from "../terms/demands.ts";
 import { nearby } from "../terms/real-probes.ts";
 import { withInputs } from "../terms/situation.ts";
-import type { Values } from "../trace/inputs.ts";
 import { type CallOf, resultsOf } from "../trace/jobs.ts";
 import { USERS_JOB } from "../trace/under-load.ts";
 import { FACTOR_PRICE, PLAIN_ERROR } from "./choose-terms.ts";
 import { withFewUsers } from "./few-users.ts";
-import { QUEUE_TITLES, WAITS } from "./old-symbols.ts";
 import type { WaitTerm } from "./wait-terms.ts";
 import { namedWaits } from "./wait-terms.ts";
 

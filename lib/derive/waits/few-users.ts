@@ -7,7 +7,6 @@ import type { Basis } from "../terms/basis.ts";
 import type { EntryLoad } from "../terms/entry-load.ts";
 import { demandOf, mixesReads } from "../terms/limits.ts";
 import { RESOURCES } from "../terms/load.ts";
-import { inBytes } from "../terms/situation.ts";
 
 /** The uneven spread gets its equations if it raises the utilization by this factor at some point. */
 const NOTABLE = 1.03;
@@ -16,7 +15,7 @@ const NOTABLE = 1.03;
 const FRACTION = termOf("ceil(userCount / entries) / userCount");
 
 /** @param even the equations for users who load all nodes equally */
-export function withFewUsers({ structure, batching, situations, onWire }: Basis, even: System): System {
+export function withFewUsers({ structure, batching, situations, packets }: Basis, even: System): System {
   const { write, read } = structure;
   if (!write.byEntry || batching !== null || (mixesReads(structure) && !read?.byEntry)) return even;
   const [{ role, busy }] = write.byEntry.own.roles;
@@ -24,7 +23,7 @@ export function withFewUsers({ structure, batching, situations, onWire }: Basis,
   const demands = resources.flatMap((resource) =>
     Object.entries({ Entry: "own", Other: "others" } as const).map(([name, side]) => [
       `${resource}${name}Demand`,
-      inBytes(demandOf(structure, ({ byEntry }) => (byEntry as EntryLoad)[side], role, resource).demand),
+      demandOf(structure, ({ byEntry }) => (byEntry as EntryLoad)[side], role, resource),
     ]),
   );
   const loads = resources.map((resource) =>
@@ -36,7 +35,7 @@ export function withFewUsers({ structure, batching, situations, onWire }: Basis,
   const { utilization, ...earlier } = even;
   const uneven = {
     ...earlier,
-    ...mapValues(Object.fromEntries(demands) as System, onWire),
+    ...mapValues(Object.fromEntries(demands) as System, packets.busy),
     userShare: substituted(FRACTION, { entries: write.byEntry.entries }),
     // Near saturation, the users of the busiest node slow down, and the others do not.
     utilization: call("min", [number(1), call("max", [utilization, ...loads])]),

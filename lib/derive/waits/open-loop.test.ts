@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../../models/queueing/checks.fixture.ts";
+import { termOf } from "../algebra/read-term.ts";
 import { solved } from "../algebra/shorten.ts";
 import { valueAt } from "../algebra/terms.ts";
 import { basisFor, batchingFor, nearValues, singleQueue, situationFor, systemFor } from "../bases.fixture.ts";
 import { rounds } from "../behaviors.fixture.ts";
 import { atRate, kind, load, MACHINES, role, structureFor, subjectFor } from "../structures.fixture.ts";
-import { HIGHEST_UTILIZATION } from "../terms/in-flight.ts";
 import type { Load } from "../terms/load.ts";
 import { nearby } from "../terms/real-probes.ts";
-import { batchFormOf, loadedNearby, openLoopOf, simplestFit } from "./open-loop.ts";
+import { batchFormOf, HIGHEST_UTILIZATION, loadedNearby, openLoopOf, simplestFit } from "./open-loop.ts";
 
 test("the probes of a single queue choose the wait of M/D/1, without a factor", async () => {
   const basis = basisFor(singleQueue(atRate(1e4)));
@@ -38,7 +38,7 @@ test("a leader with one round in flight batches the requests that arrive during 
   const work = (times: number): Load => load(role("leader", { cpu: { cpuSend: times, cpuReceive: times } }));
   const write = { ...kind(work(2)), saturated: work(1) };
   const structure = structureFor({ write }, subjectFor(rounds({ ...MACHINES, batch: 999 }), atRate(5000)));
-  const basis = { ...basisFor(structure, batchingFor()), rounds: ["2 * delay"] };
+  const basis = { ...basisFor(structure, batchingFor()), rounds: [termOf("2 * delay")] };
   const { size } = (await batchFormOf(basis)) ?? assert.fail("no form");
   near(valueAt(size, { ...basis.situations[0].inputs, keepUp: 0 }), 10);
   assert.equal(await batchFormOf(basisFor(structure)), undefined);

@@ -1,19 +1,19 @@
+/** Completes the equations for an open load, with the waits that explain some probes. */
+
 import { median } from "simple-statistics";
 import { termOf } from "../algebra/read-term.ts";
 import { type System, solved } from "../algebra/shorten.ts";
-import { call, sum, symbol, valueAt } from "../algebra/terms.ts";
+import { WAITS } from "../algebra/symbols.ts";
+import { call, sum, symbol, type Values, valueAt } from "../algebra/terms.ts";
 import type { Completed } from "../terms/basis.ts";
-import { type Basis, weighted } from "../terms/basis.ts";
+import { type Basis, expectedIn, weighted } from "../terms/basis.ts";
 import { type BatchForm, batchForms } from "../terms/batching.ts";
 import { keepUpSizes } from "../terms/demands.ts";
-import { affordableRate, HIGHEST_UTILIZATION } from "../terms/in-flight.ts";
 import { nearby } from "../terms/real-probes.ts";
 import { type Situation, withInputs } from "../terms/situation.ts";
-import type { Values } from "../trace/inputs.ts";
 import { type CallOf, resultsOf } from "../trace/jobs.ts";
 import { type Expected, LATENCY_JOB, utilizationAt } from "../trace/under-load.ts";
 import { chooseForEachPoint, type Sample } from "./choose-terms.ts";
-import { WAITS } from "./old-symbols.ts";
 import type { WaitTerm } from "./wait-terms.ts";
 import { namedWaits, waitTermsOf } from "./wait-terms.ts";
 
@@ -32,7 +32,7 @@ const CLOSE_LOAD = 0.05;
 /** A system that serves less of its capacity than this collapses under saturation, which says little about lower loads. */
 const LEAST_SERVED = 0.75;
 
-function withBatches(
+export function withBatches(
   { demands, idle, capacity, utilization, situations }: Basis,
   form: BatchForm | undefined,
 ): System {
@@ -52,8 +52,39 @@ function withBatches(
 const servedBy = ({ capacityRatio, batching }: Basis): number =>
   batching === null && capacityRatio > LEAST_SERVED && capacityRatio < 1 ? capacityRatio : 1;
 
+/** Above this utilization, runs would have to be very long. */
+export const HIGHEST_UTILIZATION = 0.9;
+/** The most messages in one run under load. A point that needs more is simulated at a lower rate. */
+const MAX_MESSAGES = 2e5;
+
+/** Returns the rate at a utilization, lowered if a run at that rate would be too long. */
+export function affordableRate(expected: Expected, utilization: number): number {
+  const inFlight = MAX_MESSAGES / (expected.messages + 4) / 14;
+  return Math.min(utilization * expected.fullRate, inFlight / expected.idleLatency);
+}
+
+/** A point to simulate under load, and the point that it stands for. */
+export interface Loaded {
+  readonly swept: Situation;
+  readonly near: Situation;
+  /** The factor on its relative error. Defaults to 1. */
+  readonly weight?: number;
+}
+
+/** The points at which a wait must hold, which is all that tells a sweep's derivation from that of `derive`. */
+export interface WaitGoal {
+  probes(basis: Basis, system: System): readonly Loaded[];
+  /** The factor on the prices of terms and fits. A formula for a wide range needs more of them. */
+  readonly thrift: number;
+}
+
+export const NEAR_SWEPT: WaitGoal = {
+  probes: (basis, system) => loadedNearby(basis, system, PROBES),
+  thrift: 1,
+};
+
 /** Returns some situations near the swept ones, at rates that the equations can serve. */
-export function loadedNearby(basis: Basis, system: System, count: number) {
+export function loadedNearby(basis: Basis, system: System, count: number): Loaded[] {
   const { structure, situations } = basis;
   const fullRate = ({ inputs }: Situation): number => servedBy(basis) * solved(system, inputs)["capacity"];
   return nearby(structure.screened.subject, situations, count).flatMap(({ swept, near, factor }) => {
@@ -68,13 +99,15 @@ export async function batchFormOf(basis: Basis): Promise<BatchForm | undefined> 
   const { structure, batching, demands } = basis;
   if (batching === null) return undefined;
   const { subject } = structure.screened;
-  const rate = batching.hasReads || subject.at.reads === 0 ? "rate" : "(1 - readShare) * rate";
-  const rounds = [
+  const rate = termOf(batching.hasReads || subject.at.reads === 0 ? "rate" : "(1 - readShare) * rate");
+  const times = [
     ...demands.batched.map((queue) => `${queue}PerBatch`),
     ...(subject.system.disk ? ["fsync"] : []),
-    ...basis.rounds,
   ];
-  const forms = batchForms(batching, rate, rounds);
+  const all = batchForms(batching, rate, [...times.map(symbol), ...basis.rounds]);
+  // A saved model has only the built-in functions.
+  const isSaved = basis.situations[0].point.real === undefined;
+  const forms = all.filter(({ size }) => !(isSaved && size.kind === "call" && size.name === "gathered"));
   const probes: [Values, number][] = [];
   for (const { near } of loadedNearby(basis, withBatches(basis, forms[0]), LOAD_PROBES)) {
     const found = utilizationAt(subject, near.point, near.inputs["rate"]);
@@ -107,37 +140,27 @@ export function simplestFit(candidates: readonly (readonly number[])[], measured
   );
 }
 
-/** Returns the values of the equations that determine how long to probe a situation. */
-export function expectedIn(basis: Basis, system: System, near: Situation): Expected {
-  const { finder, write } = basis.structure;
-  const { capacity, idleLatency, clientTrip, batchRequests = 1 } = solved(system, near.inputs);
-  return {
-    idleLatency: idleLatency + clientTrip,
-    capacity,
-    fullRate: Math.min(servedBy(basis) * capacity, 1e12),
-    messages: finder.at((write.alone ?? write.saturated).messages, near.point.shape) / batchRequests,
-  };
-}
+export const expectedNear = (basis: Basis, system: System, near: Situation): Expected =>
+  expectedIn(basis.structure, system, near, servedBy(basis));
 
 interface Probe extends Sample {
   readonly values: Values;
   readonly swept: Situation;
 }
 
-async function samplesOf(basis: Basis, system: System): Promise<Probe[]> {
+async function samplesOf(basis: Basis, system: System, planned: readonly Loaded[]): Promise<Probe[]> {
   const { screened } = basis.structure;
   const { subject } = screened;
   const lastEvent = subject.spent.events + EVENT_BUDGET;
-  const samples: (Omit<Probe, "weight"> & { readonly noise: number })[] = [];
-  const planned = loadedNearby(basis, system, PROBES);
+  const samples: (Probe & { readonly noise: number })[] = [];
   const calls = planned.map(({ near }, run): CallOf<typeof LATENCY_JOB> => {
-    const expected = expectedIn(basis, system, near);
+    const expected = expectedNear(basis, system, near);
     const rate = affordableRate(expected, near.inputs["rate"] / expected.fullRate);
     return [near.point, rate, expected, run, { precision: PRECISION, isAtClient: basis.isAtClient }];
   });
   for await (const [run, found] of resultsOf(LATENCY_JOB, screened, calls)) {
     if (found !== null && found.mean > 0) {
-      const { swept, near } = planned[run];
+      const { swept, near, weight = 1 } = planned[run];
       const [, rate] = calls[run];
       const values = solved(system, { ...near.inputs, rate });
       const base = values["idleLatency"] + (basis.isAtClient ? values["clientTrip"] : 0);
@@ -146,16 +169,20 @@ async function samplesOf(basis: Basis, system: System): Promise<Probe[]> {
         latency: found.mean,
         wait: found.mean - base - basis.idleGaps.at(swept, near),
         swept,
+        weight,
         noise: found.halfWidth / found.mean,
       });
     }
-    if (subject.spent.events > lastEvent && samples.length >= PROBES / 2) break;
+    if (subject.spent.events > lastEvent && samples.length >= planned.length / 2) break;
   }
   // A run that met a long queue is both higher and noisier, so trusting each by its own noise would lower the wait.
   // Only one that collapsed under contention is trusted less than the others near its point.
   return samples.map(({ noise, ...sample }) => {
     const usual = median(samples.flatMap((one) => (one.swept === sample.swept ? one.noise : [])));
-    return { ...sample, weight: 1 / Math.hypot(1, Math.max(usual, noise / OUTLIER) / TRUSTED_NOISE) };
+    return {
+      ...sample,
+      weight: sample.weight / Math.hypot(1, Math.max(usual, noise / OUTLIER) / TRUSTED_NOISE),
+    };
   });
 }
 
@@ -165,9 +192,9 @@ export const loadOnlyOf = async (basis: Basis): Promise<Completed> => ({
   symbols: {},
 });
 
-export async function openLoopOf(basis: Basis): Promise<Completed> {
+export async function openLoopOf(basis: Basis, goal = NEAR_SWEPT): Promise<Completed> {
   const { system, terms: all } = waitTermsOf(basis, withBatches(basis, await batchFormOf(basis)));
-  const samples = await samplesOf(basis, system);
+  const samples = await samplesOf(basis, system, goal.probes(basis, system));
   const isDefined = ({ term }: WaitTerm): boolean =>
     [
       ...samples.map(({ values }) => values),
@@ -182,10 +209,15 @@ export async function openLoopOf(basis: Basis): Promise<Completed> {
   const candidates = terms.map(({ index, term, rarity }) => ({
     wait: index,
     values: samples.map(({ values }) => valueAt(term, values)),
-    price: PRICES.term + PRICES.rarity * rarity,
+    price: goal.thrift * (PRICES.term + PRICES.rarity * rarity),
   }));
   // The equations of batches leave room for fewer terms.
-  const choice = chooseForEachPoint(candidates, samples, WAITS.length - (basis.batching ? 1 : 0));
+  const choice = chooseForEachPoint(
+    candidates,
+    samples,
+    WAITS.length - (basis.batching ? 1 : 0),
+    goal.thrift,
+  );
   const waits = namedWaits(choice.terms.map(({ index }) => terms[index]));
   const { factors, terms: chosen } = weighted(
     choice.terms.map(({ factor }, i) => [symbol(WAITS[i]), factor]),

@@ -1,16 +1,15 @@
 /** Writes the utilization and the traffic of a role or of one node, from the work that was counted for each role. */
+
 import { isSpellable } from "../../core/label-text.ts";
 import { type SymbolCells, type Symbols, sub, symbolsFrom } from "../../formula/field-symbols.ts";
 import { sumOfCounts } from "../algebra/count-sums.ts";
-import { termOf } from "../algebra/read-term.ts";
 import { type System, solved } from "../algebra/shorten.ts";
-import { call, number, product, sum, symbol, type Term, textOf, valueAt } from "../algebra/terms.ts";
+import { ONE, product, sum, symbol, type Term, valueAt } from "../algebra/terms.ts";
 import type { Basis } from "../terms/basis.ts";
 import { perBatchOf } from "../terms/demands.ts";
-import { demandOf, mixed } from "../terms/limits.ts";
+import { demandOf, highest, type LoadOf, mixed, SATURATED } from "../terms/limits.ts";
 import { RESOURCES, type Resource } from "../terms/load.ts";
 import { bytesOnWire } from "../terms/packets.ts";
-import { inBytes } from "../terms/situation.ts";
 import type { Structure } from "../terms/structure.ts";
 import { rolesAt } from "../trace/roles.ts";
 
@@ -62,13 +61,6 @@ function obstacleOf(
     : "other nodes of its role do more work, and only the busiest is counted";
 }
 
-const isZero = (term: Term): boolean => textOf(term) === "0";
-
-function highest(terms: readonly Term[]): Term {
-  const used = terms.filter((term) => !isZero(term));
-  return used.length === 0 ? number(0) : call("max", used);
-}
-
 class RoleWriter {
   private readonly basis: Basis;
   private readonly whole: System;
@@ -81,15 +73,15 @@ class RoleWriter {
   /** Returns a quantity per request, given its value for the time that some work takes on a resource. */
   private perRequest(part: string, resource: Resource, convert: (time: Term) => Term): Term {
     const { structure } = this.basis;
-    const of = (loadOf: Parameters<typeof demandOf>[1]): Term =>
-      convert(inBytes(demandOf(structure, loadOf, part, resource).demand));
-    const each = of(({ saturated }) => saturated);
+    const of = (loadOf: LoadOf): Term => convert(demandOf(structure, loadOf, part, resource));
+    const each = of(SATURATED);
     if (!("batchRequests" in this.whole)) return each;
     return sum([each, product([of((kind) => perBatchOf(structure, kind))], [symbol("batchRequests")])]);
   }
 
   demand(part: string): Term {
-    const { structure, situations, onWire } = this.basis;
+    const { structure, situations, packets } = this.basis;
+    const onWire = packets.busy;
     const values = solved(this.whole, situations[0].inputs);
     const sent = (one: string): number => valueAt(this.perRequest(one, "egress", onWire), values);
     // The fullest window is that of the node that sends the most.
@@ -101,7 +93,7 @@ class RoleWriter {
   }
 
   bytes(part: string, resource: Resource): Term {
-    const hasPackets = this.basis.situations.every(({ inputs }) => "packetOverhead" in inputs);
+    const hasPackets = this.basis.situations.every(({ inputs }) => inputs["packetHeaders"] > 0);
     return this.perRequest(part, resource, (time) => {
       const bytes = product([time, symbol("bandwidth")]);
       return hasPackets ? bytesOnWire(bytes) : bytes;
@@ -112,13 +104,10 @@ class RoleWriter {
   messages(part: string, activity: "out" | "in"): Term | undefined {
     const { structure, batching } = this.basis;
     if (batching !== null || structure.write.items === undefined) return undefined;
-    const text = mixed(structure, ({ items }) => {
-      const { items: all = [], gate = number(1) } = items?.roles.find(({ role }) => role === part) ?? {};
-      return textOf(
-        product([gate, sumOfCounts(all.flatMap((one) => (one.activity === activity ? one.count : [])))]),
-      );
+    return mixed(structure, ({ items }) => {
+      const { items: all = [], gate = ONE } = items?.roles.find(({ role }) => role === part) ?? {};
+      return product([gate, sumOfCounts(all.flatMap((one) => (one.activity === activity ? one.count : [])))]);
     });
-    return termOf(text);
   }
 
   traffic(part: string, { scope, unit }: NonNullable<NodeMetric["traffic"]>): Term | undefined {

@@ -1,21 +1,20 @@
 /** Derives short equations for the latency, the load, and the capacity at the points of a sweep. */
+
 import { mapValues } from "../../core/collections/records.ts";
 import type { Symbols } from "../../formula/field-symbols.ts";
-import type { Listed } from "../algebra/named-counts.ts";
+import type { NamedCount } from "../algebra/named-counts.ts";
 import { NEGLIGIBLE, pruned, type System, solved, type Target } from "../algebra/shorten.ts";
-import { namesIn } from "../algebra/terms.ts";
-import { symbolsFor } from "../print/definition.ts";
-import type { DelaySymbols } from "../print/listing.ts";
+import { FACTORS, TAIL_WAITS } from "../algebra/symbols.ts";
+import { namesIn, type Values } from "../algebra/terms.ts";
 import { type Basis, basisOf } from "../terms/basis.ts";
 import type { Batching } from "../terms/batching.ts";
-import { mayNeedDelays } from "../terms/idle.ts";
+import { type DelaySymbols, mayNeedDelays } from "../terms/idle.ts";
 import { type Covered, isClosed, situationOf } from "../terms/situation.ts";
 import type { Structure } from "../terms/structure.ts";
 import { BANDWIDTHS } from "../trace/costs.ts";
-import type { Values } from "../trace/inputs.ts";
+import { symbolsFor } from "../trace/inputs.ts";
 import { leftOutOf } from "../trace/subject.ts";
 import { closedLoopOf } from "./closed-loop.ts";
-import { CLOSED_SYMBOLS, FACTORS, TAIL_WAITS } from "./old-symbols.ts";
 import { loadOnlyOf, openLoopOf } from "./open-loop.ts";
 import { type NodeMetric, roleLoadsOf } from "./role-loads.ts";
 import { type Tail, type Tails, tailsOf } from "./tails.ts";
@@ -23,9 +22,8 @@ import { type Tail, type Tails, tailsOf } from "./tails.ts";
 export interface ShortForms {
   /** The equations, in which sizes and bandwidths have the same unit. */
   readonly system: System;
-  /** The names of the counts, and the values of those without a law. */
-  readonly counts: readonly string[];
-  readonly listed: Readonly<Record<string, Listed>>;
+  /** The named counts, whose equations come first. */
+  readonly counts: readonly NamedCount[];
   readonly symbols: Symbols;
   /** The inputs at each covered point, with bandwidths in bit/s. */
   readonly inputs: readonly Values[];
@@ -102,7 +100,7 @@ export async function shortForms(
   const complete = isClosed(covered[0]) ? closedLoopOf : latencies.length > 0 ? openLoopOf : loadOnlyOf;
   const means = await complete(basis);
   const ofTails = await tailsOf(basis, means.system, tails);
-  const usual = { ...symbolsFor(subject), ...CLOSED_SYMBOLS, ...means.symbols, ...ofTails.symbols };
+  const usual = { ...symbolsFor(subject), ...means.symbols, ...ofTails.symbols };
   const roles = roleLoadsOf(basis, means.system, usual, ofNodes);
   const whole = { ...means.system, ...ofTails.system, ...roles.system };
   const symbols = { ...usual, ...roles.symbols };
@@ -139,18 +137,11 @@ export async function shortForms(
     ...TAIL_WAITS,
     ...(isClosed(covered[0]) ? ["clientLatency", "throughput"] : []),
   ];
-  const laws = [...counts.all.values()].flatMap(({ name, definition }) =>
-    "law" in definition ? [[name, definition.law]] : [],
-  );
-  const listed = [...counts.all.values()].flatMap(({ name, definition }) =>
-    "listed" in definition ? [[name, definition.listed]] : [],
-  );
   const short = pruned(whole, results, targets, (name) => symbols[name].dimension === "one", kept);
   const inIdle = Object.values(basis.idle.system).flatMap(namesIn);
   return {
-    system: { ...Object.fromEntries(laws), ...short },
-    counts: [...counts.all.keys()],
-    listed: Object.fromEntries(listed),
+    system: { ...counts.equations, ...short },
+    counts: [...counts.all.values()],
     symbols,
     inputs: situations.map(({ inputs }) =>
       mapValues(inputs, (value, name) => (BANDWIDTHS.includes(name) ? 8 * value : value)),

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { valueAt } from "../algebra/terms.ts";
+import { type Values, valueAt } from "../algebra/terms.ts";
 import { basisFor, nearValues, singleQueue, situationFor, systemFor } from "../bases.fixture.ts";
 import { kind, load, role, structureFor } from "../structures.fixture.ts";
 import type { Basis } from "../terms/basis.ts";
-import type { Values } from "../trace/inputs.ts";
 import { tailTermsOf } from "./tail-terms.ts";
 
 /** Returns the value of each term of a p99, by its index and its rarity. */

@@ -1,14 +1,12 @@
 /** The terms from which the formula of a latency's percentile is composed. Each is the quantile of one wait. */
 
-import { termOf } from "../algebra/read-term.ts";
 import type { System } from "../algebra/shorten.ts";
+import { QUEUE_TITLES } from "../algebra/symbols.ts";
+import { isOne } from "../algebra/terms.ts";
 import type { Basis } from "../terms/basis.ts";
-import { countText } from "../terms/form-terms.ts";
 import { mixesReads } from "../terms/limits.ts";
-import { QUEUE_TITLES } from "./old-symbols.ts";
 import type { WaitTerm } from "./wait-terms.ts";
-
-type Row = readonly [index: string, rarity: number, text: string, meaning: string];
+import { type Row, syncVisits, waitTermsFrom } from "./wait-terms.ts";
 
 /** Returns 1 − p without the digits of rounding. */
 const beyond = (p: number): number => Number((1 - p).toPrecision(12));
@@ -42,15 +40,14 @@ function queueRows({ structure }: Basis, queue: string, p: number, has: (name: s
 
 /** A record finds an fsync in progress with the probability x / (x + e^−x), and its rest is then uniform. */
 function syncRows({ structure }: Basis, p: number, queues: readonly string[]): Row[] {
-  const count = structure.write.paths[0]["fsync"];
-  const visits = count === undefined ? "1" : countText(count);
+  const visits = syncVisits(structure);
   const rest = `fsync * max(0, 1 - ${beyond(p)} * (1 + exp(-syncLoad) / syncLoad))`;
   const meaning = "quantile of the rest of an fsync in progress";
   return [
     ["fsync", 0, rest, meaning],
-    ...(visits === "1"
+    ...(isOne(visits)
       ? []
-      : [["fsync", 0, `(${visits}) * ${rest}`, `${meaning}, at each disk on the path`] as const]),
+      : [["fsync", 0, `syncVisits * ${rest}`, `${meaning}, at each disk on the path`] as const]),
     ...queues.map(
       (queue): Row => [
         "group",
@@ -88,5 +85,5 @@ export function tailTermsOf(basis: Basis, system: System, p: number): WaitTerm[]
     ...idleRows(basis, has),
     ["mean", 4, "wait", "mean wait, for the request's other visits to queues"],
   ];
-  return rows.map(([index, rarity, text, meaning]) => ({ index, rarity, meaning, term: termOf(text) }));
+  return waitTermsFrom(basis.structure, rows);
 }

@@ -1,17 +1,17 @@
 /** Writes a latency's percentiles as the idle steps plus the quantiles of some waits, where probes confirm that. */
+
 import { mean } from "simple-statistics";
 import { percent } from "../../core/words.ts";
 import { type Symbols, sub, symbolsFrom } from "../../formula/field-symbols.ts";
 import { type System, solved } from "../algebra/shorten.ts";
-import { sum, symbol, valueAt } from "../algebra/terms.ts";
+import { TAIL_WAITS, WAITS } from "../algebra/symbols.ts";
+import { sum, symbol, type Values, valueAt } from "../algebra/terms.ts";
 import { type Basis, type Completed, weighted } from "../terms/basis.ts";
 import type { Situation } from "../terms/situation.ts";
-import type { Values } from "../trace/inputs.ts";
 import { type CallOf, resultsOf } from "../trace/jobs.ts";
 import { type Quantiles, quantilesOf, TAIL_JOB } from "../trace/tail-probes.ts";
 import { chooseTerms } from "./choose-terms.ts";
-import { TAIL_WAITS, WAITS } from "./old-symbols.ts";
-import { expectedIn, loadedNearby } from "./open-loop.ts";
+import { expectedNear, loadedNearby } from "./open-loop.ts";
 import { tailTermsOf } from "./tail-terms.ts";
 
 /** A percentile of a latency. */
@@ -52,7 +52,7 @@ async function probesOf(basis: Basis, system: System, highest: number): Promise<
     ({ near }, run): CallOf<typeof TAIL_JOB> => [
       near.point,
       near.inputs["rate"],
-      expectedIn(basis, system, near),
+      expectedNear(basis, system, near),
       run,
       highest,
     ],

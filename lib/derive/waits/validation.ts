@@ -2,18 +2,23 @@
 
 import { randomStreams } from "../../core/random/random.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import { expectedAt, valuesAt } from "../terms/evaluation.ts";
-import { affordableRate } from "../terms/in-flight.ts";
-import { type Equations, mixesReads } from "../terms/limits.ts";
+import { solved } from "../algebra/shorten.ts";
+import type { Values } from "../algebra/terms.ts";
+import { formAt } from "../laws/forms.ts";
+import { capacityOf } from "../terms/in-flight.ts";
+import { mixesReads } from "../terms/limits.ts";
+import { countedSituation } from "../terms/situation.ts";
 import type { Structure } from "../terms/structure.ts";
-import { inputsAt, type Values } from "../trace/inputs.ts";
+import { inputsAt } from "../trace/inputs.ts";
 import { type CallOf, resultsOf } from "../trace/jobs.ts";
 import { evenGaps, probe, succeeded } from "../trace/probe.ts";
 import { pointNear } from "../trace/samples.ts";
-import { ifAllowed } from "../trace/screening.ts";
 import { quietGap, shrunk, summarized } from "../trace/slopes.ts";
 import type { Point } from "../trace/subject.ts";
-import { capacityOf, LATENCY_JOB } from "../trace/under-load.ts";
+import { ifAllowed } from "../trace/subject.ts";
+import { LATENCY_JOB } from "../trace/under-load.ts";
+import { expectedAt, type GeneralForms, shapesWithValues } from "./general-forms.ts";
+import { affordableRate } from "./open-loop.ts";
 
 /** Relative errors within which a derived formula counts as right. */
 export const LATENCY_TOLERANCE = 0.05;
@@ -55,7 +60,7 @@ const CAPACITY_BUDGET = 6e5;
 /** Added to the numbers of runs, so that the validation shares no random numbers with the fit. */
 const FIRST_RUN = 1000;
 
-export function idleErrorAt(structure: Structure, equations: Equations, point: Point): number | null {
+export function idleErrorAt(structure: Structure, point: Point): number | null {
   const { screened } = structure;
   const { subject, behavior } = screened;
   if (behavior === "timed") return null;
@@ -64,20 +69,22 @@ export function idleErrorAt(structure: Structure, equations: Equations, point: P
   const gap = quietGap(subject, small);
   const plan = { gaps: evenGaps(count + 2, gap), latency: gap, run: FIRST_RUN };
   const latencies = ifAllowed(() => succeeded(subject, probe(subject, small, plan).latencies.slice(2)));
-  return (
-    latencies &&
-    summarized(latencies, count > 3).value / expectedAt(structure, equations, small).idleLatency - 1
+  const counted = Math.max(
+    ...structure.write.paths.map((form) => formAt(subject, structure.finder, form, small)),
   );
+  return latencies && summarized(latencies, count > 3).value / counted - 1;
 }
 
 /**
  * Simulates new costs at every utilization, mostly on cluster sizes that were never probed. The remaining
  * points use probed sizes, because users care about small clusters too.
  */
-export async function validate(structure: Structure, equations: Equations): Promise<Checks> {
-  const { screened, others = [], unseen } = structure;
-  const near = structure.near.filter((shape) => !others.includes(shape));
+export async function validate({ basis, system }: GeneralForms): Promise<Checks> {
+  const { structure } = basis;
+  const { screened, others = [] } = structure;
   const { subject } = screened;
+  const near = shapesWithValues(structure, system, structure.near).filter((shape) => !others.includes(shape));
+  const unseen = shapesWithValues(structure, system, structure.unseen);
   const random = randomStreams(subject.seed).stream("validation");
   const spread = unseen.filter((_, i) => unseen.length < 7 || (i !== 1 && i !== unseen.length - 2));
   const shapes = Array.from(
@@ -89,12 +96,12 @@ export async function validate(structure: Structure, equations: Equations): Prom
   for (const shape of shapes) {
     const calls = UTILIZATIONS.map((load, i): CallOf<typeof LATENCY_JOB> => {
       const point = pointNear(screened, shape, random);
-      const expected = expectedAt(structure, equations, point);
+      const expected = expectedAt(basis, system, point);
       return [point, affordableRate(expected, load), expected, FIRST_RUN + latency.length + i];
     });
     for await (const [index, simulated] of resultsOf(LATENCY_JOB, screened, calls)) {
       const [point, rate, expected] = calls[index];
-      const predicted = valuesAt(structure, equations, point, rate)["commitLatency"];
+      const predicted = solved(system, countedSituation(subject, point, rate).inputs)["commitLatency"];
       const error = simulated === null ? null : simulated.mean / predicted - 1;
       const within = error !== null && Math.abs(error) <= LATENCY_TOLERANCE;
       const inputs = inputsAt(subject, point, rate);
@@ -105,11 +112,11 @@ export async function validate(structure: Structure, equations: Equations): Prom
         simulated,
         error,
         within,
-        idleError: idleErrorAt(structure, equations, point),
+        idleError: idleErrorAt(structure, point),
       });
     }
     const point = pointNear(screened, shape, random);
-    const expected = expectedAt(structure, equations, point);
+    const expected = expectedAt(basis, system, point);
     const simulated = await capacityOf(structure, point, expected, CAPACITY_BUDGET);
     if (simulated === null) continue;
     const error = simulated / expected.capacity - 1;

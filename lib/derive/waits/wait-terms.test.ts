@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { solved } from "../algebra/shorten.ts";
-import { valueAt } from "../algebra/terms.ts";
+import { type Values, valueAt } from "../algebra/terms.ts";
 import { basisFor, batchingFor, singleQueue } from "../bases.fixture.ts";
 import {
   BATCHED,
@@ -19,7 +19,6 @@ import {
   subjectFor,
 } from "../structures.fixture.ts";
 import type { Basis } from "../terms/basis.ts";
-import type { Values } from "../trace/inputs.ts";
 import { waitTermsOf } from "./wait-terms.ts";
 
 /** Returns the values of a basis's waits that share an index, in their order. */
@@ -74,8 +73,9 @@ test("a write waits for an fsync at one disk, or at each disk on its path", () =
     return waitsAt(basisFor(structureFor({ write }, subjectFor(system))), { rate: 1000 })("fsync");
   };
   const rest = 500 / (1 + Math.exp(-1));
-  nearMicros(waits(1), [rest, 500]);
-  nearMicros(waits(2), [rest, 500, 2 * rest, 1000]);
+  // The CPU is busy for 2% of the time, so half of the released requests take 1% of an fsync.
+  nearMicros(waits(1), [rest, 500, 505]);
+  nearMicros(waits(2), [rest, 500, 505, 2 * rest, 1000, 1010]);
 });
 
 test("only the clients of several locations conflict", () => {

@@ -1,17 +1,16 @@
-/** The waits from which a sweep's latency formula is composed. Each is a term of queueing theory with one meaning. */
-import { mapValues } from "../../core/collections/records.ts";
+/** The waits from which a latency formula is composed. Each is a term of queueing theory with one meaning. */
+
+import { listed } from "../../core/words.ts";
 import { type Symbols, sub, symbolsFrom } from "../../formula/field-symbols.ts";
 import { termOf } from "../algebra/read-term.ts";
 import type { System } from "../algebra/shorten.ts";
-import { product, symbol, type Term } from "../algebra/terms.ts";
+import { QUEUE_TITLES, WAITS } from "../algebra/symbols.ts";
+import { isOne, ONE, substituted, type Term, unmarked } from "../algebra/terms.ts";
 import type { Basis } from "../terms/basis.ts";
-import { countText } from "../terms/form-terms.ts";
-import type { Equations } from "../terms/limits.ts";
-import { exactEquations, mixesReads } from "../terms/limits.ts";
-import { inBytes } from "../terms/situation.ts";
+import { mixesReads } from "../terms/limits.ts";
+import type { Structure } from "../terms/structure.ts";
 import { isLed } from "../trace/roles.ts";
-import { QUEUE_TITLES, WAITS } from "./old-symbols.ts";
-import { queueWait, waitEquations } from "./old-waits.ts";
+import { waitInputsOf } from "./wait-inputs.ts";
 
 export interface WaitTerm {
   /** The index of its symbol, as in `W_link`. Terms that are alternatives to each other share it. */
@@ -22,12 +21,32 @@ export interface WaitTerm {
   readonly rarity: number;
 }
 
-type Row = readonly [index: string, rarity: number, text: string, meaning: string];
+/** A wait with its term as text, in which `syncVisits` stands for the fsyncs on the path. */
+export type Row = readonly [index: string, rarity: number, text: string, meaning: string];
+
+export const syncVisits = ({ write }: Structure): Term => unmarked(write.paths[0]["fsync"] ?? ONE);
+
+export const waitTermsFrom = (structure: Structure, rows: readonly Row[]): WaitTerm[] =>
+  rows.map(([index, rarity, text, meaning]) => {
+    const term = substituted(termOf(text), { syncVisits: syncVisits(structure) });
+    return { index, rarity, meaning, term };
+  });
+
+/** The mean wait of M/D/1 or, with several cores, Sakasegawa's approximation for M/D/c. */
+export function queueWait(demand: string, cores: number): string {
+  const busy = `rate * ${demand}`;
+  const exponent = Number((Math.sqrt(2 * (cores + 1)) - 1).toPrecision(3));
+  return `${cores === 1 ? `rate * ${demand} ^ 2` : `(${busy}) ^ ${exponent} * ${demand}`} / (2 * (1 - ${busy}))`;
+}
+
+const coresOf = ({ structure }: Basis, queue: string): number =>
+  queue === "cpu" ? structure.screened.subject.system.cpu.cores : 1;
 
 /** Lists the waits at the busiest resource of one kind. */
-function queueRows({ structure }: Basis, queue: string, has: (name: string) => boolean): Row[] {
+function queueRows(basis: Basis, queue: string, has: (name: string) => boolean): Row[] {
+  const { structure } = basis;
   const title = QUEUE_TITLES[queue];
-  const cores = queue === "cpu" ? structure.screened.subject.system.cpu.cores : 1;
+  const cores = coresOf(basis, queue);
   const demand = `${queue}Demand`;
   const busy = `rate * ${demand}`;
   const plain = queueWait(demand, cores);
@@ -94,6 +113,51 @@ function queueRows({ structure }: Basis, queue: string, has: (name: string) => b
   ];
 }
 
+/** By the Pollaczek-Khinchine formula, each burst of work on a CPU contributes the square of its length. */
+const burstWait = (name: string): string => `rate * ${name}Demand ^ 2 / (2 * (1 - rate * cpuDemand))`;
+
+/** Lists the waits of queues in series. They smooth each other's arrivals, so often only the longest wait counts. */
+function seriesRows(basis: Basis, queues: readonly string[], has: (name: string) => boolean): Row[] {
+  if (queues.length < 2) return [];
+  const longest = (factors: Readonly<Record<string, string>> = {}): string => {
+    const waits = queues.map(
+      (queue) => `${factors[queue] ?? 1} * ${queueWait(`${queue}Demand`, coresOf(basis, queue))}`,
+    );
+    return `max(${waits.join(", ")})`;
+  };
+  const meaning = `longest of the M/D/1 waits at the busiest ${listed(queues.map((queue) => QUEUE_TITLES[queue]))}`;
+  const plain: Row = ["queue", 1, longest(), `${meaning}, which smooth each other's arrivals`];
+  if (!has("sendDemand") || !has("linkDemand")) return [plain];
+  // The fraction is near 1 if replies return before the CPU's queue has changed.
+  const returning = "(1 + cpuDemand / (cpuDemand + delay))";
+  const sending = (crossings: number): string =>
+    `max(${burstWait("send")}, ${crossings} * ${queueWait("linkDemand", 1)})`;
+  const ofSends = "longer of the waits while the busiest CPU and link send the messages of other requests";
+  return [
+    plain,
+    [
+      "queue",
+      3,
+      longest({ cpu: returning }),
+      `${meaning}, where replies that return soon meet the CPU's queue again`,
+    ],
+    ["out", 3, sending(1), ofSends],
+    ["out", 3, sending(2), `${ofSends}, for a request that crosses the link twice`],
+  ];
+}
+
+/**
+ * Lists the waits for nodes that take turns at a duty. A request that meets a burst waits for half of it, and for the
+ * queue ahead. It needs several such nodes, and the longest of their waits grows with the logarithm of the busy ones.
+ */
+const dutyRows = (queues: readonly string[]): Row[] =>
+  queues.map((queue) => [
+    `${queue}Turns`,
+    2,
+    `${queue}Burst * log(1 + rate * ${queue}Burst) / (2 * (1 - rate * ${queue}TurnDemand))`,
+    `wait at the slowest ${QUEUE_TITLES[queue]} of the nodes that take turns`,
+  ]);
+
 /** A request visits the CPU in bursts, first to send and later to receive. */
 const burstRows = (has: (name: string) => boolean): Row[] =>
   [
@@ -101,42 +165,37 @@ const burstRows = (has: (name: string) => boolean): Row[] =>
     ["receive", "recv", "receives"],
   ].flatMap(([name, index, verb]): Row[] =>
     has(`${name}Demand`)
-      ? [
-          [
-            index,
-            2,
-            `rate * ${name}Demand ^ 2 / (2 * (1 - rate * cpuDemand))`,
-            `wait while the busiest CPU ${verb} the messages of other requests`,
-          ],
-        ]
+      ? [[index, 2, burstWait(name), `wait while the busiest CPU ${verb} the messages of other requests`]]
       : [],
   );
 
 function syncRows({ structure }: Basis, queues: readonly string[]): Row[] {
-  const { write } = structure;
-  const count = write.paths[0]["fsync"];
-  const visits = count === undefined ? "1" : `(${countText(count)})`;
   const share = mixesReads(structure) ? "(1 - readShare) * " : "";
-  const each =
-    visits === "(1)" || visits === "1"
-      ? [["1", ""]]
-      : [
-          ["1", " at one disk"],
-          [visits, " at each disk on the path"],
-        ];
+  const each = isOne(syncVisits(structure))
+    ? [["1", ""]]
+    : [
+        ["1", " at one disk"],
+        ["syncVisits", " at each disk on the path"],
+      ];
   return each.flatMap(([times, where]): Row[] => [
     // An idle period follows an fsync during which no record arrived.
     [
       "fsync",
       0,
       `${share}${times} * fsync / 2 * syncLoad / (syncLoad + exp(-syncLoad))`,
-      `wait for the rest of an fsync in progress${where}; the fraction is the chance that there is one`,
+      `wait for the rest of an fsync in progress${where}; the fraction is the probability that there is one`,
     ],
     [
       "fsync",
       1,
       `${share}${times} * fsync * syncLoad / (1 + syncLoad)`,
-      `wait for a whole fsync that another record has just started${where}; the fraction is the chance that one has`,
+      `wait for a whole fsync that another record has just started${where}; the fraction is the probability that one has`,
+    ],
+    [
+      "fsync",
+      3,
+      `${share}${times} * fsync * syncLoad / (1 + syncLoad) * (1 + utilization / 2)`,
+      `wait for an fsync that another record has started${where}, and then behind half of the requests that it releases`,
     ],
     ...queues.map(
       (queue): Row => [
@@ -201,7 +260,7 @@ function protocolRows({ structure, slots, idle }: Basis, has: (name: string) => 
     "conflict",
     1,
     `(slowPathLatency - writeLatency) * (1 - exp(-rate * delay / ${keys}))`,
-    "extra round of a write that meets another on the same key, times the chance that it does",
+    "extra round of a write that meets another on the same key, times the probability that it does",
   ];
   return [
     ...(slots === null ? [] : forSlot),
@@ -210,7 +269,7 @@ function protocolRows({ structure, slots, idle }: Basis, has: (name: string) => 
       "round",
       4,
       "idleLatency * (1 - exp(-rate * idleLatency)) / 2",
-      "wait for the rest of a round in progress, times the chance that there is one",
+      "wait for the rest of a round in progress, times the probability that there is one",
     ],
     ["path", 5, "idleLatency * utilization", "slowdown of the whole path, in proportion to the load"],
     ["path", 4, "idleLatency * utilization / (1 - utilization)", "slowdown of the whole path, as in M/M/1"],
@@ -225,37 +284,19 @@ export interface WaitTerms {
 
 /** @param known the equations up to the idle latency and the utilization */
 export function waitTermsOf(basis: Basis, known: System): WaitTerms {
-  const { structure, demands, batching } = basis;
-  const { syncLoad } = exactEquations(structure, null);
-  const { sendDemand, receiveDemand }: Equations = batching
-    ? {}
-    : waitEquations(
-        structure,
-        mapValues(known, () => ""),
-      );
-  const system = {
-    ...known,
-    ...(syncLoad && { syncLoad: inBytes(syncLoad) }),
-    ...(sendDemand && { sendDemand: inBytes(sendDemand) }),
-    ...(receiveDemand && { receiveDemand: inBytes(receiveDemand) }),
-    ...(batching && { batchTime: product([symbol("batchRequests"), demands.busiest]) }),
-  };
+  const system = { ...known, ...waitInputsOf(basis) };
   const has = (name: string): boolean => name in system;
   const queues = Object.keys(QUEUE_TITLES).filter((queue) => has(`${queue}Demand`));
   const rows = [
     ...queues.flatMap((queue) => queueRows(basis, queue, has)),
+    ...seriesRows(basis, queues, has),
     ...burstRows(has),
-    ...(syncLoad ? syncRows(basis, queues) : []),
-    ...(batching ? batchRows(basis) : []),
+    ...dutyRows(queues.filter((queue) => has(`${queue}Burst`))),
+    ...(has("syncLoad") ? syncRows(basis, queues) : []),
+    ...(basis.batching ? batchRows(basis) : []),
     ...protocolRows(basis, has),
   ];
-  const terms = rows.map(([index, rarity, text, meaning]) => ({
-    index,
-    rarity,
-    meaning,
-    term: termOf(text),
-  }));
-  return { system, terms };
+  return { system, terms: waitTermsFrom(basis.structure, rows) };
 }
 
 /** Gives each chosen wait an equation and a symbol. */

@@ -18,6 +18,7 @@ import { print, type Terminal } from "./terminal.ts";
 export interface DeriveFlags extends ScenarioFlags {
   readonly perRequest?: true;
   readonly out?: string;
+  readonly verbose?: true;
   readonly diagram?: string;
   readonly table?: string;
 }
@@ -89,7 +90,7 @@ export async function derive(terminal: Terminal, given: string, flags: DeriveFla
   const isOne = results.length === 1;
   const findings = results.map(({ title, validation }) => `${title}: ${validation.text}`);
   return print(terminal, flags, isOne ? first : results, () => [
-    ...(isOne ? [String(first)] : [String(table), "", ...findings]),
+    ...(isOne ? [first.toString({ verbose: flags.verbose === true })] : [String(table), "", ...findings]),
     ...(files.length === 0 ? [] : ["", ...files]),
   ]);
 }

@@ -62,7 +62,7 @@ export async function runStudy(terminal: Terminal, progress: Progress, run: Stud
     terminal.out(`${study.title}: seed ${seed}${part === undefined ? "" : `, part ${part}`}${stopped}\n\n`);
     if (run.score && result.measurements.length > 0) terminal.out(`${result.score()}\n`);
     else if (result.rows.length > 0) terminal.out(`${result.table({ verbose }).toString()}\n`);
-    if (result.closedForms.length > 0) terminal.out(`\n${result.closedForms}\n`);
+    if (result.closedForms.length > 0) terminal.out(`\n${result.closedForms.toString({ verbose })}\n`);
   }
   const { workers, on } = run.options;
   const backend = { ...(workers !== undefined && { workers }), ...(on !== undefined && { on }) };

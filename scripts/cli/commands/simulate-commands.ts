@@ -174,6 +174,7 @@ export function addDerive(add: Add, choose: Choose): void {
       "--per-request",
       "only the messages, bytes, and disk writes of each role, and the capacity, beside simulated values",
     )
+    .option("--verbose", "also print the paths at other costs, and the work of every role")
     .option("--diagram <file>", "draw one request with its critical path (.svg, .png, .pdf, or .html)")
     .option("--table <file>", "write the table of formulas to this file (.tex, .md, or .csv)");
   withScenario(command, choose, async () => (await import("./derive.ts")).derive);

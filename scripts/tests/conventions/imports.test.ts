@@ -124,6 +124,16 @@ const MEASURE_LAYERS: Readonly<Record<string, readonly string[]>> = {
   execution: ["execution", "progress"],
 };
 
+/** The same for `lib/derive`, whose folders are the steps of a derivation. `causal` is the formula for any geography. */
+const DERIVE_LAYERS: Readonly<Record<string, readonly string[]>> = {
+  algebra: ["algebra"],
+  trace: ["trace", "causal"],
+  laws: ["laws"],
+  terms: ["terms"],
+  waits: ["waits"],
+  print: ["print"],
+};
+
 /** The modules that may import each upgrade of stored data. */
 const READERS: Readonly<Record<string, readonly string[]>> = {
   "lib/upgrade/calibration.ts": ["results", "scenario"],
@@ -250,22 +260,23 @@ test("imports between modules follow the dependency table", () => {
   }
 });
 
-test("imports within lib/measure follow its layers, types included", () => {
-  const names = Object.keys(MEASURE_LAYERS);
-  const layerOf = (path: string): number => {
-    const folder = dirname(path).split("/")[2] ?? ".";
-    const layer = names.findIndex((name) => MEASURE_LAYERS[name].includes(folder));
-    assert.ok(layer >= 0, `${path}: folder ${folder} is not in the table of layers`);
-    return layer;
-  };
-  const violations = [...importGraph("lib/measure")].flatMap(([path, targets]) => {
-    const own = layerOf(path);
-    return targets
-      .filter((target) => moduleOf(target) === "measure" && layerOf(target) > own)
-      .map((target) => `${path} (${names[own]}) imports ${target} (${names[layerOf(target)]})`);
+for (const [module, layers] of Object.entries({ measure: MEASURE_LAYERS, derive: DERIVE_LAYERS }))
+  test(`imports within lib/${module} follow its layers, types included`, () => {
+    const names = Object.keys(layers);
+    const layerOf = (path: string): number => {
+      const folder = dirname(path).split("/")[2] ?? ".";
+      const layer = names.findIndex((name) => layers[name].includes(folder));
+      assert.ok(layer >= 0, `${path}: folder ${folder} is not in the table of layers`);
+      return layer;
+    };
+    const violations = [...importGraph(`lib/${module}`)].flatMap(([path, targets]) => {
+      const own = layerOf(path);
+      return targets
+        .filter((target) => moduleOf(target) === module && layerOf(target) > own)
+        .map((target) => `${path} (${names[own]}) imports ${target} (${names[layerOf(target)]})`);
+    });
+    assert.deepEqual(violations, []);
   });
-  assert.deepEqual(violations, []);
-});
 
 test("overlapping cycles count as one, without the files that only lead into or out of them", () => {
   const graph = new Map(Object.entries({ a: ["b"], b: ["e", "c", "d"], c: ["b"], d: ["c", "e"] }));

@@ -1,7 +1,9 @@
 /** The grid on which the closed forms of every system are judged, and the table of their results in the manual. */
+
 import { MAX_EQUATIONS } from "../../../lib/analyses/derive/closed/written-form.ts";
 import { isRejection } from "../../../lib/core/errors.ts";
-import { neededFor } from "../../../lib/derive/print/definition.ts";
+import { readEquation } from "../../../lib/formula/equation.ts";
+import { symbolsOf } from "../../../lib/formula/expression.ts";
 import type { AnyModel } from "../../../lib/formula/model-types.ts";
 import { DEFAULT_TOLERANCE, predict } from "../../../lib/measure/comparison/comparison.ts";
 import { referenceText } from "../../../lib/measure/metrics/metrics.ts";
@@ -47,7 +49,10 @@ export function axesOnLan(axes: Record<string, (string | number)[]>): Record<str
 /** Returns the equations on which an output depends. */
 function equationsFor({ equations }: AnyModel, output: string): string[] {
   const rights = Object.fromEntries(equations.map((text) => text.split(/ = (.*)/s)));
-  return [...neededFor(rights, [output])].flatMap((name) => rights[name] ?? []);
+  const needed = new Set([output]);
+  for (const name of needed)
+    if (name in rights) symbolsOf(readEquation("model", `${name} = ${rights[name]}`).expression, needed);
+  return [...needed].flatMap((name) => rights[name] ?? []);
 }
 
 /** Returns the default model's prediction. For a latency, the model must have few equations and no routine. */

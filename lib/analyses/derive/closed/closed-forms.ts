@@ -1,9 +1,10 @@
 /** Derives closed forms for the points of a sweep, once for each group of points that share a structure. */
+
 import { DomainError, isRejection, LimitError } from "../../../core/errors.ts";
 import { neededFor } from "../../../derive/algebra/shorten.ts";
-import { namesIn } from "../../../derive/algebra/terms.ts";
+import { isMarked } from "../../../derive/algebra/terms.ts";
 import { breaksCapacity } from "../../../derive/causal/machines.ts";
-import { batchingOf, withoutLimit } from "../../../derive/terms/batching.ts";
+import { batchingOf, forCounting } from "../../../derive/terms/batching.ts";
 import {
   coveredPoint,
   describes,
@@ -82,10 +83,8 @@ export interface Request extends Pick<Naming, "labelOf">, Pick<Subject, "pause" 
   readonly taken: readonly string[];
 }
 
-const hasListedCapacity = ({ system, listed }: ShortForms): boolean =>
-  Object.values(neededFor(system, ["capacity"]))
-    .flatMap(namesIn)
-    .some((name) => name in listed);
+const hasInexactCapacity = ({ system }: ShortForms): boolean =>
+  Object.values(neededFor(system, ["capacity"])).some(isMarked);
 
 /** Derives at one subject. Returns the equations, and the indexes of the subjects that they cover. */
 async function formsAt(
@@ -100,19 +99,15 @@ async function formsAt(
 }> {
   const screened = await screenedOf(chosen);
   const batching = batchingOf(screened);
-  const subject = withoutLimit(screened.subject, batching ?? {});
   const pointsIn = (own: Screened): (Point | null)[] =>
     alike.map((one) => (one === chosen ? own.subject.at : coveredPoint(own, one, batching ?? {})));
   const isTraced = (i: number): boolean => traced?.has(caseOf(alike[i])) ?? true;
-  const structure = await structureOf(
-    { ...screened, subject, hasBatchTimer: batching?.timer !== undefined },
-    {
-      settings: alike
-        .filter((_, i) => isTraced(i))
-        .map(({ at, system }) => ({ nodes: at.shape.nodes, settings: system.settings })),
-      points: (own) => pointsIn(own).flatMap((point, i) => (point && isTraced(i) ? point : [])),
-    },
-  );
+  const structure = await structureOf(forCounting(screened, batching), {
+    settings: alike
+      .filter((_, i) => isTraced(i))
+      .map(({ at, system }) => ({ nodes: at.shape.nodes, settings: system.settings })),
+    points: (own) => pointsIn(own).flatMap((point, i) => (point && isTraced(i) ? point : [])),
+  });
   const candidates = pointsIn(structure.screened);
   const covering = async (needsLatency: boolean) => {
     const points = candidates.map((point, i) =>
@@ -134,7 +129,7 @@ async function formsAt(
   // A limit on the requests in flight brings the latency's counts into the capacity.
   const isTooWide =
     !needsLatency &&
-    hasListedCapacity(first.forms) &&
+    hasInexactCapacity(first.forms) &&
     first.points.some((point) => point && !describes(structure, point));
   const { points, covered, forms } = isTooWide ? await covering(true) : first;
   const cases = covered.map((one) => caseOf(one.subject));

@@ -2,7 +2,6 @@
 
 import type { System } from "../../../derive/algebra/shorten.ts";
 import {
-  APPROXIMATE,
   isMarked,
   partsOf,
   sum,
@@ -59,8 +58,9 @@ export function widthOf(term: Term, notation: Notation): number {
       return (
         factors([term.base]) + (term.base.kind === "symbol" ? 0 : EMS.brackets) + 0.7 * of(term.exponent)
       );
+    case "approximate":
+      return of(term.of);
     case "call":
-      if (term.name === APPROXIMATE) return of(term.args[0]);
       return (
         total(term.args.map((arg) => of(arg) + 0.5)) +
         EMS.brackets +
@@ -78,7 +78,7 @@ export function partToName(term: Term, notation: Notation): Term | undefined {
   const [widest] = [...partsOf(term)].sort((a, b) => widthOf(b, notation) - widthOf(a, notation));
   if (widest === undefined || widest.kind === "symbol") return undefined;
   // The name of a fitted count keeps its mark.
-  const whole = widest.kind === "call" && widest.name === APPROXIMATE ? widest.args[0] : widest;
+  const whole = widest.kind === "approximate" ? widest.of : widest;
   return fitsColumn(whole, notation) ? widest : partToName(widest, notation);
 }
 

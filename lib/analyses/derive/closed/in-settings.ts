@@ -1,9 +1,9 @@
 /** Rewrites derived equations in the names of a sweep's settings, the way that a paper would print them. */
+
 import { mapValues } from "../../../core/collections/records.ts";
 import { type Dimension, formatTyped } from "../../../core/units.ts";
-import { listedText } from "../../../derive/algebra/named-counts.ts";
 import { collected, inlined, neededFor, type System } from "../../../derive/algebra/shorten.ts";
-import { inputName } from "../../../derive/algebra/symbols.ts";
+import { FACTORS, inputName, SETUP_INPUTS, TAIL_WAITS, WAITS } from "../../../derive/algebra/symbols.ts";
 import {
   namesIn,
   number,
@@ -18,7 +18,6 @@ import {
   valueAt,
   withParts,
 } from "../../../derive/algebra/terms.ts";
-import { FACTORS, SETUP_INPUTS, TAIL_WAITS, WAITS } from "../../../derive/waits/old-symbols.ts";
 import { LATENCIES, type ShortForms } from "../../../derive/waits/short-forms.ts";
 import { type Case, inputAt, settingAt } from "../../../measure/comparison/bound-inputs.ts";
 
@@ -57,14 +56,6 @@ function inSweptCount(values: readonly number[], cases: readonly Case[]): Bindin
 /** Finds the settings that give an input its value at every point, or else takes it as a constant if it is one. */
 export function bindingOf(name: string, forms: ShortForms, cases: readonly Case[]): Binding | undefined {
   const { dimension, text } = forms.symbols[name];
-  if (name in forms.listed) {
-    const masters = forms.inputs[0]["nodes"] - Number(inputAt(cases[0], "nodes", "one"));
-    return {
-      term: symbol(name),
-      setting: "nodes",
-      constant: [name, listedText(forms.listed[name], masters)],
-    };
-  }
   const values = forms.inputs.map((one) => one[name]);
   const own = Object.keys(cases[0].system.settings).find((key) => inputName(key) === name);
   const [setting, factor] = MULTIPLES[name] ?? [own ?? name, 1];
@@ -165,9 +156,11 @@ export function inSettings(
     neededFor(forms.system, results),
     results.filter((name) => LATENCIES.includes(name)),
   );
-  const labels = mapValues(needed, (_, name) =>
-    results.includes(name) || !/^\w+$/.test(forms.symbols[name].text) ? name : forms.symbols[name].text,
-  );
+  const labels = mapValues(needed, (_, name) => {
+    const text = name === "batchRequests" ? "meanBatch" : forms.symbols[name].text;
+    return results.includes(name) || !/^\w+$/.test(text) ? name : text;
+  });
+  const countNames = forms.counts.map(({ name }) => name);
   const by = {
     ...mapValues(labels, symbol),
     ...Object.fromEntries(bound.map(([name, { term }]) => [name, term])),
@@ -182,7 +175,7 @@ export function inSettings(
   const system = inlined(Object.fromEntries(renamed), (label, term, { count, isSummand }) => {
     const name = String(nameOf.get(label));
     const size = namesIn(term).length;
-    if ([...results, ...FACTORS, ...forms.counts, "batchRequests", "slots"].includes(name)) return true;
+    if ([...results, ...FACTORS, ...countNames, "batchRequests", "slots"].includes(name)) return true;
     if (waits.includes(name)) return !hasOneWait;
     if (TAIL_WAITS.includes(name)) return size > 0;
     if (NAMED.includes(name)) return size > (name === "wait" ? 0 : TRIVIAL);
@@ -194,7 +187,7 @@ export function inSettings(
   );
   return {
     system: mapValues(withResultsReused(system, results), (term) =>
-      collected(term, (name) => [...counts, ...forms.counts].includes(name)),
+      collected(term, (name) => [...counts, ...countNames].includes(name)),
     ),
     fitted: Object.fromEntries(fitted.map((name) => [labels[name], valueAt(needed[name], {})])),
     constants: Object.fromEntries(bound.flatMap(([, { constant }]) => (constant ? [constant] : []))),
@@ -206,7 +199,7 @@ export function inSettings(
       ...("batchRequests" in needed &&
         textOf(needed["batchRequests"]).includes("exp(") && {
           [labels["batchRequests"]]:
-            `${forms.symbols["batchRequests"].meaning}: those that arrive during the previous one, or a single one if none does, whose chance is the exponential`,
+            `${forms.symbols["batchRequests"].meaning}: those that arrive during the previous one, or a single one if none does, whose probability is the exponential`,
         }),
       ...("batchRequests" in needed &&
         textOf(needed["batchRequests"]).includes("sqrt(") && {

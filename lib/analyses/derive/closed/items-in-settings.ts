@@ -1,15 +1,22 @@
 /** Writes the lists behind a sweep's closed forms in the names of its settings. */
+
 import { mapValues } from "../../../core/collections/records.ts";
 import { latexText } from "../../../core/latex-text.ts";
-import { definitionText, listedText } from "../../../derive/algebra/named-counts.ts";
 import { collected } from "../../../derive/algebra/shorten.ts";
-import { namesIn, number, substituted, symbol, type Term, textOf } from "../../../derive/algebra/terms.ts";
-import { UNLIMITED } from "../../../derive/print/derived-inputs.ts";
+import {
+  namesIn,
+  number,
+  substituted,
+  symbol,
+  type Term,
+  textOf,
+  unmarked,
+} from "../../../derive/algebra/terms.ts";
 import { itemListOf, type Printer } from "../../../derive/print/listing.ts";
 import { withOwnPackets } from "../../../derive/terms/packets.ts";
-import { inBytes } from "../../../derive/terms/situation.ts";
 import type { Structure } from "../../../derive/terms/structure.ts";
 import { BANDWIDTHS } from "../../../derive/trace/costs.ts";
+import { UNLIMITED } from "../../../derive/trace/inputs.ts";
 import type { ShortForms } from "../../../derive/waits/short-forms.ts";
 import { paperLatex } from "../../../formula/equation.ts";
 import { FIELD } from "../../../formula/field-symbols.ts";
@@ -55,17 +62,14 @@ export function itemsInSettings(
     }
     return term;
   };
-  const print: Printer = (expression) => {
-    const listed = [...counts.all.values()].find(
-      (one) => counts.isListed(one.name) && definitionText(one) === expression,
+  const print: Printer = (given) => {
+    const term = onWire(unmarked(given));
+    const renamed = substituted(
+      term,
+      Object.fromEntries(namesIn(term).map((name) => [name, inSettings(name)])),
     );
-    const term = listed ? null : onWire(inBytes(expression));
-    const renamed =
-      term && substituted(term, Object.fromEntries(namesIn(term).map((name) => [name, inSettings(name)])));
     const isCount = (name: string): boolean => (forms.symbols[name]?.dimension ?? "time") === "one";
-    const text = renamed
-      ? textOf(collected(renamed, isCount))
-      : listedText(forms.listed[String(listed?.name)], masters);
+    const text = textOf(collected(renamed, isCount));
     return text === "0" ? null : { text, latex: latexOf(text) };
   };
   const list = itemListOf(structure, print, { masters, hasClients, delays: forms.delays ?? {} });

@@ -2,9 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { termOf } from "../../../derive/algebra/read-term.ts";
 import { systemFor } from "../../../derive/bases.fixture.ts";
-import { symbolsFor } from "../../../derive/print/definition.ts";
 import { subjectFor } from "../../../derive/structures.fixture.ts";
-import { CLOSED_SYMBOLS } from "../../../derive/waits/old-symbols.ts";
+import { symbolsFor } from "../../../derive/trace/inputs.ts";
 import { namedWaits } from "../../../derive/waits/wait-terms.ts";
 import { scenario, study } from "../../../index.ts";
 import { type WrittenForm, writtenForm } from "./written-form.ts";
@@ -25,10 +24,9 @@ function written(texts: Record<string, string>): WrittenForm {
   });
   const forms = {
     system: systemFor(texts),
-    symbols: { ...symbolsFor(subjectFor(cases[0].system)), ...CLOSED_SYMBOLS, ...namedWaits(WAITS).symbols },
+    symbols: { ...symbolsFor(subjectFor(cases[0].system)), ...namedWaits(WAITS).symbols },
     inputs: [0.002, 0.001].map((delay) => ({ delay, rate: 100, cpuSend: 20e-6 })),
     counts: [],
-    listed: {},
     capacityRatio: 1,
     idleRatio: 1,
     considered: [],

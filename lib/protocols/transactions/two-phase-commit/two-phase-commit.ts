@@ -87,6 +87,7 @@ const own: Own<typeof parameters, TwoPhaseNode, TwoPhaseMessage, Decisions, TwoP
   assumes: "messages are never forged; persisted records are durable",
   leavesOut: "locks and data (votes are random)",
   roleNames: {
+    "to request": "coordinator",
     "to beginCommit": "coordinator",
     "to askVote": "participant",
     "to castVote": "coordinator",

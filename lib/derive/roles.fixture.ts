@@ -1,0 +1,129 @@
+/** Small protocols whose roles have sizes that settings decide. */
+
+import { defineProtocol } from "../protocols/define-protocol.ts";
+import type { Operation } from "../simulation/protocol.ts";
+
+const count = (meaning: string, value: number) =>
+  ({ dimension: "one", integer: true, min: 1, default: value, meaning, countsNodes: true }) as const;
+
+/** The union of some kinds of messages, each of which carries a request and its number. */
+type Message<Kind> = Kind extends string
+  ? { readonly kind: Kind; readonly op: Operation; readonly turn: number }
+  : never;
+
+/** Node 0 gives each request to the next of `workers` nodes, which computes for 1 ms. Any other node is spare. */
+export const workerPool = defineProtocol({
+  name: "test-worker-pool",
+  entry: "leader",
+  answers: "none",
+  parameters: { workers: count("nodes that compute", 3) },
+  check({ workers }, nodes) {
+    if (workers >= nodes) throw new Error("too few nodes");
+  },
+  boot: () => ({ turn: 0 }),
+  bytes: (_message: Message<"task" | "result">) => 64,
+  request(node, op, context) {
+    const turn = node.turn++;
+    context.send(1 + (turn % context.settings.workers), { kind: "task", op, turn });
+  },
+  messages: {
+    task(_node, message, from, context) {
+      context.compute(0.001);
+      context.send(from, { ...message, kind: "result" });
+    },
+    result: (_node, { op }, _from, context) => context.reply(op, op.id),
+  },
+});
+
+interface Sizes {
+  readonly gateways: number;
+  readonly logs: number;
+  readonly stores: number;
+}
+
+const firstStore = ({ gateways, logs }: Sizes): number => 1 + gateways + logs;
+
+function roleOf(node: number, sizes: Sizes): string {
+  if (node === 0) return "leader";
+  if (node <= sizes.gateways) return "gateway";
+  return node < firstStore(sizes) ? "log" : "store";
+}
+
+/**
+ * Node 0 gives each write to the next gateway. That gateway appends it to every log, and then copies it to every store.
+ * The last store confirms it. The stores are the remaining nodes.
+ *
+ * @param isTied whether `nodes` must be the sum of the roles, so that `stores` is their number
+ * @param hasRoles whether the protocol names its roles
+ */
+export const pipeline = (name: string, { isTied = false, hasRoles = true } = {}) =>
+  defineProtocol({
+    name,
+    entry: "leader",
+    answers: "none",
+    parameters: {
+      gateways: count("gateways", 3),
+      logs: count("logs", 2),
+      stores: count("stores, if nodes follows them", 2),
+    },
+    check(sizes, nodes) {
+      const fits = isTied ? nodes === firstStore(sizes) + sizes.stores : nodes > firstStore(sizes);
+      if (!fits) throw new Error("the roles do not fit the nodes");
+    },
+    ...(hasRoles && { role: roleOf }),
+    boot: () => ({ turn: 0, acks: new Map<number, number>() }),
+    bytes: ({ kind, op }: Message<"order" | "append" | "appended" | "copy" | "stored">) =>
+      64 + (kind === "appended" || kind === "stored" ? 0 : op.bytes),
+    request(node, op, context) {
+      const turn = node.turn++;
+      context.send(1 + (turn % context.settings.gateways), { kind: "order", op, turn });
+    },
+    messages: {
+      order(_node, message, _from, context) {
+        const { gateways, logs } = context.settings;
+        for (let log = 1; log <= logs; log++) context.send(gateways + log, { ...message, kind: "append" });
+      },
+      append: (_node, message, from, context) => context.send(from, { ...message, kind: "appended" }),
+      appended(node, message, _from, context) {
+        const acks = (node.acks.get(message.turn) ?? 0) + 1;
+        node.acks.set(message.turn, acks);
+        if (acks < context.settings.logs) return;
+        for (let store = firstStore(context.settings); store < context.nodes; store++)
+          context.send(store, { ...message, kind: "copy" });
+      },
+      copy(_node, message, _from, context) {
+        if (context.self === context.nodes - 1) context.send(0, { ...message, kind: "stored" });
+      },
+      stored: (_node, { op }, _from, context) => context.reply(op, op.id),
+    },
+  });
+
+const childrenOf = (node: number, nodes: number): number[] =>
+  [2 * node + 1, 2 * node + 2].filter((child) => child < nodes);
+
+/** Sends each write down a binary tree, and replies when every leaf has confirmed it. */
+export const fullTree = defineProtocol({
+  name: "test-binary-tree",
+  entry: "leader",
+  answers: "none",
+  boot: () => new Map<number, number>(),
+  bytes: ({ kind, op }: Message<"down" | "up">) => 64 + (kind === "down" ? op.bytes : 0),
+  request(_acks, op, context) {
+    for (const child of childrenOf(0, context.nodes)) context.send(child, { kind: "down", op, turn: 0 });
+  },
+  messages: {
+    down(_acks, message, from, context) {
+      const children = childrenOf(context.self, context.nodes);
+      for (const child of children) context.send(child, message);
+      if (children.length === 0) context.send(from, { ...message, kind: "up" });
+    },
+    up(acks, message, _from, context) {
+      const { op } = message;
+      const received = (acks.get(op.id) ?? 0) + 1;
+      acks.set(op.id, received);
+      if (received < childrenOf(context.self, context.nodes).length) return;
+      if (context.self === 0) context.reply(op, op.id);
+      else context.send((context.self - 1) >> 1, message);
+    },
+  },
+});
