@@ -11,28 +11,45 @@ type Message<Kind> = Kind extends string
   ? { readonly kind: Kind; readonly op: Operation; readonly turn: number }
   : never;
 
-/** Node 0 gives each request to the next of `workers` nodes, which computes for 1 ms. Any other node is spare. */
-export const workerPool = defineProtocol({
-  name: "test-worker-pool",
-  entry: "leader",
-  answers: "none",
-  parameters: { workers: count("nodes that compute", 3) },
-  check({ workers }, nodes) {
-    if (workers >= nodes) throw new Error("too few nodes");
-  },
-  boot: () => ({ turn: 0 }),
-  bytes: (_message: Message<"task" | "result">) => 64,
-  request(node, op, context) {
-    const turn = node.turn++;
-    context.send(1 + (turn % context.settings.workers), { kind: "task", op, turn });
-  },
-  messages: {
-    task(_node, message, from, context) {
-      context.compute(0.001);
-      context.send(from, { ...message, kind: "result" });
+type Choice = (op: Operation, turn: number, workers: number, nodes: number) => number[];
+
+/** Node 0 gives each request to some nodes, which compute for 1 ms in two parts. It replies after the first result. */
+const poolOf = (name: string, choose: Choice) =>
+  defineProtocol({
+    name,
+    entry: "leader",
+    answers: "none",
+    parameters: { workers: count("nodes that compute", 3) },
+    check({ workers }, nodes) {
+      if (workers >= nodes) throw new Error("too few nodes");
     },
-    result: (_node, { op }, _from, context) => context.reply(op, op.id),
-  },
+    boot: () => ({ turn: 0, open: new Set<number>() }),
+    bytes: (_message: Message<"task" | "result">) => 64,
+    request(node, op, context) {
+      const turn = node.turn++;
+      node.open.add(turn);
+      for (const to of choose(op, turn, context.settings.workers, context.nodes))
+        context.send(to, { kind: "task", op, turn });
+    },
+    messages: {
+      task(_node, message, from, context) {
+        context.compute(0.0004);
+        context.compute(0.0006);
+        context.send(from, { ...message, kind: "result" });
+      },
+      result(node, { op, turn }, _from, context) {
+        if (node.open.delete(turn)) context.reply(op, op.id);
+      },
+    },
+  });
+
+/** The workers take turns, and any other node is spare. */
+export const workerPool = poolOf("test-worker-pool", (_op, turn, workers) => [1 + (turn % workers)]);
+export const hashedPool = poolOf("test-hashed-pool", ({ key }, _turn, workers) => [1 + (key % workers)]);
+/** The other nodes are a second pool, which gets every request too. */
+export const twoPools = poolOf("test-two-pools", (_op, turn, workers, nodes) => {
+  const others = nodes - 1 - workers;
+  return [1 + (turn % workers), ...(others > 0 ? [1 + workers + (turn % others)] : [])];
 });
 
 interface Sizes {

@@ -33,7 +33,7 @@ function accepts(protocol: AnyProtocol, own: Settings, nodes: number): boolean {
 export function nodesFor(protocol: AnyProtocol, own: Settings, defaultCount: number): number {
   const keys = Object.keys(protocol.parameters).filter((key) => hasFlag(protocol, key, "countsNodes"));
   const stated = keys.filter((name) => Object.hasOwn(own, name));
-  const mayNeedMore = stated.length > 0 || (protocol.isUserDefined && keys.length > 0);
+  const mayNeedMore = stated.length > 0 || protocol.isUserDefined;
   if (!mayNeedMore || accepts(protocol, own, defaultCount)) return defaultCount;
   const given = stated.map((name) => Number(own[name]));
   const all = keys.map((key) => Number(own[key] ?? protocol.parameters[key].default));

@@ -147,7 +147,7 @@ test("each node of two-phase commit sends (n − 1)/n payloads per request, and 
   const rows = await rowsOf("two-phase-commit");
   assert.ok(rows.includes("Work of each node per write"));
   assert.ok(rows.includes("sends askVote: (nodes - 1) / nodes × (payload + headerBytes)"));
-  assert.match(rows[1], /askVote, after all copies/);
+  assert.match(rows[2], /askVote, after all copies/);
 });
 
 test("the dependencies in the messages of EPaxos are fields, and no fractions of a header", async () => {

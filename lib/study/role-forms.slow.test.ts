@@ -26,7 +26,7 @@ test("the loads and the lists count the headers of each small message's own pack
       value,
       1e-6,
     );
-  const text = String(result.closedForms);
+  const text = result.closedForms.toString({ verbose: true });
   assert.match(text, /leaf → relay: vote: +rtt \/ 2 \+ \(h \+ h_packet\) \/ bandwidth/);
   assert.match(
     text,

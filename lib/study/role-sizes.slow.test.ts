@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fullTree, pipeline, workerPool } from "../derive/roles.fixture.ts";
+import { fullTree, hashedPool, pipeline, twoPools, workerPool } from "../derive/roles.fixture.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
 import { formula } from "../scenario/formula.ts";
 import { scenario } from "../scenario/scenario.ts";
@@ -75,13 +75,35 @@ test("a setting of the rarer kind of request is a symbol", async () => {
     .compareWith("derived")
     .run({ ...RUN, measure: "commitLatency" });
   const steps = closedForms[0].items?.sections.find(({ title }) => title === "Steps of a write");
-  assert.match(String(steps?.rows[0].text), /\bwrite\b/);
+  assert.match(String(steps?.rows[1].text), /\bwrite\b/);
 });
 
 test("the busiest CPU of PBFT is a backup's", async () => {
-  const pbft = study(scenario("pbft", { rtt: "10 ms", rate: 100, nodes: 4, arrivals: "deterministic" }));
-  const { estimate, prediction } = (await pbft.compareWith("derived").run(RUN)).record({}, "utilization");
-  near(Number(prediction), Number(estimate), 0.02);
+  for (const settings of [{ rtt: "10 ms", rate: 100 }, { rate: 1000 }]) {
+    const pbft = study(scenario("pbft", { nodes: 4, arrivals: "deterministic", ...settings }));
+    const { estimate, prediction } = (await pbft.compareWith("derived").run(RUN)).record({}, "utilization");
+    near(Number(prediction), Number(estimate), 0.02);
+  }
+});
+
+test("a role that is not the busiest in the sweep stays in the load, and each computed time is a multiple of one", async () => {
+  const costs = { nodes: 41, workers: 40, rate: 100, cpuSend: "40 us", cpuReceive: "40 us" };
+  const { closedForms } = await study(scenario(workerPool, { ...costs, hardware: "ideal", rtt: "1 ms" }))
+    .compareWith("derived")
+    .run(RUN);
+  const [{ text }] = closedForms;
+  near(capacityAt(text, { ...costs, workers: 2 }), 2 / 1.08e-3);
+  near(capacityAt(text, costs), 1 / 160e-6);
+  assert.match(text, /^t_work = 200 us$/m);
+});
+
+test("few keys, or two pools with one kind of message, still share the work", async () => {
+  const demandOf = async (protocol: typeof hashedPool, settings: object): Promise<number> => {
+    const one = study(scenario(protocol, { hardware: "ideal", rtt: "1 ms", rate: 100, ...settings }));
+    return Number((await one.compareWith("derived").run(RUN)).record({}, "utilization").prediction) / 100;
+  };
+  near(await demandOf(hashedPool, { nodes: 4, workers: 3, keys: 99 }), 1e-3 / 3, 0.1);
+  near(await demandOf(twoPools, { nodes: 6, workers: 2 }), 1e-3 / 2);
 });
 
 test("a tree's copies have a bound, and its derivation fits a page", async () => {

@@ -124,12 +124,11 @@ function commentedText({ text, symbols, metrics }: ClosedForm): string {
   return text && [...lines, ...ofSetup].join("\n");
 }
 
-/** Removes the equations that only refuted metrics need. A refuted load takes the capacity and the latencies with it. */
+/** Removes the equations that only refuted metrics need. A refuted load takes the capacity with it. */
 function withoutRefuted(form: ClosedForm, refuted: readonly string[]): ClosedForm {
   if (refuted.length === 0) return form;
-  const holding = refuted.includes("utilization")
-    ? []
-    : form.metrics.filter((metric) => !refuted.includes(metric));
+  const dropped = refuted.includes("utilization") ? [...refuted, "capacity"] : refuted;
+  const holding = form.metrics.filter((metric) => !dropped.includes(metric));
   const equations = form.text.split("\n").filter((line) => / [=≈] /.test(line));
   const rows = equations.map((text) => ({ label: "", text, latex: "" }));
   const kept = usedNames(

@@ -136,16 +136,14 @@ const itemParagraph = (
   ...rows.map((row) => `${row.label}:  ${row.exact === false ? "≈ " : ""}${style.math(row)}`),
 ];
 
+const isWait = ({ text }: Written): boolean => /^W\b|^W_/.test(text);
+
 function latencyParagraphs(style: Style, result: Derivation, isVerbose: boolean): Paragraph[] {
   const { write, read, slowPath, wait } = result.latency;
   const hasReads = result.symbols.some(({ name }) => name === "readShare");
   const meanings = new Map(result.symbols.map(({ text, meaning }) => [text, meaning]));
-  const explained = (equation: Written): string => {
-    const [name] = equation.text.split(" = ");
-    const meaning = name === "W" ? result.latency.waitMeaning : name.startsWith("W_") && meanings.get(name);
-    return meaning ? `${style.math(equation)}: ${meaning}` : style.math(equation);
-  };
-  const isWait = ({ text }: Written): boolean => /^W\b|^W_/.test(text);
+  const explained = (equation: Written): string =>
+    `${style.math(equation)}: ${meanings.get(nameOf(equation))}`;
   const others = wait.filter((one) => !isWait(one)).map(style.math);
   const ofWait = [...wait.filter(isWait).map(explained), ...(others.length > 0 ? [others.join("; ")] : [])];
   const paragraphs = [
@@ -211,7 +209,7 @@ function blocksOf(style: Style, result: Derivation, isVerbose: boolean): Paragra
   workParagraphs(collecting, result, isVerbose);
   const counts = usedNames(shown, result.items?.counts);
   const words = wordsIn([...shown, ...counts]);
-  const defined = [...result.latency.wait.filter(({ text }) => /^W\b|^W_/.test(text)), ...counts].map(nameOf);
+  const defined = [...result.latency.wait.filter(isWait), ...counts].map(nameOf);
   const symbols = result.symbols.filter(({ text }) => words.has(text) && !defined.includes(text));
   const meanings = [
     ...new Map(symbols.map((one) => [one.text, `${style.math(one)} ${one.meaning}`])).values(),

@@ -61,8 +61,6 @@ export interface DerivedLatency extends Formula {
   readonly slowPath: PathFormula | null;
   /** The equation of W, followed by those of its symbols. */
   readonly wait: readonly Written[];
-  /** What W stands for. */
-  readonly waitMeaning: string;
 }
 
 /** The work per request. */
@@ -138,12 +136,7 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
       read: read && writer.paths(read),
       slowPath: slow && writer.paths(write, [slow]),
     };
-    this.latency = {
-      ...latencyFormula(paths, mixesReads(structure)),
-      ...paths,
-      wait: writer.wait(),
-      waitMeaning: writer.waitMeaning(),
-    };
+    this.latency = { ...latencyFormula(paths, mixesReads(structure)), ...paths, wait: writer.wait() };
     const least = Number(definition.inputs["nodes"]?.min);
     this.load = {
       write: writer.load(ALONE(write)),
@@ -157,7 +150,13 @@ export class Derivation extends BaseResult implements Result<CheckedPoint> {
     const names = Object.keys({ ...definition.inputs, ...definition.between, ...definition.outputs });
     this.symbols = names.map((name) => {
       const one = name === "delay" ? ROUND_TRIP_SYMBOL : forms.symbols[name];
-      return { name, text: one.text, latex: one.tex, meaning: meaningAt(name, one, values) };
+      return {
+        name,
+        text: one.text,
+        latex: one.tex,
+        meaning:
+          name in definition.inputs || name in packets.system ? meaningAt(name, one, values) : one.meaning,
+      };
     });
     this.validation = parts.validation;
     this.geography = parts.geography ?? null;

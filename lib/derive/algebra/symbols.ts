@@ -42,8 +42,6 @@ export const QUEUE_TITLES: Readonly<Record<string, string>> = {
   disk: "disk",
 };
 
-const renamed = (text: string, [, ...others]: SymbolCells): SymbolCells => [text, ...others];
-
 const ofQueue = ([queue, title]: readonly [string, string]): Record<string, SymbolCells> => ({
   [`${queue}OfWrite`]: [...sub("D", `${queue}Write`), "time", `time of a write on the busiest ${title}`],
   [`${queue}OfRead`]: [...sub("D", `${queue}Read`), "time", `time of a read on the busiest ${title}`],
@@ -177,11 +175,11 @@ const RESULTS: Symbols = symbolsFrom({
   syncLoad: ["x", "x", "one", "records that reach the busiest disk during one fsync"],
   commitLatency: FIELD.commitLatency,
   clientLatency: FIELD.clientLatency,
-  setupPath: renamed("R_path", FIELD.pathDelay),
-  setupClient: renamed("R_client", FIELD.clientDelay),
-  setupSpread: renamed("R_spread", FIELD.delaySpread),
+  setupPath: FIELD.pathDelay,
+  setupClient: FIELD.clientDelay,
+  setupSpread: FIELD.delaySpread,
   setupPackets: FIELD.packetFactor,
-  setupWindow: renamed("R_window", FIELD.windowDelay),
+  setupWindow: FIELD.windowDelay,
   setupIdleCpu: FIELD.idleCpu,
   setupIdleLink: FIELD.idleLink,
   idleShare: [

@@ -35,6 +35,9 @@ const PLAIN_RANK = 2.5;
 /** A remainder below this fraction of the longest duration is a rounding error. */
 const FINEST_UNIT = 1e-4;
 
+const isWhole = ({ value, error }: Sample): boolean =>
+  error <= ROUNDING && Math.abs(value - Math.round(value)) < ROUNDING;
+
 export class CountLaws {
   private readonly shapes: Shapes;
   private readonly names: NamedCounts;
@@ -65,12 +68,13 @@ export class CountLaws {
     return sumOfCounts([product([number(factor), name]), number(offset - factor * inName)]);
   }
 
-  /** Lists the divisors that may turn a whole total into a mean: the nodes, all but one or two of them, or a setting. */
+  /** Lists the divisors that may turn a whole total into a mean: the nodes, all but one or two of them, a role, or the smaller of two. */
   private divisors(): Law[] {
     const [nodes, ...settings] = this.sizes;
+    const smaller = this.plain.filter(({ term }) => term.kind === "call" && term.name === "min");
     return [
       ...[0, -1, -2].map((offset) => ({ term: nodes, factor: 1, offset })),
-      ...settings.map((term) => ({ term, factor: 1, offset: 0 })),
+      ...[...settings, ...smaller].map((term) => ({ term, factor: 1, offset: 0 })),
     ];
   }
 
@@ -89,14 +93,17 @@ export class CountLaws {
   private asShare(samples: readonly Sample[], wish: Wish, members: readonly number[]): Term | null {
     const sizes = members.map((value, i) => ({ shape: samples[i].shape, value, error: 0 }));
     const ofMembers = sizes.length === 0 ? null : exactLaw(this.terms, sizes);
-    for (const divisor of [...(ofMembers?.term ? [ofMembers] : []), ...this.divisors()]) {
-      const totals = samples.map(({ shape, value, error }) => {
-        const size = lawAt(divisor, shape);
-        return { shape, value: size > 0 ? value * size : Number.NaN, error: error * size };
-      });
-      const total = this.asOneTerm(totals, wish);
-      if (total !== null) return product([total], [this.written(divisor, wish)]);
-    }
+    const divisors = [...(ofMembers?.term ? [ofMembers] : []), ...this.divisors()];
+    // A constant total is tried first, because 1 / groups is plainer than (2f + 1) / (nodes - 1).
+    for (const terms of [[], this.termsFor(samples)])
+      for (const divisor of divisors) {
+        const totals = samples.map(({ shape, value, error }) => {
+          const size = lawAt(divisor, shape);
+          return { shape, value: size > 0 ? value * size : Number.NaN, error: error * size };
+        });
+        const total = exactLaw(terms, totals);
+        if (total !== null) return product([this.written(total, wish)], [this.written(divisor, wish)]);
+      }
     return null;
   }
 
@@ -106,10 +113,8 @@ export class CountLaws {
    * @param members the number of nodes that share the count at each shape, if it is one node's part
    */
   find(samples: readonly Sample[], wish: Wish, members: readonly number[] = []): Found | null {
-    const isWhole = samples.every(
-      ({ value, error }) => error <= ROUNDING && Math.abs(value - Math.round(value)) < ROUNDING,
-    );
-    const term = this.asOneTerm(samples, wish) ?? (isWhole ? null : this.asShare(samples, wish, members));
+    const term =
+      this.asOneTerm(samples, wish) ?? (samples.every(isWhole) ? null : this.asShare(samples, wish, members));
     if (term !== null) return { term };
     const divisions = this.settings.flatMap((setting) =>
       ([1, 0] as const).map((spared) => ({ setting, spared })),
@@ -160,7 +165,8 @@ export class CountLaws {
     wish: Wish,
     isMinor: (shape: Shape, miss: number) => boolean,
   ): Found | null {
-    if (samples.some(({ error }) => error > ROUNDING)) return null;
+    // A share is largest in the smallest role, which may not have been traced.
+    if (!samples.every(isWhole)) return null;
     const terms = this.terms.filter(({ rank }) => rank <= TREE_RANK);
     const law = upperBound(terms, samples);
     const own = samples.filter(({ shape }) => this.shapes.swept.includes(shape));

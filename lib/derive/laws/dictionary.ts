@@ -119,6 +119,7 @@ export function lawTerms(settings: readonly string[], sizes: System = {}): LawTe
     [1.8, [times(NODES, OTHERS), ...products]],
     [2.5, knobs.flatMap((knob) => [times(knob, lessOne(knob)), least(knob, OTHERS), least(knob, MAJORITY)])],
     [2.5, knobs.flatMap((knob) => [plus(MAJORITY, knob), minus(MAJORITY, knob)])],
+    [2.5, pairsOf(knobs).map(([a, b]) => least(a, b))],
     [NAMED_RANK, [...groups, ...QUORUMS]],
     [3.5, [...percentages, ...knobs].flatMap(rounded)],
     [4, forMajority],

@@ -13,7 +13,7 @@ import { hasClientsEverywhere } from "../trace/layout.ts";
 import { byCodePoint } from "../trace/ledger.ts";
 import { probe } from "../trace/probe.ts";
 import { isFractional, numberSettings, type Screened } from "../trace/screening.ts";
-import { allowedSize, ifAllowed, isTied, type Subject, systemAt, turnsAt } from "../trace/subject.ts";
+import { allowedSize, ifAllowed, isTied, type Subject, systemAt } from "../trace/subject.ts";
 import { kindsOf, Traces } from "../trace/traces.ts";
 import { CountFinder } from "./fitted-counts.ts";
 
@@ -295,8 +295,7 @@ class Probed {
   }
 
   isAffordable(shape: Shape): boolean {
-    const { subject, typical } = this.traces.screened;
-    return this.traces.usesOfOne(shape.nodes) * turnsAt(subject, { ...typical, shape }) <= MAX_USES;
+    return this.traces.costOf(shape) <= MAX_USES;
   }
 
   /** Whether a shape causes the user's kinds of messages, or more of them if the user's cluster is too small for some. */

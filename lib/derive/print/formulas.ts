@@ -15,8 +15,8 @@ import { highest, type Limit, type LoadOf, limitsOf, SATURATED } from "../terms/
 import type { Load } from "../terms/load.ts";
 import type { Packets } from "../terms/packets.ts";
 import type { RequestKind, Structure } from "../terms/structure.ts";
-import { FIXED_DELAY } from "../trace/costs.ts";
-import { HANDLER_PER_BYTE, HANDLER_TIME } from "../trace/handler-time.ts";
+import { BANDWIDTHS } from "../trace/costs.ts";
+import { UNLIMITED } from "../trace/inputs.ts";
 import { paperName } from "../trace/roles.ts";
 import { type GeneralForms, ownValues } from "../waits/general-forms.ts";
 
@@ -161,13 +161,6 @@ export class FormulaWriter {
     };
   }
 
-  /** Returns the meaning of the wait, which is that of its term if it has only one. */
-  waitMeaning(): string {
-    const { system, symbols } = this.forms;
-    const { meaning } = symbols[WAITS[0] in system && !(WAITS[1] in system) ? WAITS[0] : "wait"];
-    return FACTORS[0] in system ? `${meaning}, with fitted factors` : meaning;
-  }
-
   /** Returns the equation of the wait, followed by those of the symbols that it and the other formulas use. */
   wait(): Written[] {
     const { system, symbols, basis } = this.forms;
@@ -199,22 +192,11 @@ function resourceName({ screened }: Structure, { role, resource }: Limit): strin
   return `the ${role === "node" ? "busiest " : ""}${name}'s ${title}`;
 }
 
-/** The symbols whose values follow from the network and the protocol, and that no usual setting states. */
-const UNSTATED = [
-  "header",
-  "fieldSize",
-  "setupPackets",
-  "fullPacketFactor",
-  "packetHeaders",
-  "packetAck",
-  HANDLER_TIME,
-  HANDLER_PER_BYTE,
-  FIXED_DELAY,
-];
-
-/** Returns a symbol's meaning, with its value if the user cannot know that. */
+/** Returns a symbol's meaning, with its value at the user's settings. */
 export function meaningAt(name: string, { meaning, dimension }: SymbolInfo, values: Values): string {
-  return UNSTATED.includes(name)
-    ? `${meaning} (${formatTyped(Number(values[name].toPrecision(4)), dimension, 4)})`
+  const value =
+    name === "delay" ? 2 * values[name] : BANDWIDTHS.includes(name) ? 8 * values[name] : values[name];
+  return value < UNLIMITED
+    ? `${meaning} (${formatTyped(Number(value.toPrecision(4)), dimension, 4)})`
     : meaning;
 }

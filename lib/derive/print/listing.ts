@@ -71,7 +71,11 @@ const plural = (name: string): string =>
     .replace(/(s|x|ch)$/, "$1e")}s`;
 
 /** Labels the steps of one class, as in `primary → backups: prePrepare`. Each starts where the previous one ended. */
-function stepLabels(protocol: AnyProtocol, steps: readonly Step[], roles: readonly RoleItems[]): string[] {
+function stepLabels(
+  protocol: AnyProtocol,
+  steps: readonly Step[],
+  roles: readonly RoleItems[],
+): { from: string; text: string }[] {
   const receiverOf = ({ kind, to }: Step): string =>
     protocol.roleNames?.[`to ${kind}`] ?? paperName(protocol, to);
   return steps.map((step, i) => {
@@ -83,9 +87,9 @@ function stepLabels(protocol: AnyProtocol, steps: readonly Step[], roles: readon
       i === 0 ? entry : earlier.to === step.from ? receiverOf(earlier) : paperName(protocol, step.from);
     const timer = items.find(({ activity }) => activity === "timer");
     const after = timer === undefined ? "" : `, after the timer ${timer.kind}`;
-    if (kind === REPLY && !isOfClient) return `${from} replies${after}`;
+    if (kind === REPLY && !isOfClient) return { from, text: `${from} replies${after}` };
     const to = step.isBroadcast ? plural(receiverOf(step)) : receiverOf(step);
-    return `${from} → ${to}: ${kind}${copyOf(step, roles)}${after}`;
+    return { from, text: `${from} → ${to}: ${kind}${copyOf(step, roles)}${after}` };
   });
 }
 
@@ -165,9 +169,15 @@ class Lister {
         ...steps.flatMap((step, i) => {
           // Printing a cost defines its symbol, so a delay that another symbol covers is not printed.
           const isCovered = ({ cost }: Item): boolean => cost === "delay" && this.delayOf(step) !== undefined;
-          return isShown(step)
-            ? this.row(labels[i], this.time(step.items.filter((item) => !isCovered(item))))
-            : [];
+          const items = isShown(step) ? step.items.filter((item) => !isCovered(item)) : [];
+          const arrival = items.filter(
+            ({ kind, activity }) => kind === REQUEST && ["in", "receive"].includes(activity),
+          );
+          const rest = items.filter((item) => !arrival.includes(item));
+          return [
+            ...this.row(`${labels[i].from} receives the request`, this.time(arrival)),
+            ...this.row(labels[i].text, this.time(rest)),
+          ];
         }),
         ...this.network(steps, others.length > 0 || mixesReads(this.structure)),
       ],

@@ -229,9 +229,12 @@ export async function basisOf(
   const hasSlots = slots !== null && (capacityRatio === 1 || !situations.some(isOverloaded));
   const capacity = hasSlots ? limited : ofMachines;
   const loadOf = (): Utilization => {
-    if (hasSlots && isLimitBusy(structure, systemWith(capacity), situations[0], demands.busiest))
-      return { term: termOf("rate / capacity"), system: {} };
-    if (batching !== null) return { term: product([symbol("rate"), demands.busiest]), system: {} };
+    const ofDemands = product([symbol("rate"), demands.busiest]);
+    const isBusy = hasSlots && isLimitBusy(structure, systemWith(capacity), situations[0], demands.busiest);
+    // Small batches can keep a machine busier than the slots are.
+    const ofSlots =
+      batching === null ? termOf("rate / capacity") : call("max", [termOf("rate / capacity"), ofDemands]);
+    if (isBusy || batching !== null) return { term: isBusy ? ofSlots : ofDemands, system: {} };
     return utilizationOf(structure.screened.subject, fixed, demands.busiest, situations);
   };
   const utilization = loadOf();

@@ -9,7 +9,7 @@ import type { CountLaws } from "../laws/count-laws.ts";
 import type { RoleSizes } from "../laws/role-sizes.ts";
 import type { Shapes } from "../laws/shapes.ts";
 import { type Booked, ON_CPU } from "../trace/ledger.ts";
-import { meanOf } from "../trace/measured.ts";
+import { blockMean } from "../trace/measured.ts";
 import { type Label, type Piece, Splitter, secondsIn } from "../trace/pieces.ts";
 import { rolesAt } from "../trace/roles.ts";
 import { type Subject, turnsAt } from "../trace/subject.ts";
@@ -135,9 +135,6 @@ export class Parts {
     );
 }
 
-/** With fewer keys per node, or unequal ones, some nodes of a rotating role can be busier than the others. */
-const EVEN_KEYS = 50;
-
 interface Work {
   readonly roles: ReadonlyMap<
     string,
@@ -148,7 +145,7 @@ interface Work {
 }
 
 function workAt(traces: Traces, splitter: Splitter, parts: Parts, shape: Shape): Work {
-  const { subject, typical, dependsOnKeys } = traces.screened;
+  const { subject, typical } = traces.screened;
   const { nodes } = shape;
   const { point, booked } = traces.ofLoad(shape);
   splitter.learn(booked, point, (other) => traces.forLoad(other));
@@ -163,14 +160,12 @@ function workAt(traces: Traces, splitter: Splitter, parts: Parts, shape: Shape):
   });
   const busy = (pieces: readonly Piece[]): number =>
     sum(pieces.map((piece) => (resourceOf(subject, piece) ? secondsIn(piece, typical) : 0)));
-  const { keys, popularity } = subject.workload;
-  const isSkewed = dependsOnKeys && keys > 1 && (popularity !== undefined || keys < EVEN_KEYS * nodes);
   const roleOf = rolesAt(subject, point);
   const roles = [...parts.nodesAt(point)].map(([name, all]) => {
     const role = roleOf[all[0]];
-    const sharesEqually = traces.rotating.has(role) && !traces.uneven.has(role) && !isSkewed;
+    const sharesEqually = traces.rotating.has(role) && !traces.uneven.has(role);
     const workOf = (node: number) =>
-      meanOf(
+      blockMean(
         byNode.map((turn) => busy(turn[node])),
         traces.loadVaries,
       );

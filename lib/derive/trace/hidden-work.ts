@@ -1,7 +1,9 @@
 /** Looks for work that no setting declares, or that only some requests cause. */
+
 import { mean, median } from "simple-statistics";
 import { Memo } from "../../core/collections/memo.ts";
 import { mapValues } from "../../core/collections/records.ts";
+import { greatestDivisor } from "../../core/math/divisor.ts";
 import { HANDLER_PER_BYTE, HANDLER_TIME, type HandlerCost, withHandlerTimes } from "./handler-time.ts";
 import { evenGaps, probe, succeeded } from "./probe.ts";
 import { quietGap, shrunk } from "./slopes.ts";
@@ -46,9 +48,21 @@ export function withScaledDurations(cost: HandlerCost): HandlerCost {
   return { ...cost, only };
 }
 
+/** Up to this many different durations count as constants of the code. */
+const FEW_DURATIONS = 8;
+/** The longest of them has at most this many units. */
+const MAX_UNITS = 20;
+
+/** Returns a time of which each constant is a small multiple, or else the longest constant. */
+function unitOf(durations: readonly number[]): number {
+  const longest = Math.max(...durations);
+  const unit = durations.reduce((a, b) => greatestDivisor(a, b, longest * 1e-9), 0);
+  return unit >= longest / MAX_UNITS ? longest / Math.round(longest / unit) : longest;
+}
+
 /**
- * Returns the CPU time that the protocol's code fixes, or null if there is none. Its value is the duration of
- * one call if every request causes equal calls, and otherwise the busiest node's mean time per request.
+ * Returns the CPU time that the protocol's code fixes, or null if there is none. Its value is the unit of
+ * the calls' durations if they are few, and otherwise the busiest node's mean time per request.
  */
 export function handlerCostOf(subject: Subject, point: Point, latency: number): HandlerCost | null {
   const hasSettings = subject.costs.some(({ setting }) => setting !== undefined);
@@ -58,7 +72,12 @@ export function handlerCostOf(subject: Subject, point: Point, latency: number): 
     const all = byNode.flat();
     const distinct = new Set(all);
     const busiest = Math.max(...byNode.map((own) => own.reduce((sum, seconds) => sum + seconds, 0)));
-    return [distinct.size === 1 && all.length >= requests / 4 ? all[0] : busiest / requests, distinct];
+    return [
+      distinct.size <= FEW_DURATIONS && all.length >= requests / 4
+        ? unitOf([...distinct])
+        : busiest / requests,
+      distinct,
+    ];
   };
   const [value, durations] = unitAt(point.payload);
   if (value === 0) return null;

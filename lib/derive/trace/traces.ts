@@ -4,7 +4,7 @@ import { Memo } from "../../core/collections/memo.ts";
 import { average, sum } from "../../core/math/sum.ts";
 import type { Shape } from "../algebra/named-counts.ts";
 import { type Booked, byCodePoint, chainOf, type Use } from "./ledger.ts";
-import { meanOf } from "./measured.ts";
+import { blockMean } from "./measured.ts";
 import { evenGaps, inTurns, probe, succeeded } from "./probe.ts";
 import { rolesAt } from "./roles.ts";
 import type { Screened } from "./screening.ts";
@@ -36,6 +36,10 @@ const SHORT_TRACE = 0.1;
 const UNEVEN_FRACTION = 0.05;
 const UNEVEN_ERRORS = 5;
 
+/** With fewer keys per node, or unequal ones, some nodes of a rotating role can be busier than the others. */
+const EVEN_KEYS = 50;
+/** The usual number of short traces of one shape, at different costs. */
+const TRACES_PER_SHAPE = 6;
 /** Requests per node after which each node of a role has had every kind of its work, even if chance picks them. */
 const REQUESTS_PER_NODE = 12;
 
@@ -62,9 +66,16 @@ export function kindsByNode(booked: readonly Booked[], nodes: number): NodeKinds
   }));
 }
 
+/** Some turns of requests at a point, with the role of each node. */
+interface Sample {
+  readonly point: Point;
+  readonly roles: readonly string[];
+  readonly turns: readonly Booked[][];
+}
+
 /** Groups the nodes of a role by the kinds of their messages. */
-function jobsOf(role: string, roles: readonly string[], booked: readonly Booked[]): number[][] {
-  const kinds = kindsByNode(booked, roles.length);
+function jobsOf(role: string, { roles, turns }: Sample): number[][] {
+  const kinds = kindsByNode(turns.flat(), roles.length);
   const nodes = [...roles.keys()].filter((node) => roles[node] === role);
   return [...Map.groupBy(nodes, (node) => JSON.stringify(kinds[node])).values()];
 }
@@ -76,7 +87,7 @@ function jobsOf(role: string, roles: readonly string[], booked: readonly Booked[
  */
 export function isUneven(work: readonly (readonly number[])[]): boolean {
   if (work.length < 2) return false;
-  const means = work.map((turns) => meanOf(turns, true));
+  const means = work.map((turns) => blockMean(turns, true));
   const usual = average(means.map(({ value }) => value));
   const noise = Math.sqrt(average(means.map(({ error }) => error ** 2)));
   return means.some(({ value }) => value - usual > Math.max(UNEVEN_FRACTION * usual, UNEVEN_ERRORS * noise));
@@ -116,55 +127,64 @@ export class Traces {
     this.roomy = roomy;
     this.screened = screened;
     this.reads = reads;
-    const { subject, typical } = screened;
-    const larger = Array.from({ length: 4 }, (_, i) => Math.max(LARGER_CLUSTER, typical.shape.nodes + 1) + i);
-    const first = (shape: Shape): [Point, Booked[][]] => {
-      const point = this.loadPoint(shape);
-      const turns = turnsAt(subject, point);
-      return [point, turnsOf(this.traced(point, inTurns(FIRST_REQUESTS, turns, 3)), turns)];
-    };
-    const samples = [first(typical.shape)];
-    for (const nodes of typical.shape.nodes < LARGER_CLUSTER ? larger : []) {
-      const sample = ifAllowed(() => first({ ...typical.shape, nodes }));
-      if (sample !== null && samples.push(sample)) break;
-    }
-    for (const shape of roomy) {
-      const sample = ifAllowed(() => first(shape));
-      if (sample !== null) samples.push(sample);
-    }
-    this.rotating = new Set(
-      samples.flatMap(([point, turns]) =>
-        rolesAt(subject, point).filter((_, node) => differ(turns.map((turn) => workOf(turn, node)))),
-      ),
-    );
-    const isDivided = (role: string, [point, turns]: [Point, Booked[][]]): boolean =>
-      jobsOf(role, rolesAt(subject, point), turns.flat()).length > 1;
-    const long = samples.map((sample): [Point, Booked[][]] => {
-      const [point] = sample;
-      const mayDivide =
-        subject.protocol.isUserDefined && [...this.rotating].some((role) => isDivided(role, sample));
-      return mayDivide
-        ? [point, turnsOf(this.traced(point, this.longCount(point)), turnsAt(subject, point))]
-        : sample;
-    });
-    const lengthened = long.filter((sample) => !samples.includes(sample));
+    const samples = this.firstSamples();
+    const takesTurns = ({ turns }: Sample, node: number): boolean =>
+      differ(turns.map((turn) => workOf(turn, node)));
+    const rotating = [
+      ...new Set(samples.flatMap((one) => one.roles.filter((_, node) => takesTurns(one, node)))),
+    ];
+    const { subject, typical, dependsOnKeys } = screened;
+    // Only a user's protocol pays for long traces. In the shipped ones, the nodes that take turns share all their jobs.
+    const isLong = subject.protocol.isUserDefined && rotating.length > 0;
+    const telling = isLong ? samples.map(({ point }) => this.sample(point, this.longCount(point))) : samples;
+    this.rotating = new Set(rotating);
     this.divided = new Set(
-      [...this.rotating].filter((role) => lengthened.some((one) => isDivided(role, one))),
+      rotating.filter((role) => isLong && telling.some((one) => jobsOf(role, one).length > 1)),
     );
-    const hasBusierNode = (role: string, [point, turns]: [Point, Booked[][]]): boolean => {
-      const roles = rolesAt(subject, point);
-      const all = [...roles.keys()].filter((node) => roles[node] === role);
-      const jobs = this.divided.has(role) ? jobsOf(role, roles, turns.flat()) : [all];
-      return jobs.some((nodes) => isUneven(nodes.map((node) => turns.map((turn) => busyIn(turn, node)))));
+    const hasBusierNode = (sample: Sample) => (role: string) => {
+      const jobs = this.divided.has(role) ? jobsOf(role, sample) : [jobsOf(role, sample).flat()];
+      return jobs.some((nodes) =>
+        isUneven(nodes.map((node) => sample.turns.map((turn) => busyIn(turn, node)))),
+      );
     };
-    this.uneven = new Set([...this.rotating].filter((role) => long.some((one) => hasBusierNode(role, one))));
-    this.loadVaries =
-      screened.hasRareWork || this.uneven.size > 0 || samples.some(([, turns]) => differ(turns.map(loadOf)));
-    this.varies = this.loadVaries || samples.some(([, turns]) => differ(turns.map(latencyOf)));
+    const { keys, popularity } = subject.workload;
+    const isSkewed =
+      dependsOnKeys && keys > 1 && (popularity !== undefined || keys < EVEN_KEYS * typical.shape.nodes);
+    this.uneven = new Set(
+      isSkewed ? rotating : telling.flatMap((one) => rotating.filter(hasBusierNode(one))),
+    );
+    const varies = (describe: (turn: readonly Booked[]) => string): boolean =>
+      samples.some(({ turns }) => differ(turns.map(describe)));
+    this.loadVaries = screened.hasRareWork || this.uneven.size > 0 || varies(loadOf);
+    this.varies = this.loadVaries || varies(latencyOf);
+  }
+
+  private sample(point: Point, requests: number): Sample {
+    const { subject } = this.screened;
+    const size = turnsAt(subject, point);
+    const turns = turnsOf(this.traced(point, inTurns(requests, size, 3)), size);
+    return { point, roles: rolesAt(subject, point), turns };
+  }
+
+  /** Traces a few requests at the user's shape, in a cluster that hides no choice, and at the roomy shapes. */
+  private firstSamples(): Sample[] {
+    const { shape } = this.screened.typical;
+    const at = (own: Shape): Sample => this.sample(this.loadPoint(own), FIRST_REQUESTS);
+    const first = at(shape);
+    const sizes = shape.nodes < LARGER_CLUSTER ? [0, 1, 2, 3].map((more) => LARGER_CLUSTER + more) : [];
+    const larger = sizes
+      .values()
+      .map((nodes) => ifAllowed(() => at({ ...shape, nodes })))
+      .find(Boolean);
+    return [first, larger, ...this.roomy.map((own) => ifAllowed(() => at(own)))].flatMap((one) => one ?? []);
   }
 
   private longCount(point: Point): number {
-    return inTurns(REQUESTS_PER_NODE * point.shape.nodes, turnsAt(this.screened.subject, point), 3);
+    return inTurns(
+      Math.max(VARYING_REQUESTS, REQUESTS_PER_NODE * point.shape.nodes),
+      turnsAt(this.screened.subject, point),
+      3,
+    );
   }
 
   /** Returns the number of requests to trace: one turn if all are alike, and many if keys or rare work decide. */
@@ -183,8 +203,18 @@ export class Traces {
     );
   }
 
+  /** Estimates the uses that tracing a shape takes. A long trace counts less, because a shape needs only one. */
+  costOf(shape: Shape): number {
+    const point = this.loadPoint(shape);
+    const requests =
+      this.divided.size > 0
+        ? this.longCount(point) / TRACES_PER_SHAPE
+        : turnsAt(this.screened.subject, point);
+    return this.usesOfOne(shape.nodes) * requests;
+  }
+
   /** Estimates the uses that one request causes, from their growth between the traced sizes. */
-  usesOfOne(nodes: number): number {
+  private usesOfOne(nodes: number): number {
     const known = [...this.usesAt].sort(([a], [b]) => a - b);
     const [small, few] = known[0];
     const [large, many] = known[known.length - 1];

@@ -3,6 +3,7 @@
 import { randomStreams } from "../../core/random/random.ts";
 import type { Shape } from "../algebra/named-counts.ts";
 import { type System, solved } from "../algebra/shorten.ts";
+import { FACTORS, WAITS } from "../algebra/symbols.ts";
 import { ONE, substituted, type Term, type Values, valueAt } from "../algebra/terms.ts";
 import { type Basis, basisOf, type Completed } from "../terms/basis.ts";
 import { batchingOf, forCounting } from "../terms/batching.ts";
@@ -30,6 +31,7 @@ const SAMPLES = 84;
 const OWN_WEIGHT = 2;
 /** A rate at which every batch has one request. */
 const IDLE_RATE = 1e-6;
+/** A wait for a wide range gets a term or a factor for this fraction of the gain that a sweep demands. */
 const THRIFT = 0.1;
 /** Below this fraction of the rate at which single requests fill a resource, a protocol hardly needs its batches. */
 const HARDLY_BATCHED = 0.85;
@@ -124,6 +126,9 @@ export function withAllKinds(basis: Basis, { system, symbols }: Completed): Gene
   const { structure, batching, packets } = basis;
   const { read, screened, finder } = structure;
   const { clientLatency, ...others } = system;
+  const all = { ...symbolsFor(screened.subject), ...symbols };
+  // A wait with one term is printed as that term.
+  const { meaning } = all[WAITS[0] in system && !(WAITS[1] in system) ? WAITS[0] : "wait"];
   const ofRead =
     read && packets.alone(inBatch(structure, batching, read, new FormTerms(finder).maximum(read.paths)));
   return {
@@ -134,7 +139,13 @@ export function withAllKinds(basis: Basis, { system, symbols }: Completed): Gene
       ...(staysUnbatched(basis) && { unbatchedDemand: unbatchedDemand(basis) }),
       ...(structure.write.toClient !== null && { clientLatency }),
     },
-    symbols: { ...symbolsFor(screened.subject), ...symbols },
+    symbols: {
+      ...all,
+      wait: {
+        ...all["wait"],
+        meaning: FACTORS[0] in system ? `${meaning} (the factors are fitted)` : meaning,
+      },
+    },
   };
 }
 

@@ -2,9 +2,9 @@
 
 import { mapValues } from "../../core/collections/records.ts";
 import type { Symbols } from "../../formula/field-symbols.ts";
-import type { NamedCount } from "../algebra/named-counts.ts";
+import type { NamedCount, Shape } from "../algebra/named-counts.ts";
 import { NEGLIGIBLE, pruned, type System, solved, type Target } from "../algebra/shorten.ts";
-import { FACTORS, TAIL_WAITS } from "../algebra/symbols.ts";
+import { FACTORS, inputName, TAIL_WAITS } from "../algebra/symbols.ts";
 import { namesIn, type Values } from "../algebra/terms.ts";
 import { type Basis, basisOf } from "../terms/basis.ts";
 import type { Batching } from "../terms/batching.ts";
@@ -13,7 +13,7 @@ import { type Covered, isClosed, situationOf } from "../terms/situation.ts";
 import type { Structure } from "../terms/structure.ts";
 import { BANDWIDTHS } from "../trace/costs.ts";
 import { symbolsFor } from "../trace/inputs.ts";
-import { leftOutOf } from "../trace/subject.ts";
+import { allowedSize, isTied, leftOutOf } from "../trace/subject.ts";
 import { closedLoopOf } from "./closed-loop.ts";
 import { loadOnlyOf, openLoopOf } from "./open-loop.ts";
 import { type NodeMetric, roleLoadsOf } from "./role-loads.ts";
@@ -78,6 +78,17 @@ export function targetAt(
   };
 }
 
+/** Lists the sizes at which any role of a user's protocol may be the busiest: the traced ones, and each role alone. */
+function otherRoleSizes({ screened: { subject }, regular, swept }: Structure): Shape[] {
+  if (!subject.protocol.isUserDefined || subject.variables.length === 0) return [];
+  const least = isTied(subject) ? 1 : swept[0].nodes;
+  const smallest = subject.variables.map((name) => {
+    const nodes = allowedSize(subject, { [name]: 1 }, least) ?? swept[0].nodes;
+    return { ...swept[0], nodes, [inputName(name)]: 1 };
+  });
+  return [...regular, ...smallest].map((shape) => subject.counts.at(shape));
+}
+
 /** @param latencies the latencies that are wanted, the main one first */
 export async function shortForms(
   given: Structure,
@@ -121,12 +132,19 @@ export async function shortForms(
   );
   // The lower bound on the users' latency must hold even if they saturate the system at every swept point.
   const alone = isClosed(covered[0]) ? spaced(situations.map(({ inputs }) => inputs)) : [];
+  const loads = results.filter(
+    (name) => ![...LATENCIES, "throughput", ...tails.map((one) => one.name)].includes(name),
+  );
+  const resized = otherRoleSizes(given).map((shape) =>
+    targetAt(whole, loads, { ...situations[0].inputs, ...shape }, NEGLIGIBLE_BEYOND),
+  );
   const targets = [
     ...alone.map((one) => targetAt(whole, ["aloneLatency"], { ...one, userCount: 1 }, NEGLIGIBLE_ALONE)),
     ...spaced(situations.map(({ inputs }) => inputs)).map((one) => targetAt(whole, results, one, NEGLIGIBLE)),
     ...(beyond.length === 0 ? [] : spaced(beyond)).map((one) =>
       targetAt(whole, results, one, NEGLIGIBLE_BEYOND),
     ),
+    ...resized.filter((one) => Object.values(one.results).every(Number.isFinite)),
   ];
   // The size of a batch stays whole, so that the utilization reaches 1 only at the capacity. So do both bounds
   // on the users' latency, even if the sweep reaches only one.

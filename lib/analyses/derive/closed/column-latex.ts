@@ -61,6 +61,8 @@ export function widthOf(term: Term, notation: Notation): number {
     case "approximate":
       return of(term.of);
     case "call":
+      // No part of a list is worth a name.
+      if (term.name === "listed") return EMS.letter;
       return (
         total(term.args.map((arg) => of(arg) + 0.5)) +
         EMS.brackets +

@@ -107,13 +107,14 @@ function narrowed(written: InSettings, known: Readonly<Record<string, string>>):
     for (let part: Term | undefined; !fitsColumn(term, notation);) {
       part = partToName(termsIn(term).find((one) => !fitsColumn(one, notation)) as Term, notation);
       if (part === undefined) break;
-      const label = `${COLUMN_PART}${++count}`;
       const text = textOf(part);
-      [system[label], notation[label], meanings[label]] = [
-        part,
-        `A_{${count}}`,
-        `a part of ${name}, which has a name only so that the equation fits a column`,
-      ];
+      const twin = Object.keys(system).find(
+        (one) => one.startsWith(COLUMN_PART) && textOf(system[one]) === text,
+      );
+      const label = twin ?? `${COLUMN_PART}${++count}`;
+      system[label] = part;
+      notation[label] ??= `A_{${count}}`;
+      meanings[label] ??= `a part of ${name}, which has a name only so that the equation fits a column`;
       term = replaced(term, (one) => (textOf(one) === text ? symbol(label) : undefined));
     }
     system[name] = term;
