@@ -52,6 +52,53 @@ export const twoPools = poolOf("test-two-pools", (_op, turn, workers, nodes) => 
   return [1 + (turn % workers), ...(others > 0 ? [1 + workers + (turn % others)] : [])];
 });
 
+/** Every `period`-th request goes to a worker, and node 0 replies to all of them at once. */
+export const sampledPool = defineProtocol({
+  name: "test-sampled-pool",
+  entry: "leader",
+  answers: "none",
+  parameters: {
+    workers: count("nodes that compute", 2),
+    period: { dimension: "one", integer: true, min: 1, default: 50, meaning: "requests per task" },
+  },
+  check({ workers }, nodes) {
+    if (nodes !== 1 + workers) throw new Error("the roles do not fit the nodes");
+  },
+  boot: () => ({ turn: 0 }),
+  bytes: (_message: Message<"task">) => 64,
+  request(node, op, context) {
+    const { workers, period } = context.settings;
+    const turn = ++node.turn / period;
+    if (Number.isInteger(turn)) context.send(1 + (turn % workers), { kind: "task", op, turn });
+    context.reply(op, op.id);
+  },
+  messages: { task: (_node, _message, _from, context) => context.compute(0.01) },
+});
+
+/** A request passes a random node of each of two tiers, which compute for 1 ms. All messages are of one kind. */
+export const twoTiers = defineProtocol({
+  name: "test-two-tiers",
+  entry: "leader",
+  answers: "none",
+  parameters: { first: count("nodes of the first tier", 2), second: count("nodes of the second tier", 3) },
+  check({ first, second }, nodes) {
+    if (nodes !== 1 + first + second) throw new Error("the roles do not fit the nodes");
+  },
+  boot: () => ({}),
+  bytes: (_message: Message<"hop">) => 64,
+  request(_node, op, context) {
+    context.send(1 + context.random.integer(context.settings.first), { kind: "hop", op, turn: 0 });
+  },
+  messages: {
+    hop(_node, message, _from, context) {
+      const { first, second } = context.settings;
+      if (context.self === 0) return context.reply(message.op, message.op.id);
+      context.compute(0.001);
+      context.send(context.self <= first ? 1 + first + context.random.integer(second) : 0, message);
+    },
+  },
+});
+
 interface Sizes {
   readonly gateways: number;
   readonly logs: number;

@@ -2,7 +2,15 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fullTree, hashedPool, pipeline, twoPools, workerPool } from "../derive/roles.fixture.ts";
+import {
+  fullTree,
+  hashedPool,
+  pipeline,
+  sampledPool,
+  twoPools,
+  twoTiers,
+  workerPool,
+} from "../derive/roles.fixture.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
 import { formula } from "../scenario/formula.ts";
 import { scenario } from "../scenario/scenario.ts";
@@ -104,6 +112,21 @@ test("few keys, or two pools with one kind of message, still share the work", as
   };
   near(await demandOf(hashedPool, { nodes: 4, workers: 3, keys: 99 }), 1e-3 / 3, 0.1);
   near(await demandOf(twoPools, { nodes: 6, workers: 2 }), 1e-3 / 2);
+});
+
+async function idealFormulaOf(protocol: Parameters<typeof scenario>[0]): Promise<string> {
+  const one = study(scenario(protocol, { hardware: "ideal", rtt: "1 ms", rate: 100 }));
+  return (await one.compareWith("derived").run(RUN)).closedForms[0].text;
+}
+
+test("the smaller of two tiers is the busier, although they have one kind of message", async () => {
+  const text = await idealFormulaOf(twoTiers);
+  near(capacityAt(text, { nodes: 12, first: 9, second: 2 }), 2000);
+  near(capacityAt(text, { nodes: 12, first: 4, second: 7 }), 4000);
+});
+
+test("a setting that decides how rare some work is becomes a symbol", async () => {
+  near(capacityAt(await idealFormulaOf(sampledPool), { nodes: 4, workers: 3, period: 20 }), 6000, 0.05);
 });
 
 test("a tree's copies have a bound, and its derivation fits a page", async () => {

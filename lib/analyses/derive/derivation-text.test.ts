@@ -24,7 +24,7 @@ test("a plain summary has no caveats", () => {
   assert.match(text, /Capacity = min.*\n.*the leader's CPU limits it to 400\/s/);
   assert.match(
     text,
-    /Symbols: n number of nodes;.*; T_write latency of a write in an idle system; ρ [^;]+\.$/,
+    /Symbols: n number of nodes \(\d+\);.*; T_write latency of a write in an idle system; ρ [^;]+\.$/,
   );
   assert.doesNotMatch(text, /≈|full batches|Conflicting write|n ≥|Per read/);
   assert.deepEqual(derivationOf().assumptions.slice(2), [

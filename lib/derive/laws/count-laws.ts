@@ -3,7 +3,7 @@
 import { greatestDivisor } from "../../core/math/divisor.ts";
 import { sumOfCounts } from "../algebra/count-sums.ts";
 import type { NamedCounts, Shape, Wish } from "../algebra/named-counts.ts";
-import { call, namesIn, number, ONE, product, sum, type Term, ZERO } from "../algebra/terms.ts";
+import { call, namesIn, number, ONE, partsOf, product, sum, type Term, ZERO } from "../algebra/terms.ts";
 import { type LawTerm, lawTerms, NAMED_RANK, TREE_RANK } from "./dictionary.ts";
 import {
   type Division,
@@ -68,13 +68,15 @@ export class CountLaws {
     return sumOfCounts([product([number(factor), name]), number(offset - factor * inName)]);
   }
 
-  /** Lists the divisors that may turn a whole total into a mean: the nodes, all but one or two of them, a role, or the smaller of two. */
+  /** Lists the divisors that may turn a whole total into a mean: the nodes, all but one or two of them, a role, or a term in two roles. */
   private divisors(): Law[] {
     const [nodes, ...settings] = this.sizes;
-    const smaller = this.plain.filter(({ term }) => term.kind === "call" && term.name === "min");
+    const ofTwo = this.plain.filter(
+      ({ term }) => partsOf(term).length === 2 && partsOf(term).every(({ kind }) => kind === "symbol"),
+    );
     return [
       ...[0, -1, -2].map((offset) => ({ term: nodes, factor: 1, offset })),
-      ...[...settings, ...smaller].map((term) => ({ term, factor: 1, offset: 0 })),
+      ...[...settings, ...ofTwo].map((term) => ({ term, factor: 1, offset: 0 })),
     ];
   }
 

@@ -123,6 +123,7 @@ export function lawTerms(settings: readonly string[], sizes: System = {}): LawTe
     [NAMED_RANK, [...groups, ...QUORUMS]],
     [3.5, [...percentages, ...knobs].flatMap(rounded)],
     [4, forMajority],
+    [4.5, sums.flatMap((one) => [one, lessOne(one)]).flatMap((one) => rounded(over(one, TWO)))],
     [5, [...[TWO, ...knobs, number(3)].flatMap(levelsOf), ...[NODES, OTHERS].map(root).flatMap(rounded)]],
     [TREE_RANK, perLevel],
     [6.2, knobs.map(levelsOrChain)],

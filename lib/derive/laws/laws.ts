@@ -200,7 +200,7 @@ export function widestThreshold(
 ): Threshold | null {
   const valid = terms
     .map((term) => ({ term, least: Math.floor(Math.max(...bad.map(term.at))) + 1 }))
-    .filter(({ term, least }) => Number.isFinite(least) && term.at(own) >= least);
+    .filter(({ term, least }) => Number.isFinite(least + term.at(own)) && term.at(own) >= least);
   const admitted = valid.map(({ term, least }) => good.filter((shape) => term.at(shape) >= least).length);
   return valid[admitted.indexOf(Math.max(...admitted))] ?? null;
 }

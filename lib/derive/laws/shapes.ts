@@ -340,10 +340,10 @@ const ENOUGH_VALUES = 5;
 /** A role of this many nodes shows whether they take turns. */
 const ROOMY_ROLE = 3;
 
-/** Returns a shape in which each role of a user's protocol has several nodes. */
+/** Returns a shape in which each role of a user's protocol has several nodes, and no two have equally many by default. */
 function roomyShapes(maker: ShapeMaker, { protocol, system }: Subject, counting: readonly string[]): Shape[] {
   if (!protocol.isUserDefined || counting.length === 0) return [];
-  const values = counting.map((name) => [name, Math.max(ROOMY_ROLE, Number(system.settings[name]))]);
+  const values = counting.map((name, i) => [name, Math.max(ROOMY_ROLE, Number(system.settings[name])) + i]);
   const shape = maker.fitted(Object.fromEntries(values), ROOMY_ROLE);
   return shape === null ? [] : [shape];
 }

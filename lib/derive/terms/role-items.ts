@@ -1,6 +1,6 @@
 /** Lists the work of each role by kind of message, with a law for every count, and adds it up to the load. */
 
-import { sum } from "../../core/math/sum.ts";
+import { average, sum } from "../../core/math/sum.ts";
 import { listed } from "../../core/words.ts";
 import { sumOfCounts } from "../algebra/count-sums.ts";
 import type { Shape } from "../algebra/named-counts.ts";
@@ -13,7 +13,7 @@ import { blockMean } from "../trace/measured.ts";
 import { type Label, type Piece, Splitter, secondsIn } from "../trace/pieces.ts";
 import { rolesAt } from "../trace/roles.ts";
 import { type Subject, turnsAt } from "../trace/subject.ts";
-import { kindsByNode, type NodeKinds, type Traces, turnsOf } from "../trace/traces.ts";
+import { kindsByNode, type NodeKinds, type Traces, tiersOf, turnsOf } from "../trace/traces.ts";
 import { heaviestDuty, itemsOfDuty } from "./duties.ts";
 import { formOfItems, type Item, itemsOf, scaledItems, secondsOf, type Tally, tallyOf } from "./items.ts";
 import {
@@ -135,6 +135,8 @@ export class Parts {
     );
 }
 
+const ROUNDING = 1e-6;
+
 interface Work {
   readonly roles: ReadonlyMap<
     string,
@@ -170,7 +172,9 @@ function workAt(traces: Traces, splitter: Splitter, parts: Parts, shape: Shape):
         traces.loadVaries,
       );
     const working = traces.divided.has(role) ? all.filter((node) => workOf(node).value > 0) : [];
-    const sharing = working.length > 0 ? working : all;
+    const tiers = working.length > 0 ? tiersOf(booked, working) : [all];
+    const meanOf = (tier: readonly number[]): number => average(tier.map((node) => workOf(node).value));
+    const sharing = tiers.reduce((a, b) => (meanOf(b) > (1 + ROUNDING) * meanOf(a) ? b : a));
     const members = sharesEqually ? sharing : busiestAmong(all, workOf);
     const samples = byNode.map((turn) => members.flatMap((node) => turn[node]));
     const tally = tallyOf(samples, traces.loadVaries, size * members.length);

@@ -13,7 +13,7 @@ function cost(script: Script): string | null {
   return found && `${found.name} ${found.value}`;
 }
 
-test("handler time is one call's duration if calls are equal and frequent, and otherwise the mean", () => {
+test("handler time is the common unit of frequent calls, and otherwise the mean", () => {
   assert.equal(
     cost(() => ({})),
     null,
@@ -28,7 +28,7 @@ test("handler time is one call's duration if calls are equal and frequent, and o
   );
   assert.equal(
     cost((i) => ({ compute: i % 2 === 0 ? 10 : 4 })),
-    "handlerTime 7",
+    "handlerTime 2",
   );
 });
 

@@ -67,13 +67,17 @@ function unitOf(durations: readonly number[]): number {
 export function handlerCostOf(subject: Subject, point: Point, latency: number): HandlerCost | null {
   const hasSettings = subject.costs.some(({ setting }) => setting !== undefined);
   const requests = hasSettings ? 24 : REQUESTS;
+  // A setting may decide how rare the work is, so its count must not be a part of the cost.
+  const hasCounts =
+    subject.protocol.isUserDefined &&
+    Object.values(subject.protocol.parameters).some((one) => "dimension" in one && one.dimension === "one");
   const unitAt = (payload: number): [unit: number, durations: Set<number>] => {
     const byNode = fixedDurations(subject, { ...point, payload }, latency / 4, requests);
     const all = byNode.flat();
     const distinct = new Set(all);
     const busiest = Math.max(...byNode.map((own) => own.reduce((sum, seconds) => sum + seconds, 0)));
     return [
-      distinct.size <= FEW_DURATIONS && all.length >= requests / 4
+      distinct.size <= FEW_DURATIONS && all.length > 0 && (hasCounts || all.length >= requests / 4)
         ? unitOf([...distinct])
         : busiest / requests,
       distinct,

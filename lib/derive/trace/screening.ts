@@ -51,6 +51,8 @@ export interface Screened {
 const BEHAVIORS: readonly Behavior[] = ["timed", "mixed", "same"];
 const LARGER_CLUSTER = 8;
 const REQUESTS = 24;
+/** A setting of a user's protocol may change only work that is rare, or that a node keeps for many requests. */
+const MANY_REQUESTS = 300;
 export const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 /** In a shipped protocol, integer settings above this value are limits, such as batch sizes, rather than numbers of nodes. */
 const MAX_VARIABLE = 64;
@@ -95,17 +97,17 @@ export function pace(subject: Subject, point: Point): { readonly latency: number
 
 type Sampler = (subject: Subject, point: Point) => Sample;
 
-function sampler(subject: Subject, point: Point): Sampler {
+function sampler(subject: Subject, point: Point, requests = REQUESTS): Sampler {
   const { latency, spacing } = pace(subject, point);
   const gap = spacing * latency;
-  const plan = { gaps: evenGaps(REQUESTS, gap), readAt: [(REQUESTS + 1) * gap], latency };
+  const plan = { gaps: evenGaps(requests, gap), readAt: [(requests + 1) * gap], latency };
   return (own, at) => {
     const { latencies, readings } = probe(own, at, plan);
     const [{ nodes, messages }] = readings;
     const sum = (key: "cpu" | "worker" | "syncs"): number =>
       nodes.reduce((total, node) => total + node[key], 0);
     const work = nodes.map(({ cpu, worker, egress }) => cpu + worker + egress);
-    return { latencies, work, busy: (sum("cpu") + sum("worker")) / REQUESTS, messages, syncs: sum("syncs") };
+    return { latencies, work, busy: (sum("cpu") + sum("worker")) / requests, messages, syncs: sum("syncs") };
   };
 }
 
@@ -267,8 +269,8 @@ function changesRequests(
 export function screen(stated: Subject): Screened {
   const start = typicalPoint(stated);
   const given = { ...stated, readsRegions: readsRegions(stated, start) };
-  const sampled = (point: Point): [Point, Sampler, Sample] => {
-    const own = sampler(given, point);
+  const sampled = (point: Point, requests = REQUESTS): [Point, Sampler, Sample] => {
+    const own = sampler(given, point, requests);
     return [point, own, own(given, point)];
   };
   const mix = sampled(start);
@@ -288,11 +290,15 @@ export function screen(stated: Subject): Screened {
   const sized = { ...machines, field: fieldOf(machines, start, latency) };
   const [subject, typical] = withHandlerCost(...withCosts(sized, start, times), latency);
   // A setting may matter only to the rarer kind of request.
-  const reads = hasReads && start.reads < 1 ? ifAllowed(() => sampled({ ...start, reads: 1 })) : null;
+  const shares = new Set([start.reads, ...(hasReads ? [0, 1] : [])]);
+  const requests = given.protocol.isUserDefined ? MANY_REQUESTS : REQUESTS;
+  const byKind = [...shares].flatMap(
+    (reads) => ifAllowed(() => [sampled({ ...start, reads }, requests)]) ?? [],
+  );
   const variables = numberSettings(given).flatMap(([name, value, parameter]) => {
     const matters = (other: number): boolean =>
-      [...kinds, ...(reads === null ? [] : [reads])].some(([{ reads: share }, own, usual]) =>
-        changesRequests(subject, { ...typical, reads: share }, own, usual, name, other),
+      byKind.some(([{ reads }, own, usual]) =>
+        changesRequests(subject, { ...typical, reads }, own, usual, name, other),
       );
     return name !== "initialLeader" && otherValues(given, name, value, parameter).some(matters) ? [name] : [];
   });

@@ -73,11 +73,29 @@ interface Sample {
   readonly turns: readonly Booked[][];
 }
 
-/** Groups the nodes of a role by the kinds of their messages. */
-function jobsOf(role: string, { roles, turns }: Sample): number[][] {
+function hopsUntil(last: Use): number {
+  let hops = 0;
+  for (let use: Use | null = last; use !== null; use = use.cause) if (use.activity === "delay") hops++;
+  return hops;
+}
+
+/** Divides nodes into the tiers that requests pass in turn. They are one tier if some of their hops overlap. */
+export function tiersOf(booked: readonly Booked[], nodes: readonly number[]): (readonly number[])[] {
+  const received = booked.flatMap(({ uses }) => uses).filter(({ activity }) => activity === "receive");
+  const byNode = Map.groupBy(received, ({ node }) => node);
+  const hops = new Map(nodes.map((node) => [node, [...new Set(byNode.get(node)?.map(hopsUntil))].sort()]));
+  const tiers = [...Map.groupBy(nodes, (node) => String(hops.get(node))).values()];
+  const own = tiers.map(([node]) => hops.get(node) ?? []);
+  const areApart = own.every((one) => one.length > 0) && new Set(own.flat()).size === own.flat().length;
+  return areApart ? tiers : [nodes];
+}
+
+/** Groups the nodes of a role by the kinds of their messages, and then by tier. */
+function jobsOf(role: string, { roles, turns }: Sample): (readonly number[])[] {
   const kinds = kindsByNode(turns.flat(), roles.length);
   const nodes = [...roles.keys()].filter((node) => roles[node] === role);
-  return [...Map.groupBy(nodes, (node) => JSON.stringify(kinds[node])).values()];
+  const alike = Map.groupBy(nodes, (node) => JSON.stringify(kinds[node]));
+  return [...alike.values()].flatMap((own) => tiersOf(turns.flat(), own));
 }
 
 /**

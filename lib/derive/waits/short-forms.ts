@@ -13,7 +13,7 @@ import { type Covered, isClosed, situationOf } from "../terms/situation.ts";
 import type { Structure } from "../terms/structure.ts";
 import { BANDWIDTHS } from "../trace/costs.ts";
 import { symbolsFor } from "../trace/inputs.ts";
-import { allowedSize, isTied, leftOutOf } from "../trace/subject.ts";
+import { leftOutOf } from "../trace/subject.ts";
 import { closedLoopOf } from "./closed-loop.ts";
 import { loadOnlyOf, openLoopOf } from "./open-loop.ts";
 import { type NodeMetric, roleLoadsOf } from "./role-loads.ts";
@@ -78,15 +78,19 @@ export function targetAt(
   };
 }
 
-/** Lists the sizes at which any role of a user's protocol may be the busiest: the traced ones, and each role alone. */
-function otherRoleSizes({ screened: { subject }, regular, swept }: Structure): Shape[] {
-  if (!subject.protocol.isUserDefined || subject.variables.length === 0) return [];
-  const least = isTied(subject) ? 1 : swept[0].nodes;
-  const smallest = subject.variables.map((name) => {
-    const nodes = allowedSize(subject, { [name]: 1 }, least) ?? swept[0].nodes;
-    return { ...swept[0], nodes, [inputName(name)]: 1 };
-  });
-  return [...regular, ...smallest].map((shape) => subject.counts.at(shape));
+/** A role that is this many times as large leaves the work to the others. */
+const VAST = 64;
+
+/** Lists the sizes at which any role of a user's protocol may be the busiest: the traced ones, and the extremes. */
+function otherRoleSizes({ screened: { subject }, regular, swept: [own] }: Structure): Shape[] {
+  const names = subject.protocol.isUserDefined ? subject.variables.map(inputName) : [];
+  const spare = { ...own, nodes: VAST ** 2 * own.nodes };
+  const extremes = names.flatMap((name) => [
+    { ...own, [name]: 1 },
+    { ...spare, [name]: VAST * own[name] },
+  ]);
+  const vast = { ...mapValues(own, (size) => VAST * size), nodes: spare.nodes };
+  return names.length === 0 ? [] : [...regular, ...extremes, vast].map((shape) => subject.counts.at(shape));
 }
 
 /** @param latencies the latencies that are wanted, the main one first */
