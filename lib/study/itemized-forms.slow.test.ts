@@ -25,8 +25,9 @@ test("a tree has two round trips and the work of its relays, at any size and num
   assert.match(form.text, /^k_forward = ceil\(\(nodes - 1\) \/ relays\) - 1$/m);
   assert.match(form.text, /^commitLatency = 2 \* rtt \+ /m);
   assert.doesNotMatch(form.text, /log|sqrt/);
-  assert.deepEqual(rowsOf(form, /^At other costs/).slice(0, 2), [
-    "leader → relays: propose, the copy that the reply needs: rtt / 2 + ((ceil(relays / 2) + 1) * payload + ceil(relays / 2) * h) / bandwidth + cpuSend + cpuReceive",
+  assert.deepEqual(rowsOf(form, /^At other costs/).slice(0, 3), [
+    "leader receives the request: payload / bandwidth + cpuReceive",
+    "leader → relays: propose, the copy that the reply needs: rtt / 2 + ceil(relays / 2) * (payload + h) / bandwidth + cpuSend",
     "relay → leaves: forward, after all copies: rtt / 2 + k_forward * (payload + h) / bandwidth + cpuSend + cpuReceive",
   ]);
   assert.ok(
@@ -34,7 +35,7 @@ test("a tree has two round trips and the work of its relays, at any size and num
   );
   assert.match(String(form.items?.notes), /exact if relays divides nodes - 1/);
   // The sum comes first everywhere, and the list follows it.
-  assert.match(String(result.closedForms), /commitLatency = .*Steps of a write:\n {2}leader → relay/s);
+  assert.match(String(result.closedForms), /commitLatency = .*Steps of a write:\n.*leader → relay/s);
   assert.match(
     closedFormsLatex(result),
     /\\end\{equation\}.*\\emph\{Steps of a write\}.*leader \$\\to\$ relay/s,

@@ -34,7 +34,7 @@ test("the loads and the lists count the headers of each small message's own pack
   );
   assert.doesNotMatch(text, / - h\b/);
   assert.match(text, /its incoming link: +\(payload \+ h\) \* packetFactor \/ bandwidth$/m);
-  assert.match(text, /headers of a packet: +h_packet = 90 B/);
+  assert.match(text, /headers of one packet: +h_packet = 90 B/);
 });
 
 test("a node with a smaller group does not get the formula of the busiest relay", async () => {

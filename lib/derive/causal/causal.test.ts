@@ -96,7 +96,7 @@ slow("Raft's formula is in terms of n", () => {
     "write",
   );
   assert.equal(text, "R(c, L) + the (⌊n/2⌋ + 1)-th smallest of {R(L, j) + t_fsync for j ≠ L; t_fsync}");
-  assert.match(latex, /smallest\}_\{\\lfloor n\/2 \\rfloor \+ 1\}/);
+  assert.match(latex, /smallest\}_\{\\lfloor n\/2 \\rfloor\+1\}/);
 });
 
 slow("a rank that does not name its setting says for which value it holds", () => {

@@ -13,7 +13,7 @@ function cost(script: Script): string | null {
   return found && `${found.name} ${found.value}`;
 }
 
-test("handler time is the common unit of frequent calls, and otherwise the mean", () => {
+test("handler time is the common unit of a few durations, and otherwise the mean", () => {
   assert.equal(
     cost(() => ({})),
     null,
@@ -23,8 +23,8 @@ test("handler time is the common unit of frequent calls, and otherwise the mean"
     "handlerTime 10",
   );
   assert.equal(
-    cost((i) => ({ compute: i % 5 === 0 ? 10 : 0 })),
-    "handlerTime 2",
+    cost((i) => ({ compute: 1 + (i % 10) })),
+    "handlerTime 5.5",
   );
   assert.equal(
     cost((i) => ({ compute: i % 2 === 0 ? 10 : 4 })),

@@ -25,6 +25,8 @@ test("a copy waits for those ahead of it on a link that takes turns, and for all
   const inTurn = [copy(0, 10), copy(1, 20), copy(2, 30), copy(50, 60)];
   assert.deepEqual(copiesUntil(inTurn[1], inTurn), inTurn.slice(0, 2));
   assert.deepEqual(copiesUntil(inTurn[3], inTurn), [inTurn[3]]);
+  const late = [copy(4096, 4106)];
+  assert.deepEqual(copiesUntil(late[0], late), late);
   const shared = [copy(0, 29), copy(1, 29.5), copy(2, 30)];
   assert.deepEqual(copiesUntil(shared[0], shared), shared);
 });

@@ -71,7 +71,7 @@ export function copiesUntil(copy: Use, onLink: readonly Use[]): Use[] {
     busy.push(one);
     free += one.seconds;
   }
-  const inTurn = busy.filter(({ end }) => end < copy.end + ROUNDING);
+  const inTurn = busy.filter(({ end }) => end <= copy.end + ROUNDING);
   const together = busy.filter(({ ready }) => ready < copy.end);
   const missOf = (copies: readonly Use[]): number =>
     Math.abs(copies.reduce((end, { seconds }) => end + seconds, copies[0].ready) - copy.end);
