@@ -36,6 +36,11 @@ function bytesOf(demand: string, points: readonly Values[], term = demand): numb
   return Math.round(valueAt(packetsAt(points, termOf(demand)).alone(termOf(term)), points[0]));
 }
 
+test("a message without a header gets the factor of its packets, at any cluster size", () => {
+  const time = withOwnPackets(termOf("nodes * payload / bandwidth"));
+  near(valueAt(time, { ...LARGE, nodes: 8 }), 8 * 900 * 1.125);
+});
+
 test("messages without a value get their own packets if they share the busiest link with the values", () => {
   const mixed = "(payload + 4 * header) / bandwidth";
   assert.equal(bytesOf(mixed, [SMALL]), 900 + 4 * 225);

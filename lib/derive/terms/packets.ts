@@ -10,6 +10,7 @@ import { termOf } from "../algebra/read-term.ts";
 import type { System } from "../algebra/shorten.ts";
 import {
   isNumber,
+  namesIn,
   number,
   product,
   replaced,
@@ -25,6 +26,8 @@ import {
 
 /** Fraction of a time on a link that small messages must add before they get their own headers in the equations. */
 const NOTABLE = 0.05;
+
+const LARGE_COUNT = 1000;
 
 /** Returns the inputs that describe a network's packets. Without framing, they add no bytes. */
 export function packetInputs({ framing, transport, tcpAckBytes = 0 }: Partial<NetworkSpec>): Values {
@@ -60,8 +63,9 @@ export function bytesOnWire(bytes: Term): Term {
     ]),
   );
   const others = sumOfCounts([headers, negated(payloads)]);
-  // A client's request has no header in a protocol that states none, and its value leaves no other messages.
-  if (isNumber(others) && valueAt(others, {}) < 0) return byFactor(bytes);
+  // Messages without a header leave a negative number of others, at least in a large cluster.
+  const large = Object.fromEntries(namesIn(others).map((name) => [name, LARGE_COUNT]));
+  if (valueAt(others, large) < (isNumber(others) ? 0 : -LARGE_COUNT / 4)) return byFactor(bytes);
   return sum([
     product([payloads, termOf("(payload + header) * setupPackets")]),
     product([others, termOf("header + packetHeaders")]),
