@@ -5,7 +5,7 @@ import type { WorkloadSpec } from "../../core/spec/system.ts";
 import { holds } from "../../models/queueing/checks.fixture.ts";
 import { rivals } from "../behaviors.fixture.ts";
 import { clientsAt as clientsOf, constant, MACHINES, subjectFor } from "../structures.fixture.ts";
-import { clientsAt, clientsAtEntries, sitesAt } from "./layout.ts";
+import { clientsAt, clientsAtEntries, hasClientsEverywhere, sitesAt } from "./layout.ts";
 import type { Subject } from "./subject.ts";
 
 /** Returns a subject whose nodes are at the given sites, and whose clients may use any node. */
@@ -65,5 +65,35 @@ test("locations that enter at one node merge, and clients at every node stay so 
   assert.deepEqual(
     clientsAt(spread([0, 1], clientsOf(0, 1)), 4, () => ({})),
     clientsOf(0, 1, 2, 3).clients,
+  );
+});
+
+test("a master has no site and no clients of its own", () => {
+  const given = spread([0, 1, 0], clientsOf("a", "b"));
+  const subject = { ...given, protocol: { ...given.protocol, masters: 1 } };
+  assert.deepEqual(sitesAt(subject, 4, 1).placement, [0, 1, 2, 0]);
+  assert.deepEqual(
+    clientsAt(subject, 4, () => ({})),
+    clientsOf("lan", "lan 1", "lan 2").clients,
+  );
+});
+
+test("clients are everywhere only if each of several nodes has its own, and there are no others", () => {
+  const isEverywhere = (placement: number[], ...sites: (number | string)[]) => {
+    const { system, workload } = spread(placement, clientsOf(...sites));
+    return hasClientsEverywhere(system, workload);
+  };
+  assert.deepEqual(
+    [
+      isEverywhere([0, 1], 0, 1),
+      isEverywhere([0], 0),
+      isEverywhere([0, 1], 0, "b"),
+      isEverywhere([0, 1], 0, 1, "c"),
+    ],
+    [true, false, false, false],
+  );
+  assert.deepEqual(
+    clientsAt(spread([0], clientsOf("a")), 3, () => ({})),
+    [{ at: "lan", share: 1 }],
   );
 });

@@ -5,8 +5,9 @@ import { near } from "../../models/queueing/checks.fixture.ts";
 import { scripted } from "../behaviors.fixture.ts";
 import { constant, MACHINES, RING, subjectFor } from "../structures.fixture.ts";
 import { epochs, voting } from "../topologies.fixture.ts";
-import { type Chain, chainOf, copiesUntil, type Use } from "./ledger.ts";
+import { byCodePoint, type Chain, chainOf, copiesUntil, isSameTime, type Use } from "./ledger.ts";
 import { probe } from "./probe.ts";
+import { bookedOf, use } from "./programs.fixture.ts";
 import type { Subject } from "./subject.ts";
 
 const copy = (ready: number, end: number): Use => ({
@@ -62,4 +63,29 @@ test("work that the reply does not wait for is booked, but is not on its chain",
 
 test("a reply that waits for a periodic timer does not lead back to its request", () => {
   assert.equal(traced(subjectFor(epochs(MACHINES))).isWhole, false);
+});
+
+test("times are equal within a rounding error, and texts are ordered by code point", () => {
+  assert.deepEqual(
+    [2 ** -45, 2 ** -44].map((more) => isSameTime(1, 1 + more)),
+    [true, false],
+  );
+  assert.deepEqual(["b", "a", "Z", "a"].sort(byCodePoint), ["Z", "a", "a", "b"]);
+});
+
+test("a chain follows the CPU's previous user after a wait, and the cause otherwise", () => {
+  const booked = bookedOf();
+  const other = use("compute", { seconds: 5, end: 5, cause: booked.start });
+  const chainAfter = (seconds: number) => {
+    const delay = use("delay", { seconds, end: seconds, cause: booked.start });
+    const reply = use("receive", { ready: seconds, end: 6, cause: delay });
+    return chainOf({ ...booked, reply, uses: [other, delay, reply] }).uses.map(({ activity }) => activity);
+  };
+  assert.deepEqual(
+    [chainAfter(3), chainAfter(5)],
+    [
+      ["compute", "receive"],
+      ["delay", "receive"],
+    ],
+  );
 });

@@ -77,3 +77,11 @@ test("locations take turns, unless the plan names them", () => {
     ],
   );
 });
+
+test("by default, a probe waits 4095 times the expected latency", () => {
+  const isAnswered = (compute: number) => {
+    const subject = subjectFor(scripted(() => ({ compute, trips: 1 })));
+    return Number.isFinite(probe(subject, subject.at, { gaps: [1], latency: 1 }).latencies[0]);
+  };
+  assert.deepEqual([4090, 4100].map(isAnswered), [true, false]);
+});

@@ -1,13 +1,32 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { mapValues } from "../../core/collections/records.ts";
 import { DomainError, LimitError } from "../../core/errors.ts";
+import type { NumberParameter } from "../../core/settings/parameters.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
+import { protocolNamed } from "../../protocols/index.ts";
+import type { Context } from "../../simulation/protocol.ts";
 import { slow } from "../../slow.fixture.ts";
 import { LOCAL, scripted } from "../behaviors.fixture.ts";
 import { clientsAt, constant, MACHINES, RING, subjectFor } from "../structures.fixture.ts";
 import { epochs } from "../topologies.fixture.ts";
-import { headerOf, pace, screen } from "./screening.ts";
-import { ifAllowed } from "./subject.ts";
+import { asShipped, programmed } from "./programs.fixture.ts";
+import {
+  behaviorAt,
+  changesRequests,
+  differ,
+  fieldOf,
+  headerOf,
+  isFractional,
+  otherValues,
+  pace,
+  readsRegions,
+  sampler,
+  screen,
+  timesAt,
+  typicalPoint,
+} from "./screening.ts";
+import { ifAllowed, type Subject } from "./subject.ts";
 
 const screened = (...given: Parameters<typeof scripted>) => screen(subjectFor(scripted(...given)));
 
@@ -161,4 +180,217 @@ test("a small difference between requests makes them mixed", () => {
 test("a setting that the protocol derives is no variable", () => {
   const subject = subjectFor(scripted((_i, _operation, { width }) => ({ trips: width }), { width: 3 }));
   assert.deepEqual(screen({ ...subject, given: { ...subject.given, width: 0 } }).variables, []);
+});
+
+test("typical costs fall from the delay to the disk, the link, and the CPU, and a stated cost stays", () => {
+  const given = subjectFor();
+  const costs = { ...mapValues(given.at.costs, () => 0), delay: 10 };
+  const typical = (own: object) =>
+    typicalPoint({ ...given, at: { ...given.at, costs: { ...costs, ...own } } }).costs;
+  const { fsync, bandwidth, cpuSend, cpuReply, cpuReceive, cpuRequest, cpuExecute } = typical({});
+  assert.deepEqual([fsync, cpuReply, cpuRequest, cpuExecute], [7, cpuSend, cpuReceive, 0]);
+  const descending = [10, fsync, 1040 * bandwidth, cpuSend, cpuReceive, 0.1];
+  assert.ok(
+    descending.every((time, i) => i === 0 || time < descending[i - 1]),
+    String(descending),
+  );
+  assert.equal(typical({ fsync: 2 })["fsync"], 2);
+});
+
+test("a sample has the CPU time per request, and the work of each node", () => {
+  const subject = subjectFor();
+  const { latencies, busy, messages, syncs, work } = sampler(subject, subject.at)(subject, subject.at);
+  assert.deepEqual([latencies.length, messages, syncs], [24, 24 * 5, 0]);
+  near(busy, 6 * 30e-6);
+  near(work[1], 24 * (30e-6 + 10.4e-6));
+});
+
+test("samples differ in a tenth of a node's work, in most latencies, or in half a message per request", () => {
+  const base = { latencies: [0, 0, 0], busy: 0, messages: 100, syncs: 0, work: [100, 50] };
+  const changes = (one: object) => differ(base, { ...base, ...one });
+  assert.deepEqual(
+    [[100, 46], [100, 44], [100, 55.5], [100]].map((work) => changes({ work })),
+    [false, true, false, true],
+  );
+  assert.deepEqual(
+    [112, 113, 87].map((messages) => changes({ messages })),
+    [false, true, true],
+  );
+  assert.deepEqual(
+    [
+      [1, 0, 0],
+      [1, 1.2e-12, 0],
+      [1, 0.8e-12, 0],
+      [Number.NaN, Number.NaN, 1],
+    ].map((latencies) => changes({ latencies })),
+    [false, true, false, false],
+  );
+});
+
+const COUNT: NumberParameter = { dimension: "one", integer: true, meaning: "a count" };
+const REAL: NumberParameter = { dimension: "one", meaning: "a number" };
+
+test("a setting is fractional if it need not be whole, and either is not or has a maximum of 1", () => {
+  assert.deepEqual(
+    [
+      isFractional(0.5, REAL),
+      isFractional(1, { ...REAL, max: 1 }),
+      isFractional(1, { ...REAL, max: 2 }),
+      isFractional(1, { ...COUNT, max: 1 }),
+    ],
+    [true, true, false, false],
+  );
+});
+
+function triedValues(value: number, parameter: NumberParameter, isUserDefined = true): string {
+  const given = isUserDefined ? subjectFor() : asShipped(subjectFor());
+  const protocol = { ...given.protocol, parameters: { quorum: parameter } };
+  return otherValues({ ...given, protocol, given: { quorum: value } }, "quorum", value, parameter).join(" ");
+}
+
+test("a user's count is tried at its neighbors and at distant values, and a fraction at multiples", () => {
+  assert.deepEqual(
+    [0, 1, 2, 100].map((value) => triedValues(value, COUNT)),
+    ["1", "2", "3 1 2", "101 99 2 125"],
+  );
+  assert.deepEqual(
+    [0.5, 0].map((value) => triedValues(value, { ...REAL, max: 1 })),
+    ["0.125 0.625 1", ""],
+  );
+  assert.equal(triedValues(3, { ...REAL, dimension: "time" }), "");
+});
+
+test("a shipped protocol's count is tried at its neighbors only from 2 to 64", () => {
+  const shipped = protocolNamed("raft").parameters["quorum"] as NumberParameter;
+  assert.deepEqual(
+    [1, 2, 64, 65].map((value) => triedValues(value, shipped)),
+    ["", "3 1", "65 63", ""],
+  );
+  assert.deepEqual([triedValues(1, COUNT, false), triedValues(2, REAL, false)], ["2", ""]);
+});
+
+test("a time is a cost if a quarter more of it moves the latency by 1/400 of it, or the load by 1/40", () => {
+  const isCost = (compute: (i: number, effort: number) => number) => {
+    const subject = subjectFor(
+      scripted((i, _, { effort }) => ({ compute: compute(i, effort) }), { effort: 1e-4 }),
+    );
+    const sample = sampler(subject, subject.at);
+    return timesAt(subject, subject.at, sample, sample(subject, subject.at)).includes("effort");
+  };
+  assert.deepEqual(
+    [90, 110].map((divisor) => isCost((_, effort) => effort / divisor)),
+    [true, false],
+  );
+  assert.deepEqual(
+    [8, 12].map((period) => isCost((i, effort) => (i % period === 0 ? effort : 0))),
+    [true, false],
+  );
+});
+
+test("a field divides what messages have besides a header, apart from whole headers and fragments", () => {
+  const fieldFor = (size: (nodes: number, payload: number) => number) => {
+    const subject = subjectFor(
+      programmed({
+        request: (_node, operation, context) =>
+          context.send(1, { kind: "ping", operation, size: size(context.nodes, operation.bytes) }),
+      }),
+    );
+    return fieldOf(subject, subject.at, 0.01);
+  };
+  assert.deepEqual([fieldFor((_, payload) => payload + 72), fieldFor((nodes) => 40 + 3 * nodes)], [32, 3]);
+  // The default field has 8 bytes.
+  assert.deepEqual(
+    [30, 120, 1023, 1025].map((size) => fieldFor(() => size)),
+    [8, 8, 983, 8],
+  );
+});
+
+test("a protocol reads regions if they change its messages or its latency, also in a larger cluster only", () => {
+  const reads = (act: (context: Context<object, never>, isApart: boolean) => void, placement = [0, 1, 0]) => {
+    const link = constant(1e-3);
+    const network = {
+      ...MACHINES.network,
+      sites: ["a", "b"],
+      placement,
+      oneWay: [
+        [link, link],
+        [link, link],
+      ],
+    };
+    const system = programmed(
+      {
+        request(_node, operation, context) {
+          act(context as never, context.regionOf(0) !== context.regionOf(1));
+          context.reply(operation, operation.id);
+        },
+      },
+      { network },
+    );
+    const subject = subjectFor(system);
+    return readsRegions(subject, subject.at);
+  };
+  const slowerFrom =
+    (nodes: number, seconds = 1e-3): Parameters<typeof reads>[0] =>
+    (context, isApart) =>
+      context.compute(isApart && context.nodes >= nodes ? seconds : 0);
+  assert.deepEqual(
+    [reads(slowerFrom(3)), reads(slowerFrom(8)), reads(slowerFrom(9)), reads(slowerFrom(3), [0, 0, 0])],
+    [true, true, false, false],
+  );
+  // The latency is 30 µs.
+  assert.deepEqual([reads(slowerFrom(3, 40e-12)), reads(slowerFrom(3, 20e-12))], [true, false]);
+});
+
+test("a value that needs a larger cluster is compared there, but only in a user's protocol", () => {
+  const changes = (matters: boolean, value: number, isUserDefined = true) => {
+    const given = subjectFor(
+      scripted((_i, _operation, { width }) => ({ notices: matters ? width : 1 }), { width: 3 }),
+    );
+    const check: Subject["protocol"]["check"] = ({ width }, nodes) => {
+      if (Number(width) >= nodes) throw new Error("too few nodes");
+    };
+    const own = { ...given, protocol: { ...given.protocol, check } };
+    const subject = isUserDefined ? own : asShipped(own);
+    const sample = sampler(subject, subject.at);
+    return changesRequests(subject, subject.at, sample, sample(subject, subject.at), "width", value);
+  };
+  assert.deepEqual([changes(true, 4), changes(false, 4)], [true, false]);
+  assert.deepEqual(
+    [changes(true, 7), changes(false, 7), changes(true, 7, false), changes(true, 500)],
+    [true, false, false, false],
+  );
+});
+
+test("requests are timed if a thousandth of their latency does not shrink with the costs", () => {
+  const behavior = (compute: number) => {
+    const subject = subjectFor(scripted(() => ({ compute })));
+    return behaviorAt(subject, subject.at);
+  };
+  assert.deepEqual([behavior(25e-9), behavior(35e-9)], ["same", "timed"]);
+});
+
+test("requests are mixed if more than three of them differ, apart from the first two", () => {
+  const behavior = (last: number) => {
+    const subject = subjectFor(scripted((i) => ({ trips: i <= last ? 0 : 1 })));
+    return behaviorAt(subject, subject.at);
+  };
+  assert.deepEqual([behavior(5), behavior(6)], ["same", "mixed"]);
+});
+
+test("a setting that changes only rare writes is a variable", () => {
+  const system = scripted((_, { kind }, { width }) => ({ trips: kind === "write" ? width : 0 }), {
+    width: 2,
+  });
+  assert.deepEqual(screen(subjectFor(system, { reads: 0.999 })).variables, ["width"]);
+});
+
+test("the fsync is a cost if writes persist, however rare they are", () => {
+  const system = programmed({
+    request(_node, operation, context) {
+      if (operation.kind === "write") context.persist(operation);
+      context.reply(operation, operation.id);
+    },
+  });
+  const { costs } = screen(subjectFor(system, { reads: 0.9999 })).subject;
+  assert.equal(costs[1].name, "fsync");
 });

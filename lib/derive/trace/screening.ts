@@ -57,7 +57,7 @@ export const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 /** In a shipped protocol, integer settings above this value are limits, such as batch sizes, rather than numbers of nodes. */
 const MAX_VARIABLE = 64;
 
-function typicalPoint({ at, header }: Subject): Point {
+export function typicalPoint({ at, header }: Subject): Point {
   const delay = at.costs["delay"] || 250e-6;
   const fallback: Readonly<Record<string, number>> = {
     delay,
@@ -97,7 +97,7 @@ export function pace(subject: Subject, point: Point): { readonly latency: number
 
 type Sampler = (subject: Subject, point: Point) => Sample;
 
-function sampler(subject: Subject, point: Point, requests = REQUESTS): Sampler {
+export function sampler(subject: Subject, point: Point, requests = REQUESTS): Sampler {
   const { latency, spacing } = pace(subject, point);
   const gap = spacing * latency;
   const plan = { gaps: evenGaps(requests, gap), readAt: [(requests + 1) * gap], latency };
@@ -157,7 +157,7 @@ export function headerOf(subject: Subject, point: Point): number {
 }
 
 /** Returns the largest size that divides what a request's messages have besides payloads and headers, at two sizes. */
-function fieldOf(subject: Subject, point: Point, latency: number): number {
+export function fieldOf(subject: Subject, point: Point, latency: number): number {
   const payload = 2 ** 14;
   const plan = { gaps: [latency], latency, book: { longestTimer: latency } };
   const rests = [point.shape.nodes, point.shape.nodes + 1]
@@ -184,7 +184,12 @@ export const isFractional = (value: number, { integer, max = Infinity }: NumberP
   !integer && (!Number.isInteger(value) || max <= 1);
 
 /** Lists the values that show whether a setting changes a count. It is empty if the setting cannot be a symbol. */
-function otherValues(subject: Subject, name: string, value: number, parameter: NumberParameter): number[] {
+export function otherValues(
+  subject: Subject,
+  name: string,
+  value: number,
+  parameter: NumberParameter,
+): number[] {
   if (parameter.dimension !== "one" || subject.given[name] !== value) return [];
   const least = leastVariable(subject, name);
   const neighbors = value > 1 ? [value + 1, value - 1] : [value + 1];
@@ -195,7 +200,7 @@ function otherValues(subject: Subject, name: string, value: number, parameter: N
 }
 
 /** Lists the protocol's time settings that change the requests at a point. */
-function timesAt(machines: Subject, start: Point, sample: Sampler, base: Sample): string[] {
+export function timesAt(machines: Subject, start: Point, sample: Sampler, base: Sample): string[] {
   return numberSettings(machines).flatMap(([setting, value, { dimension }]) => {
     if (dimension !== "time" || value <= 0) return [];
     const [own, point] = withCosts(machines, start, [costOf(setting)]);
@@ -211,7 +216,7 @@ function timesAt(machines: Subject, start: Point, sample: Sampler, base: Sample)
 const costOf = (setting: string): Cost => ({ name: inputName(setting), perByte: false, setting });
 
 /** Whether requests take other ways if the nodes are in the user's regions, although all delays stay equal. */
-function readsRegions(subject: Subject, point: Point): boolean {
+export function readsRegions(subject: Subject, point: Point): boolean {
   if (occupiedSites(subject.system.network) < 2) return false;
   const larger = { ...point, shape: { nodes: Math.max(point.shape.nodes, LARGER_CLUSTER) } };
   return [point, larger].some((at) =>
@@ -232,7 +237,7 @@ function readsRegions(subject: Subject, point: Point): boolean {
 const NOTABLE_WORK = 0.1;
 
 /** Whether two samples differ in their latency, their messages, or the work of any node. */
-function differ(a: Sample, b: Sample): boolean {
+export function differ(a: Sample, b: Sample): boolean {
   const movesWork = a.work.some((seconds, node) => {
     const other = b.work[node] ?? 0;
     return Math.abs(seconds - other) > NOTABLE_WORK * Math.max(seconds, other);
@@ -242,7 +247,7 @@ function differ(a: Sample, b: Sample): boolean {
 }
 
 /** Whether another value of a setting changes some requests. The cluster grows or shrinks if the value needs that. */
-function changesRequests(
+export function changesRequests(
   subject: Subject,
   point: Point,
   sample: Sampler,
@@ -335,7 +340,7 @@ function keysMatter(subject: Subject, point: Point, latency: number): boolean {
   return JSON.stringify([few.latencies, few.readings]) !== JSON.stringify([many.latencies, many.readings]);
 }
 
-function behaviorAt(subject: Subject, point: Point): Behavior {
+export function behaviorAt(subject: Subject, point: Point): Behavior {
   const sample = sampler(subject, point);
   const { latencies } = sample(subject, point);
   const known = succeeded(subject, latencies);

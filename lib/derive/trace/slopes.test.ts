@@ -2,7 +2,16 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { subjectFor } from "../structures.fixture.ts";
-import { probePayload, quietGap, separated, shrunk, slopesAt, summarized, weightOf } from "./slopes.ts";
+import {
+  byWeight,
+  probePayload,
+  quietGap,
+  separated,
+  shrunk,
+  slopesAt,
+  summarized,
+  weightOf,
+} from "./slopes.ts";
 
 const subject = subjectFor();
 const { at } = subject;
@@ -76,4 +85,22 @@ test("equal paths are summarized by the median, and varying ones by the mean and
   assert.deepEqual(summarized(values, true), { value: 3, error: 2 });
   assert.deepEqual(summarized([7], true), { value: 7, error: 0 });
   assert.deepEqual(summarized([Number.NaN], true), { value: 0, error: 0 });
+});
+
+test("costs are ordered by their time per message, without the delay that the code fixes", () => {
+  const own = { ...subject, costs: [...subject.costs, { name: "fixedDelay", perByte: false }] };
+  assert.deepEqual(
+    byWeight(own, at).map(({ name }) => name),
+    ["delay", "cpuSend", "bandwidth", "cpuReceive", "fsync"],
+  );
+});
+
+test("a slope changes one cost or the payload by 1/256, and tries no smaller payload without need", () => {
+  const own = { ...subject, costs: [{ name: "bandwidth", perByte: true }] };
+  const observed: string[] = [];
+  slopesAt(own, { ...at, payload: 1024, costs: { bandwidth: 256 } }, ({ costs, payload }) => {
+    observed.push(`${payload} ${costs["bandwidth"]}`);
+    return [costs["bandwidth"] * (payload + 40)];
+  });
+  assert.deepEqual(observed, ["1024 256", "1028 256", "1024 257", "1028 257"]);
 });

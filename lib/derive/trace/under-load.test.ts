@@ -3,15 +3,28 @@ import { test } from "node:test";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { slow } from "../../slow.fixture.ts";
 import { LOCAL, rounds, scripted } from "../behaviors.fixture.ts";
-import { BATCHED, MACHINES, screenedFor, structureFor, subjectFor } from "../structures.fixture.ts";
+import {
+  BATCHED,
+  clientsAt,
+  constant,
+  MACHINES,
+  screenedFor,
+  structureFor,
+  subjectFor,
+} from "../structures.fixture.ts";
 import { capacityOf } from "../terms/in-flight.ts";
+import { programmed } from "./programs.fixture.ts";
 import {
   batchesOf,
+  CYCLE_JOB,
   controlled,
   idealWaits,
   meanLatency,
+  probeUnderLoad,
   requestsFor,
   turnsFor,
+  USERS_JOB,
+  utilizationAt,
   withoutIdleTime,
 } from "./under-load.ts";
 
@@ -136,4 +149,105 @@ test("skipping idle time shortens only the gaps in which the queue has drained",
 
 test("a batch has more turns of the locations where their queues remember longer", () => {
   assert.deepEqual([0.1, 0.75, 0.9].map(turnsFor), [6, 48, 60]);
+});
+
+test("a gap is shortened once it exceeds twice the time to drain the queue by 50 ms", () => {
+  const expected = { idleLatency: 0.25, capacity: 2, fullRate: 2, messages: 0 };
+  // The second request waits for 0.5 s, so that the queue counts as drained after 2 * (0.5 + 0.5 + 0.25) s.
+  for (const [gap, shortened] of [
+    [2.54, 2.54],
+    [2.58, 2.53],
+  ])
+    near(withoutIdleTime([0, 0, gap], expected)[2], shortened);
+});
+
+test("idle time is skipped only if requests are alike, and as quick as expected", () => {
+  const lastArrival = (changes: Parameters<typeof screenedFor>[1], delay = 0) => {
+    let last = 0;
+    const system = programmed({
+      request(_node, operation, context) {
+        last = context.localTime();
+        context.compute(delay);
+        context.reply(operation, operation.id);
+      },
+    });
+    const subject = subjectFor(system);
+    probeUnderLoad(screenedFor(subject, changes), subject.at, EXPECTED, { gaps: [0, 10.02] });
+    return Number(last.toFixed(2));
+  };
+  assert.deepEqual(
+    [
+      lastArrival({}),
+      lastArrival({}, 0.015),
+      lastArrival({}, 0.025),
+      lastArrival({ behavior: "mixed" }),
+      lastArrival({ hasRareWork: true }),
+    ],
+    [0.02, 0.02, 10.02, 10.02, 10.02],
+  );
+});
+
+test("evenly spaced requests never wait, and the client's latency includes its round trip", () => {
+  const subject = subjectFor(LOCAL, { arrivals: { process: "deterministic", rate: 1 }, ...clientsAt("lan") });
+  const mean = (isAtClient: boolean) =>
+    Number(
+      meanLatency(screenedFor(subject), { ...subject.at, real: subject }, 0.5 / 30e-6, EXPECTED, 0, {
+        isAtClient,
+      })?.mean,
+    );
+  near(mean(false), 30e-6, 1e-6);
+  near(mean(true), 2.03e-3, 0.01);
+});
+
+/** Returns the result of a measurement, and the number of requests that it took. */
+function counted<Result>(measure: (subject: ReturnType<typeof subjectFor>) => Result): [Result, number] {
+  let requests = 0;
+  const system = scripted(() => {
+    requests++;
+    return {};
+  });
+  return [measure(subjectFor(system)), requests];
+}
+
+test("with several locations, a batch has enough whole turns for the utilization", () => {
+  const requests = (clients: object) =>
+    counted(({ system }) => {
+      const subject = subjectFor(system, clients);
+      return meanLatency(screenedFor(subject), subject.at, 0.01 / 30e-6, EXPECTED, 0, { precision: 10 });
+    })[1];
+  // The 201 requests of a run make batches of 26, and three more batches surround the eight.
+  assert.deepEqual([{}, clientsAt(1, 2, 3), clientsAt(0, 1, 2, 3, 4)].map(requests), [
+    11 * 26,
+    11 * 27,
+    11 * 30,
+  ]);
+});
+
+test("users who never pause each wait for all others, in a run of at least 600 requests after their warm-up", () => {
+  for (const [users, expected] of [
+    [10, 2 * 10 + 600],
+    [400, 5 * 400],
+    [600, 3 * 600],
+  ]) {
+    const [latency, requests] = counted((subject) => CYCLE_JOB.run(screenedFor(subject), subject.at, users));
+    near(Number(latency), users * 30e-6, 1e-6);
+    assert.ok(requests >= expected && requests <= expected + users, `${requests} requests of ${users} users`);
+  }
+});
+
+test("users who think spend 23 rounds in a run, and have no latency if none of them gets a reply", () => {
+  const users = { process: "closed", clients: 60, think: constant(1) } as const;
+  const [latency, requests] = counted((subject) => USERS_JOB.run(screenedFor(subject), subject.at, users, 0));
+  near(Number(latency), 30e-6, 0.05);
+  near(requests, 23 * 60, 0.05);
+  const subject = subjectFor(scripted(() => ({ isDropped: true })));
+  assert.equal(USERS_JOB.run(screenedFor(subject), subject.at, users, 0), null);
+});
+
+test("the utilization is that of the busiest resource, sampled or not", () => {
+  const [utilization, requests] = counted((subject) => utilizationAt(subject, subject.at, 0.3 / 30e-6));
+  near(Number(utilization), 0.3, 0.1);
+  near(requests, 1200, 0.01);
+  const subject = { ...subjectFor(LOCAL), unsampledUse: () => 0.7 };
+  assert.equal(utilizationAt(subject, subject.at, 100), 0.7);
 });
