@@ -7,7 +7,7 @@ import { termOf } from "../algebra/read-term.ts";
 import { solved } from "../algebra/shorten.ts";
 import { isMarked, textOf, valueAt, ZERO } from "../algebra/terms.ts";
 import { lawTerms } from "./dictionary.ts";
-import { exactLaw, type Law, lawOfEqualGroups, type Sample, upperBound } from "./laws.ts";
+import { exactLaw, type Law, lawOfEqualGroups, type Sample, upperBound, widestThreshold } from "./laws.ts";
 import { namedSizes } from "./role-sizes.ts";
 
 const SIZES = [3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 22, 37];
@@ -190,4 +190,136 @@ test("a role that takes the remaining nodes gets a name, which the dictionary ca
       ] as const,
   );
   assert.deepEqual(namedSizes(new Map(followers), ["k", "j"], counts), {});
+});
+
+const NODES = lawTerms([]).slice(0, 1);
+
+test("an exact value may miss its law by a rounding error, and one mean by four standard errors", () => {
+  const fits = (miss: number, error: number) =>
+    exactLaw(
+      NODES,
+      inNodes((n) => (n === 9 ? n + miss : n), SIZES, error),
+    ) !== null;
+  assert.deepEqual(
+    [fits(0.0008, 0), fits(0.0012, 0), fits(0.39, 0.1), fits(0.41, 0.1)],
+    [true, false, true, false],
+  );
+});
+
+test("a few means may miss their law by as much in total as four would", () => {
+  // The limit is 1.6 * sqrt(4) = 3.2 standard errors.
+  const fits = (miss: number) =>
+    exactLaw(NODES, [...inNodes((n) => n), ...inNodes((n) => n + miss, [40], 0.1)]) !== null;
+  assert.deepEqual([fits(0.31), fits(0.33)], [true, false]);
+});
+
+test("a noisy constant is the multiple of a half that its most precise means suggest", () => {
+  const samples = [...inNodes(() => 2.46, [3], 0.05), ...inNodes(() => 4, [4, 5], 1)];
+  assert.deepEqual(written(exactLaw([], samples)), [0, undefined, 2.5]);
+});
+
+test("the factor of noisy means comes from the sizes that are furthest apart, and the offset from all", () => {
+  const misses = new Map([
+    [3, 0.3],
+    [4, -0.3],
+  ]);
+  const samples = inNodes((n) => 1.5 * n + 2 + (misses.get(n) ?? 0), SIZES, 0.15);
+  assert.deepEqual(written(exactLaw(NODES, samples)), [1.5, "nodes", 2]);
+});
+
+test("a count that falls with a term has no law in it", () => {
+  assert.equal(
+    exactLaw(
+      NODES,
+      inNodes((n) => 50 - n),
+    ),
+    null,
+  );
+});
+
+test("a term that stops growing needs no four values", () => {
+  assert.deepEqual(
+    written(
+      exactLaw(
+        lawTerms([]),
+        inNodes((n) => Math.min(n - 1, 3)),
+      ),
+    ),
+    [1, "min(nodes - 1, 3)", 0],
+  );
+});
+
+test("a factor costs a law 0.4 ranks, and an offset 0.2", () => {
+  const winner = (other: string, rank: number) => {
+    const term = termOf(other);
+    const rival = { term, rank, isCapped: false, at: (shape: Shape) => valueAt(term, shape) };
+    return (
+      exactLaw(
+        [...NODES, rival],
+        inNodes((nodes) => rival.at({ nodes })),
+      )?.term === rival
+    );
+  };
+  assert.deepEqual(
+    [0.39, 0.41].map((rank) => winner("2 * nodes", rank)),
+    [true, false],
+  );
+  assert.deepEqual(
+    [0.19, 0.21].map((rank) => winner("nodes + 1", rank)),
+    [true, false],
+  );
+});
+
+test("a law of equal groups needs five of them, and must be close at three quarters of the other shapes", () => {
+  const hasLaw = (equal: number, misses: number[], offset = 0) => {
+    const samples = [
+      ...samplesOf(
+        [2, 4, 6, 8, 10].slice(0, equal).map((nodes) => ({ nodes, k: 2 })),
+        ({ nodes }) => nodes + offset,
+      ),
+      ...misses.map((miss) => ({ shape: { nodes: 3, k: 2 }, value: 3 + offset + miss, error: 0 })),
+    ];
+    return lawOfEqualGroups(NODES, samples, [{ setting: "k", spared: 0 }]) !== null;
+  };
+  assert.deepEqual([hasLaw(5, [1]), hasLaw(4, [1]), hasLaw(5, [1.5])], [true, false, false]);
+  assert.deepEqual([hasLaw(5, [1, -1, 1, 5]), hasLaw(5, [1, 1, 5])], [true, false]);
+  // A fifth of a large count is close, too.
+  assert.deepEqual([hasLaw(5, [24], 97), hasLaw(5, [26], 97)], [true, false]);
+});
+
+test("a bound may have any usual factor, and may exceed a small count by two", () => {
+  for (const factor of [0.5, 1, 1.5, 2, 3, 4])
+    assert.deepEqual(
+      written(
+        upperBound(
+          NODES,
+          inNodes((n) => factor * n - (n === 9 ? 1 : 0)),
+        ),
+      ),
+      [factor, "nodes", 0],
+    );
+  assert.deepEqual(
+    [1, 0.9].map((low) =>
+      written(
+        upperBound(
+          [],
+          inNodes((n) => (n === 9 ? low : 3)),
+        ),
+      ),
+    ),
+    [[0, undefined, 3], null],
+  );
+});
+
+test("a threshold excludes every bad shape, and takes the term that admits the most good ones", () => {
+  const terms = lawTerms(["k"]).slice(0, 2);
+  const own = { nodes: 9, k: 5 };
+  const thresholdOf = (good: Shape[], bad = { nodes: 6, k: 2 }) => {
+    const found = widestThreshold(terms, own, good, [{ nodes: 3, k: 1 }, bad]);
+    return found && `${textOf(found.term.term)} >= ${found.least}`;
+  };
+  assert.deepEqual(
+    [thresholdOf([own]), thresholdOf([{ nodes: 5, k: 3 }]), thresholdOf([own], own)],
+    ["nodes >= 7", "k >= 3", null],
+  );
 });

@@ -75,7 +75,7 @@ const unseenSizes = ({ nodes }: Shape): number[] => [
 const keyOf = (shape: Shape): string => JSON.stringify(shape);
 
 /** Builds the shapes that a protocol allows. */
-class ShapeMaker {
+export class ShapeMaker {
   private readonly subject: Subject;
   /** The settings of a shape that the protocol derives. */
   private readonly derived: readonly string[];
@@ -188,7 +188,7 @@ function derivedSettings(subject: Subject): string[] {
 }
 
 /** Keeps the smallest, the largest, and some evenly spaced shapes between them. */
-function thinned(shapes: readonly Shape[]): Shape[] {
+export function thinned(shapes: readonly Shape[]): Shape[] {
   const sorted = [...new Map(shapes.map((shape) => [keyOf(shape), shape])).values()].sort(
     (a, b) => a.nodes - b.nodes,
   );
@@ -198,7 +198,7 @@ function thinned(shapes: readonly Shape[]): Shape[] {
 }
 
 /** Replaces the nearest usual sizes with the smallest and the largest of a sweep, unless their probes would be long. */
-function withSwept(usual: readonly number[], swept: readonly number[]): number[] {
+export function withSwept(usual: readonly number[], swept: readonly number[]): number[] {
   const sizes = [...usual];
   for (const size of [Math.min(...swept), Math.max(...swept)]) {
     if (sizes.includes(size) || size > MAX_TIMED_SIZE || size < 2) continue;
@@ -211,7 +211,7 @@ function withSwept(usual: readonly number[], swept: readonly number[]): number[]
 }
 
 /** Whether the protocol accepts other values of a setting that it derives, and whether they change a request. */
-function isKnob({ subject, typical, latency }: Screened, name: string): boolean {
+export function isKnob({ subject, typical, latency }: Screened, name: string): boolean {
   const varied = { ...subject, variables: [...subject.variables, name] };
   const maker = new ShapeMaker(varied, []);
   const own = maker.own(Math.max(KNOB_SIZE, typical.shape.nodes));
@@ -275,7 +275,7 @@ export function timedShapes(given: Screened, sweep?: SweptSettings): TimedShapes
 }
 
 /** Traces shapes, and keeps those at which the protocol replies. */
-class Probed {
+export class Probed {
   readonly all = new Map<string, { readonly shape: Shape; readonly isRegular: boolean }>();
   private readonly traces: Traces;
   private readonly kinds: string;
@@ -322,7 +322,7 @@ class Probed {
 }
 
 /** Returns the shapes that differ from a swept one in one setting. */
-function otherValues(maker: ShapeMaker, subject: Subject, own: Shape): Shape[] {
+export function otherValues(maker: ShapeMaker, subject: Subject, own: Shape): Shape[] {
   const { variables } = subject;
   const values = Object.fromEntries(variables.map((name) => [name, own[inputName(name)]]));
   return variables.flatMap((name) => {
@@ -341,7 +341,11 @@ const ENOUGH_VALUES = 5;
 const ROOMY_ROLE = 3;
 
 /** Returns a shape in which each role of a user's protocol has several nodes, and no two have equally many by default. */
-function roomyShapes(maker: ShapeMaker, { protocol, system }: Subject, counting: readonly string[]): Shape[] {
+export function roomyShapes(
+  maker: ShapeMaker,
+  { protocol, system }: Subject,
+  counting: readonly string[],
+): Shape[] {
   if (!protocol.isUserDefined || counting.length === 0) return [];
   const values = counting.map((name, i) => [name, Math.max(ROOMY_ROLE, Number(system.settings[name])) + i]);
   const shape = maker.fitted(Object.fromEntries(values), ROOMY_ROLE);
