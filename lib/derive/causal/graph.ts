@@ -39,7 +39,7 @@ export interface Graph extends Wiring {
 export type Graphs = (entry: number, kind: Trial["kind"]) => readonly Graph[];
 
 /** Builds steps without duplicates, and without waits that other waits imply. */
-class Steps {
+export class Steps {
   readonly list: Step[] = [{ action: 0, needed: 0, after: [] }];
   private readonly implied = new Map<string, boolean>();
 
