@@ -5,10 +5,10 @@ import { near } from "../../models/queueing/checks.fixture.ts";
 import { termOf } from "../algebra/read-term.ts";
 import { solved } from "../algebra/shorten.ts";
 import { symbol, textOf, type Values, valueAt } from "../algebra/terms.ts";
-import { batchingFor, nearValues, singleQueue, situationFor } from "../bases.fixture.ts";
+import { batchingFor, nearValues, singleQueue, situationFor, systemFor } from "../bases.fixture.ts";
 import { rounds } from "../behaviors.fixture.ts";
 import { form, kind, load, MACHINES, role, structureFor, subjectFor } from "../structures.fixture.ts";
-import { type Basis, basisOf, weighted } from "./basis.ts";
+import { type Basis, basisOf, expectedIn, weighted } from "./basis.ts";
 import type { Batching } from "./batching.ts";
 import type { Load } from "./load.ts";
 import type { Structure } from "./structure.ts";
@@ -93,4 +93,16 @@ test("one batch in flight serves its limit of requests per round", async () => {
   assert.equal(basis.slots, null);
   near(values["capacity"], 2 / 0.00209);
   near(valueAt(basis.rounds[0], values), 0.00209);
+});
+
+test("a probe is planned from the client's latency, the rate that is served, and the messages per request of a batch", () => {
+  const expectedWith = (capacity: string) =>
+    expectedIn(
+      structureFor(),
+      systemFor({ capacity, idleLatency: "3", clientTrip: "1", batchRequests: "2" }),
+      situationFor(),
+      0.5,
+    );
+  assert.deepEqual(expectedWith("100"), { idleLatency: 4, capacity: 100, fullRate: 50, messages: 2.5 });
+  assert.equal(expectedWith("1e20").fullRate, 1e12);
 });

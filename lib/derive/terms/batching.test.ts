@@ -9,9 +9,11 @@ import { batchingFor } from "../bases.fixture.ts";
 import { rounds } from "../behaviors.fixture.ts";
 import { MACHINES, screenedFor, subjectFor } from "../structures.fixture.ts";
 import type { Cost } from "../trace/costs.ts";
+import type { Screened } from "../trace/screening.ts";
 import { screen } from "../trace/screening.ts";
 import { subjectOf } from "../trace/subject.ts";
-import { type Batching, batchForms, batchingOf, withoutLimit } from "./batching.ts";
+import { type Batching, batchForms, batchingOf, forCounting, withoutLimit } from "./batching.ts";
+import { lingering } from "./small-protocols.fixture.ts";
 
 /** Returns the size and the wait of each form, at 1,000 requests per second and rounds of 3 ms. */
 function formsAt(batching: Partial<Batching>, inputs: Values): { sizes: number[]; waits: number[] } {
@@ -82,3 +84,47 @@ slow(
     }
   },
 );
+
+function lingeringWith(settings: object, reads = 0): Screened {
+  const subject = subjectFor(lingering({ ...MACHINES, ...settings }), { reads });
+  const costs = [
+    ...subject.costs.filter(({ name }) => name.startsWith("cpu") || name === "delay"),
+    { name: "linger", setting: "linger", perByte: false },
+  ];
+  return screenedFor({
+    ...subject,
+    costs,
+    at: { ...subject.at, costs: { ...subject.at.costs, bandwidth: 0, linger: 0.001 } },
+  });
+}
+
+test("a timer and its limit are found by their effects", () => {
+  assert.deepEqual(batchingOf(lingeringWith({})), batchingFor({ limit: "batch", timer: "linger" }));
+  assert.equal(batchingOf({ ...lingeringWith({}), hasRareWork: true }), null);
+});
+
+test("reads wait for the timer only if they join its batches", () => {
+  assert.deepEqual(
+    [false, true].map((holdsReads) => batchingOf(lingeringWith({ holdsReads }, 0.1))?.hasReads),
+    [false, true],
+  );
+});
+
+test("the bytes that fill a batch are found beside its limit of requests", () => {
+  assert.deepEqual(
+    batchingOf(lingeringWith({ fullAt: 6000 })),
+    batchingFor({ limit: "batch", timer: "linger", fullAt: "fullAt" }),
+  );
+});
+
+test("counting lifts both limits as far as their ranges allow, and notes the timer", () => {
+  const counted = forCounting(
+    lingeringWith({}),
+    batchingFor({ limit: "batch", timer: "linger", fullAt: "fullAt" }),
+  );
+  const { batch, fullAt } = counted.subject.system.settings;
+  assert.deepEqual(
+    [batch, fullAt, counted.hasBatchTimer, forCounting(screenedFor(), null).hasBatchTimer],
+    [500, 64 * 2 ** 20, true, false],
+  );
+});

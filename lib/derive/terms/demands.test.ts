@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { solved } from "../algebra/shorten.ts";
-import { type Values, valueAt } from "../algebra/terms.ts";
+import { textOf, type Values, valueAt } from "../algebra/terms.ts";
 import { batchingFor, nearValues, situationFor } from "../bases.fixture.ts";
 import { BATCHED, kind, LEADER, load, MIXED, READ, role, structureFor } from "../structures.fixture.ts";
+import type { Batching } from "./batching.ts";
 import { demandsOf, keepUpSizes, withWindow } from "./demands.ts";
 
 const INPUTS = situationFor().inputs;
@@ -55,4 +56,35 @@ test("a resource that is lighter at every point does not size the batches", () =
   assert.equal(sizes.length, 1);
   near(valueAt(sizes[0], solved(LIMITED.fixed, inputs)), 9);
   assert.equal(keepUpSizes(LIMITED, "rate", [inputs, { ...inputs, payload: 1e4 }]).length, 2);
+});
+
+test("the busiest role of a batching protocol is chosen at the size that its timer or its limit gives, or else at 8", () => {
+  // The leader takes 10 + 90/k µs per request in batches of k, and a follower a constant time.
+  const isLeader = (micros: number, batching: Partial<Batching>, inputs: Values = {}): boolean => {
+    const follower = role("follower", { cpu: { cpuSend: micros / 20 } });
+    const write = { ...kind(load(LEADER, follower)), saturated: load(...READ.saturated.roles, follower) };
+    return (
+      textOf(
+        demandsOf(structureFor({ write }), batchingFor(batching), { ...INPUTS, ...inputs }).fixed[
+          "cpuPerRequest"
+        ],
+      ) === "cpuReceive"
+    );
+  };
+  assert.deepEqual([isLeader(21, {}), isLeader(22, {})], [true, false]);
+  for (const [batching, inputs] of [
+    [{ timer: "linger" }, { linger: 0.02 }],
+    [{ limit: "batch" }, { batch: 3 }],
+  ] as const)
+    assert.deepEqual([isLeader(39, batching, inputs), isLeader(41, batching, inputs)], [true, false]);
+  assert.equal(isLeader(22, { timer: "linger" }, { linger: 0.02, rate: 0 }), false);
+});
+
+test("a role that is busiest only in full batches still limits the capacity", () => {
+  const follower = role("follower", { cpu: { cpuSend: 1 } });
+  const write = { ...kind(load(LEADER, follower)), saturated: load(...READ.saturated.roles, follower) };
+  nearValues(solved(demandsOf(structureFor({ write }), batchingFor(), INPUTS).fixed, INPUTS), {
+    cpuPerRequest: 10e-6,
+    capacity: 5e4,
+  });
 });

@@ -81,3 +81,26 @@ test("paths that share a cost are grouped, however many others there are", () =>
   const paths: Counts[] = [{ a: 1, b: 1 }, { a: 1, c: 1 }, { d: 1 }, { e: 1 }];
   assert.equal(textOf(terms.maximum(paths.map(form))), "max(a + max(b, c), d, e)");
 });
+
+test("fields join the size of a message if each message has one", () => {
+  const bytes = (payloads: number, fields: number) =>
+    textOf(
+      terms.bytes(
+        form({ ...(payloads > 0 && { "bandwidth:payload": payloads }), "bandwidth:field": fields }),
+      ),
+    );
+  assert.deepEqual(
+    [bytes(0, 2), bytes(2, 2), bytes(2, 3)],
+    ["2 * fieldSize", "2 * (payload + fieldSize)", "2 * payload + 3 * fieldSize"],
+  );
+});
+
+test("the largest group of paths that share a cost is factored first", () => {
+  const paths: Counts[] = [
+    { a: 1, b: 1 },
+    { a: 1, c: 1 },
+    { b: 1, d: 1 },
+    { b: 1, e: 1 },
+  ];
+  assert.equal(textOf(terms.maximum(paths.map(form))), "max(b + max(a, d, e), a + c)");
+});

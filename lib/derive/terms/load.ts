@@ -58,7 +58,7 @@ type Meter = readonly [point: Point, observe: (point: Point) => number[][]];
 const areAlike = ([first, ...others]: readonly (readonly number[])[]): boolean =>
   others.every((work) => work.every((value, i) => Math.abs(value - first[i]) <= 1e-6 * first[i]));
 
-function oneAtATime({ subject, behavior, hasRareWork }: Screened, given: Point, run: number): Meter {
+export function oneAtATime({ subject, behavior, hasRareWork }: Screened, given: Point, run: number): Meter {
   const point = shrunk(subject, given);
   const gap = quietGap(subject, point);
   const [batches, least] = hasRareWork
@@ -98,7 +98,7 @@ export function fastMachines({ subject, behavior }: Screened, point: Point): Poi
  * Measures the extra work of a burst that is twice as large. The difference cancels the work per batch and the
  * work of timers, which leaves the work per request at saturation.
  */
-function inBursts(screened: Screened, given: Point, run: number): Meter {
+export function inBursts(screened: Screened, given: Point, run: number): Meter {
   const { subject, behavior } = screened;
   const point = fastMachines(screened, given);
   const gap =
@@ -165,7 +165,7 @@ const byRole =
     );
   };
 
-function measure(
+export function measure(
   screened: Screened,
   given: Point,
   [point, observe]: Meter,
@@ -214,7 +214,7 @@ function measure(
 }
 
 /** Returns `whole` less what `batched` saves over `single`. */
-function lessSavings(whole: MeasuredLoad, single: MeasuredLoad, batched: MeasuredLoad): MeasuredLoad {
+export function lessSavings(whole: MeasuredLoad, single: MeasuredLoad, batched: MeasuredLoad): MeasuredLoad {
   const less = (...[a, b, c]: readonly Measured[]): Measured => ({
     value: a.value - b.value + c.value,
     error: Math.hypot(a.error, b.error, c.error),
@@ -234,7 +234,7 @@ function lessSavings(whole: MeasuredLoad, single: MeasuredLoad, batched: Measure
 }
 
 /** Moves the clients onto the servers that would batch. It returns its argument if they are there already. */
-function withClientsAtServers(screened: Screened): Screened {
+export function withClientsAtServers(screened: Screened): Screened {
   const { subject } = screened;
   const clients = isLed(subject) ? [{ at: "leader", share: 1 }] : clientsAtEntries(subject);
   const { writesCrossLink, ...workload } = subject.workload;
@@ -268,7 +268,7 @@ const SAME_WORK = 0.98;
 const BURST_REQUESTS = 320;
 
 /** Whether a burst spares the cluster any work. Two short probes tell, whereas the busiest node's saving takes dozens. */
-function sparesWork(screened: Screened, given: Point): boolean {
+export function sparesWork(screened: Screened, given: Point): boolean {
   const { subject, behavior } = screened;
   const point = fastMachines(screened, given);
   const gap = quietGap(subject, point);

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { NetworkSpec, SystemSpec } from "../../core/spec/system.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { termOf } from "../algebra/read-term.ts";
-import { textOf, type Values, valueAt } from "../algebra/terms.ts";
+import { namesIn, textOf, type Values, valueAt } from "../algebra/terms.ts";
 import { formsFor } from "../bases.fixture.ts";
 import { definitionOf, modelOf } from "../print/definition.ts";
 import { FormulaWriter } from "../print/formulas.ts";
@@ -18,7 +18,7 @@ import {
   subjectFor,
   WORKLOAD,
 } from "../structures.fixture.ts";
-import { packetsAt, withOwnPackets } from "./packets.ts";
+import { bytesOnWire, packetInputs, packetsAt, withOwnPackets } from "./packets.ts";
 import type { Structure } from "./structure.ts";
 
 const LARGE = {
@@ -113,4 +113,45 @@ test("packet headers can make the link the bottleneck", () => {
     return new FormulaWriter(formsFor(structure)).capacity().bottleneck;
   });
   assert.deepEqual(bottlenecks, ["the leader's CPU", "the leader's link"]);
+});
+
+test("small messages get their own packets once those add more than 5% to the time", () => {
+  // Each message without a value takes 225 bytes, of which the factor gives half.
+  const bytesWith = (values: number): number =>
+    bytesOf(`(${values} * payload + ${values + 1} * header) / bandwidth`, [SMALL]);
+  assert.equal(bytesWith(1), 1125 + 225);
+  assert.equal(bytesWith(2), Math.round(2100 * 1.125));
+  assert.equal(
+    textOf(packetsAt([SMALL], undefined).alone(termOf("header / bandwidth"))),
+    "header * setupPackets / bandwidth",
+  );
+});
+
+test("messages without a header are told from a count that is negative only in tiny clusters", () => {
+  const hasOwnPackets = (bytes: string): boolean =>
+    namesIn(bytesOnWire(termOf(bytes))).includes("packetHeaders");
+  assert.deepEqual(
+    ["5 * payload + nodes * header", "nodes * payload / 5 + header", "nodes * payload / 3 + header"].map(
+      hasOwnPackets,
+    ),
+    [true, true, false],
+  );
+});
+
+test("only framed TCP shares packets, and counts the bytes of acknowledgments", () => {
+  const networks = [
+    {},
+    { transport: "tcp", tcpAckBytes: 30 },
+    { framing: FRAMING, tcpAckBytes: 30 },
+    { transport: "tcp", framing: FRAMING, tcpAckBytes: 30 },
+  ] as const;
+  assert.deepEqual(
+    networks.map((one) => Object.values(packetInputs(one))),
+    [
+      [1, 0, 0, 0],
+      [1, 0, 0, 0],
+      [1000, 50, 0, 0],
+      [1000, 50, 30, 1],
+    ],
+  );
 });

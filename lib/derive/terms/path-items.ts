@@ -126,7 +126,7 @@ const takesSameSteps = (a: TalliedClass, b: TalliedClass | undefined): boolean =
 /** The costs that are not paid per message. They grow with the cluster, so that the same path stays critical. */
 const PER_REQUEST = ["delay", "fsync"];
 
-function atShape(regime: Point, shape: Shape): Point {
+export function atShape(regime: Point, shape: Shape): Point {
   const factor = 2 ** Math.max(0, Math.ceil(Math.log2(shape.nodes / regime.shape.nodes)));
   const costs = mapValues(regime.costs, (value, name) =>
     PER_REQUEST.includes(name) ? factor * value : value,

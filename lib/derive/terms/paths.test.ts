@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { SystemSpec } from "../../core/spec/system.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { slow } from "../../slow.fixture.ts";
 import { NamedCounts } from "../algebra/named-counts.ts";
-import { ONE } from "../algebra/terms.ts";
+import { number, ONE, textOf } from "../algebra/terms.ts";
 import { LOCAL, rivals, scripted } from "../behaviors.fixture.ts";
 import { CountLaws } from "../laws/count-laws.ts";
 import { formAt } from "../laws/forms.ts";
+import type { Shapes } from "../laws/shapes.ts";
 import { shapesFor } from "../laws/shapes.ts";
 import {
   clientsAt,
@@ -21,8 +23,12 @@ import {
 import { voting } from "../topologies.fixture.ts";
 import { probe } from "../trace/probe.ts";
 import { type Screened, screen } from "../trace/screening.ts";
+import type { Point } from "../trace/subject.ts";
+import { shapesAt } from "./items.fixture.ts";
 import { delayFirst, slowPath } from "./measured-paths.ts";
-import { anyCosts, criticalPaths, errorsOf, improved, priceOf } from "./paths.ts";
+import type { PathGoal } from "./paths.ts";
+import { anyCosts, criticalPaths, errorsOf, improved, priceOf, sweptCosts, takesShortcut } from "./paths.ts";
+import { checking, checkingAll } from "./small-protocols.fixture.ts";
 
 const { at } = subjectFor();
 const target = (weight = 1, error = 0) => ({
@@ -145,4 +151,138 @@ test("to count message delays, the delay is made the largest cost, and the other
     0,
   );
   assert.ok(costs.delay > costs.cpuReceive && costs.cpuReceive > costs.fsync && costs.fsync > costs.cpuSend);
+});
+
+test("a sweep aims at up to 16 of its traced points, and at some of its costs in each larger cluster", () => {
+  const shapes = { ...shapesAt(screenedFor(), [5, 3], 2), beyond: [{ nodes: 9 }] };
+  const swept = Array.from({ length: 32 }, (_, i) => ({ ...at, shape: { nodes: 3 }, payload: i + 1.2 }));
+  const { points } = sweptCosts(shapes, [...swept, swept[0], { ...at, shape: { nodes: 4 } }], 0);
+  const payloadsAt = (nodes: number, weight: number): number[] =>
+    points.flatMap(([point, own]) => (point.shape.nodes === nodes && own === weight ? point.payload : []));
+  assert.deepEqual(payloadsAt(3, 3), [...Array.from({ length: 16 }, (_, i) => 2 * i + 1), 32]);
+  assert.deepEqual([payloadsAt(5, 3), payloadsAt(9, 1), points.length], [[1000], [1000, 9, 18, 27, 32], 23]);
+});
+
+test("any costs are drawn within factors of 1, 4, 8, 16, and 32, and the last ones at the two largest sizes", () => {
+  const sampled = Array.from({ length: 40 }, (_, i) => ({ nodes: i + 3 }));
+  const { points } = anyCosts(structureFor({ sampled }), 0);
+  for (const [i, spread] of [1, 4, 8, 16, 32].entries()) {
+    const drawn = sampled.flatMap((_, j) =>
+      ["cpuSend", "cpuReceive"].map((name) => points[12 + 6 * j + i][0].costs[name] / at.costs[name]),
+    );
+    near(Math.max(...drawn.map((factor) => Math.max(factor, 1 / factor))), spread, 0.25);
+  }
+  assert.deepEqual(
+    points.slice(-3).map(([point]) => point.shape.nodes),
+    [42, 41, 42],
+  );
+  near(points[3][0].costs["fsync"], 0.00025);
+});
+
+test("requests take a shortcut if the paths are more than 5% too long", () => {
+  const shapes = shapesAt(screenedFor(subjectFor(LOCAL)), [5]);
+  const isShorter = (factor: number) =>
+    takesShortcut(
+      shapes,
+      [form({ cpuSend: 1 }), { cpuSend: number(factor), cpuReceive: number(factor) }],
+      at,
+    );
+  assert.deepEqual([1.04, 1.06, Infinity].map(isShorter), [false, true, null]);
+});
+
+/**
+ * Searches at some points of one size, and returns the paths with the number of sets of costs that were
+ * tried.
+ */
+async function search(
+  system: SystemSpec,
+  goalOf: (shapes: Shapes) => Partial<PathGoal>,
+  points: readonly Partial<Point>[] = [{}],
+  sizes = [5],
+) {
+  let pauses = 0;
+  const shapes = shapesAt(screenedFor({ ...subjectFor(system), pause: async () => void pauses++ }), sizes);
+  const own = shapes.screened.subject.at;
+  const targets = points.map(
+    (one) => [{ ...own, ...one, shape: shapes.regular[sizes.indexOf(one.shape?.nodes ?? 5)] }, 1] as const,
+  );
+  const found = await criticalPaths(shapes, shapes.traces, new CountLaws(shapes), {
+    ...sweptCosts(shapes, [], 1e9),
+    ...goalOf(shapes),
+    points: targets,
+  });
+  return { found, tries: pauses / sizes.length };
+}
+
+const PAYLOADS = Array.from({ length: 20 }, (_, i) => ({ payload: 300 + i }));
+
+test("the search ends once every point is met, or after several sets of costs that yield nothing new", async () => {
+  const triesWith = async (goalOf: (shapes: Shapes) => Partial<PathGoal>) =>
+    (await search(LOCAL, goalOf, PAYLOADS.slice(0, 4))).tries;
+  assert.equal(await triesWith(() => ({})), 1);
+  assert.equal(await triesWith(() => ({ tolerance: 0 })), 1 + 4);
+  assert.equal(await triesWith((shapes) => ({ ...anyCosts(shapes, 1e9), tolerance: 0 })), 1 + 6);
+  assert.equal(await triesWith(() => ({ tolerance: 0, budget: 0 })), 1);
+});
+
+/**
+ * Returns the sets of costs that a search tries if it never gives up. Each point has three, and is an attempt
+ * itself.
+ */
+async function triesAtMost(goalOf: (shapes: Shapes) => PathGoal): Promise<number> {
+  const endless = (shapes: Shapes) => ({
+    tolerance: 0,
+    effort: { ...goalOf(shapes).effort, failures: Infinity },
+  });
+  return (await search(LOCAL, endless, PAYLOADS)).tries;
+}
+
+test("a sweep's search ends after 24 attempts", async () => {
+  assert.equal(await triesAtMost((shapes) => sweptCosts(shapes, [], 0)), 18);
+});
+
+test("a search for any costs ends after 60 attempts", async () => {
+  assert.equal(await triesAtMost((shapes) => anyCosts(shapes, 0)), 45);
+});
+
+test("a search for any costs affords twelve paths, and longer ones", () => {
+  const { effort } = anyCosts(structureFor(), 0);
+  const all = [...Array(13).keys()];
+  const each = all.map((i) => path(all.map((j) => Number(i === j))));
+  assert.equal(
+    improved(
+      each.slice(0, 11),
+      each,
+      all.map(() => target()),
+      effort.paths,
+    ).length,
+    12,
+  );
+  near(priceOf(form({ delay: 1, fsync: 1 }), new NamedCounts(), effort), 6e-5);
+});
+
+test("a cluster in which requests skip steps is set aside, and seeds no path", async () => {
+  const { found } = await search(
+    checking(MACHINES),
+    () => ({}),
+    [{}, { shape: { nodes: 3 } }, { shape: { nodes: 4 } }],
+    [5, 3, 4],
+  );
+  assert.deepEqual(
+    [found?.paths.map((one) => textOf(one.form["delay"])), found?.others],
+    [["2"], [{ nodes: 3 }]],
+  );
+});
+
+test("a point at which another cost dominates gets its own path, after the critical one", async () => {
+  const system = checkingAll(MACHINES);
+  const { found } = await search(system, () => ({}), [{}, { costs: { ...at.costs, cpuReceive: 0.1 } }]);
+  // The leader waits for its fourth copy to leave, or for its CPU to receive all four replies.
+  assert.deepEqual(
+    found?.paths.map((one) => ["cpuSend", "cpuReceive"].map((atom) => textOf(one.form[atom]))),
+    [
+      ["6", "3"],
+      ["3", "6"],
+    ],
+  );
 });

@@ -1,13 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { near, within } from "../../models/queueing/checks.fixture.ts";
+import { holds, near, within } from "../../models/queueing/checks.fixture.ts";
 import type { Operation } from "../../simulation/context.ts";
 import { singleQueue, situationFor, systemFor } from "../bases.fixture.ts";
 import { scripted } from "../behaviors.fixture.ts";
 import { screenedFor, subjectFor } from "../structures.fixture.ts";
+import type { Screened } from "../trace/screening.ts";
 import { IdleGaps } from "./idle-gaps.ts";
 import { type IdleLatency, idleLatencyAt, nearby } from "./real-probes.ts";
-import { withCosts } from "./situation.ts";
+import { withCosts, withInputs } from "./situation.ts";
 
 test("probes visit the swept points in turn, with costs and loads within a factor of 1.25", () => {
   const situations = [situationFor(), situationFor()];
@@ -52,4 +53,28 @@ test("the gap between the measured and the counted idle latency scales with the 
   const closer = withCosts(swept, { cpuSend: 2 });
   near(gaps.at(closer, closer), 10e-6, 1e-6);
   near(gaps.worstRatio(), 1.5, 1e-6);
+});
+
+test("six requests suffice if they agree within 0.1%, and many messages shorten the average", () => {
+  const requestsFor = (extra: number, changes: Partial<Screened> = {}): number => {
+    let last = 0;
+    const subject = subjectFor(
+      scripted((i) => {
+        last = i;
+        return { compute: 0.00097 + (i === 4 ? extra : 0) };
+      }),
+    );
+    idleLatencyAt(screenedFor(subject, changes), subject.at, 0.001);
+    return last - 2;
+  };
+  assert.deepEqual(
+    [requestsFor(0.9e-6), requestsFor(1.1e-6), requestsFor(0, { behavior: "mixed", messages: 399 })],
+    [6, 400, 140],
+  );
+});
+
+test("if there are more swept points than probes, they are drawn from all of them", () => {
+  const situations = Array.from({ length: 40 }, (_, index) => withInputs(situationFor(), { index }));
+  const visited = nearby(subjectFor(), situations, 10).map(({ swept }) => swept.inputs["index"]);
+  holds(Math.max(...visited) >= 20, `visited ${visited}`);
 });

@@ -76,7 +76,7 @@ function partsIn(
 }
 
 /** Names each part by its role and, if the role has several, by the messages that tell them apart. */
-function namesOf(parts: ReadonlyMap<string, Part>): Map<string, string> {
+export function namesOf(parts: ReadonlyMap<string, Part>): Map<string, string> {
   const busy = [...parts.values()].filter(({ sends, receives }) => sends.length + receives.length > 0);
   const list = (kinds: readonly string[]): string => listed(kinds) || "nothing";
   const entries = [...parts].map(([key, part]): [string, string] => {

@@ -80,7 +80,7 @@ interface Deriving {
 }
 
 /** Gives each role the load that it has at saturation, where the role exists. */
-function inBatches({ shapes }: Deriving, alone: Load, roles: readonly RoleItems[], full: Load): Load {
+export function inBatches({ shapes }: Deriving, alone: Load, roles: readonly RoleItems[], full: Load): Load {
   const { subject } = shapes.screened;
   const own = alone.roles.map((usual, i) => {
     const measured = full.roles.find(({ role }) => role === usual.role);
@@ -158,7 +158,7 @@ async function timedStructure(given: Screened, sweep?: Sweep): Promise<Structure
 }
 
 /** Whether plain reads are a kind of request that the protocol serves. */
-function servesReads({ subject, typical, latency }: Screened): boolean {
+export function servesReads({ subject, typical, latency }: Screened): boolean {
   if (subject.workload.semantics !== undefined) return false;
   const replies = ifAllowed(
     () => probe(subject, { ...typical, reads: 1 }, { gaps: [latency], latency }).latencies,
@@ -174,7 +174,7 @@ function derivingOf(given: Screened, sweep?: Sweep): Deriving {
 }
 
 /** Lists the probed shapes that lack a step or a role which the forms always count. */
-function lackingShapes({ finder, swept }: Shapes, { paths, roles }: KindItems): Shape[] {
+export function lackingShapes({ finder, swept }: Shapes, { paths, roles }: KindItems): Shape[] {
   const always = roles.filter(({ gate, items }) => gate.kind !== "symbol" && items.length > 0);
   return finder.shapes.filter(
     (shape) => !swept.includes(shape) && [paths[0], ...always].some(({ shapes }) => !shapes.includes(shape)),
