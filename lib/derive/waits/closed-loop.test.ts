@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SystemSpec } from "../../core/spec/system.ts";
-import { near } from "../../models/queueing/checks.fixture.ts";
+import { holds, near } from "../../models/queueing/checks.fixture.ts";
 import { slow } from "../../slow.fixture.ts";
 import { solved } from "../algebra/shorten.ts";
 import type { Values } from "../algebra/terms.ts";
-import { basisFor, batchingFor, nearValues, singleQueue } from "../bases.fixture.ts";
+import { number } from "../algebra/terms.ts";
+import { basisFor, batchingFor, nearValues, singleQueue, systemFor } from "../bases.fixture.ts";
 import {
   BATCHED,
   constant,
@@ -19,6 +20,8 @@ import {
 } from "../structures.fixture.ts";
 import type { Basis } from "../terms/basis.ts";
 import type { Batching } from "../terms/batching.ts";
+import { withIdleGap, withJob } from "../terms/scripted-jobs.fixture.ts";
+import { USERS_JOB } from "../trace/under-load.ts";
 import { closedLoopOf, systemOf, waitsOf } from "./closed-loop.ts";
 
 const USERS = { userCount: 4, thinkTime: 0.003 };
@@ -88,4 +91,71 @@ slow("two users who think at random meet as in the machine repairman model", asy
   const { system } = await closedLoopOf(basis);
   // The other user arrives with probability 1 − 1/e during a service, so a request waits S/e on average.
   near(solved(system, basis.situations[0].inputs)["clientLatency"], 30e-6 * (1 + Math.exp(-1)), 0.05);
+});
+
+/**
+ * Fits the equations to probes with scripted latencies, beside an idle latency of 1 s and a demand in
+ * seconds.
+ */
+async function fit(
+  demand: number,
+  latencyOf: (users: number, run: number) => number | null,
+  { clients = 2, gap = 0 } = {},
+) {
+  const probed: number[] = [];
+  const subject = withJob(
+    subjectFor(RING, { arrivals: { process: "closed", clients, think: constant(0) } }),
+    USERS_JOB,
+    (_, users, run) => {
+      probed.push(users.clients);
+      return latencyOf(users.clients, run);
+    },
+  );
+  const idle = { system: systemFor({ idleLatency: "1", clientTrip: "0" }), countsDelays: true };
+  const basis = {
+    ...withIdleGap(basisFor(structureFor({}, subject)), gap),
+    idle,
+    capacity: number(1 / demand),
+  };
+  const { system, symbols } = await closedLoopOf(basis);
+  return { probed, wait: symbols["wait1"]?.text, values: solved(system, basis.situations[0].inputs) };
+}
+
+/** The wait near the knee for two users who never think, with a factor on its spread. */
+const kneeWait = (demand: number, factor = 1): number =>
+  (2 * demand - 1 + Math.sqrt((2 * demand - 1) ** 2 + 2 * factor * demand ** 2)) / 2;
+
+test("twenty probes vary the number of users by up to a factor of 1.25, and failed ones add no term", async () => {
+  const { probed, wait, values } = await fit(0.001, () => null, { clients: 100 });
+  assert.equal(probed.length, 20);
+  holds(
+    Math.min(...probed) >= 80 && Math.max(...probed) <= 125 && new Set(probed).size > 5,
+    `users ${probed}`,
+  );
+  assert.deepEqual([wait, values["clientLatency"]], [undefined, 1]);
+  assert.deepEqual([...new Set((await fit(0.001, () => 1, { clients: 1 })).probed)], [1]);
+});
+
+test("a wait for the other users must explain 1.6% of the latency", async () => {
+  const waitAt = async (demand: number) => (await fit(demand, () => 1 + demand)).wait;
+  assert.deepEqual([await waitAt(0.0155), await waitAt(0.017)], [undefined, "W_others"]);
+});
+
+test("the bend near the knee must explain 0.6% of the latency", async () => {
+  const bendAt = async (demand: number) => (await fit(demand, () => 1 + kneeWait(demand))).values["kneeWait"];
+  assert.equal(await bendAt(0.095), undefined);
+  near(await bendAt(0.1), kneeWait(0.1));
+});
+
+test("a gap in the idle latency is not taken for a wait", async () => {
+  const { wait, values } = await fit(0.1, () => 1.1, { gap: 0.1 });
+  assert.deepEqual([wait, values["clientLatency"]], [undefined, 1]);
+});
+
+slow("a wait that no plain term explains gets a factor", async () => {
+  const { wait, values } = await fit(0.01, (users, run) => (run < 2 ? 1 + 2.5 * 0.01 * (users - 1) : null), {
+    clients: 10,
+  });
+  assert.equal(wait, "W_others");
+  nearValues(values, { fitted1: 2.5, clientLatency: 1.225 });
 });

@@ -148,7 +148,7 @@ interface Probe extends Sample {
   readonly swept: Situation;
 }
 
-async function samplesOf(basis: Basis, system: System, planned: readonly Loaded[]): Promise<Probe[]> {
+export async function samplesOf(basis: Basis, system: System, planned: readonly Loaded[]): Promise<Probe[]> {
   const { screened } = basis.structure;
   const { subject } = screened;
   const lastEvent = subject.spent.events + EVENT_BUDGET;

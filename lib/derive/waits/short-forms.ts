@@ -82,7 +82,7 @@ export function targetAt(
 const VAST = 64;
 
 /** Lists the sizes at which any role of a user's protocol may be the busiest: the traced ones, and the extremes. */
-function otherRoleSizes({ screened: { subject }, regular, swept: [own] }: Structure): Shape[] {
+export function otherRoleSizes({ screened: { subject }, regular, swept: [own] }: Structure): Shape[] {
   const names = subject.protocol.isUserDefined ? subject.variables.map(inputName) : [];
   const spare = { ...own, nodes: VAST ** 2 * own.nodes };
   const extremes = names.flatMap((name) => [

@@ -1,8 +1,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Values, valueAt } from "../algebra/terms.ts";
+import { mapValues } from "../../core/collections/records.ts";
+import { near } from "../../models/queueing/checks.fixture.ts";
+import { ONE, type Values, valueAt } from "../algebra/terms.ts";
 import { basisFor, nearValues, singleQueue, situationFor, systemFor } from "../bases.fixture.ts";
-import { kind, load, role, structureFor } from "../structures.fixture.ts";
+import { rivals } from "../behaviors.fixture.ts";
+import {
+  clientsAt,
+  kind,
+  load,
+  MACHINES,
+  MIXED,
+  role,
+  structureFor,
+  subjectFor,
+} from "../structures.fixture.ts";
 import type { Basis } from "../terms/basis.ts";
 import { tailTermsOf } from "./tail-terms.ts";
 
@@ -34,4 +46,36 @@ test("the spread of the delays is a term only where there is one", () => {
   const indexesWith = (setupSpread: number): string[] =>
     Object.keys(termsAt({ ...basis, situations: [situationFor(undefined, { setupSpread })] }, { wait: 0 }));
   assert.deepEqual([indexesWith(0), indexesWith(1)], [["mean4"], ["spread0", "mean4"]]);
+});
+
+test("longer jobs are rarer: those of a node's own clients, and then those of the path", () => {
+  const basis = basisFor(structureFor({}, subjectFor(rivals(MACHINES), clientsAt(0, 1))));
+  const values = { rate: 0.25, cpuDemand: 2, cpuOnPath: 6, nodes: 5, wait: 0 };
+  const terms = tailTermsOf(
+    basis,
+    mapValues(values, () => ONE),
+    0.99,
+  ).filter(({ index }) => index === "cpu");
+  assert.deepEqual(
+    terms.map(({ rarity }) => rarity),
+    [0, 1, 1, 2, 2, 3],
+  );
+  for (const [i, job] of [2, 10, 6].entries())
+    near(valueAt(terms[2 * i + 1].term, values), 2 * job * Math.log(50));
+  const alone = basisFor(structureFor({}, subjectFor(rivals(MACHINES), clientsAt(0))));
+  assert.deepEqual(Object.keys(termsAt(alone, { rate: 0.25, cpuDemand: 2 })), ["cpu0", "cpu1", "mean4"]);
+});
+
+test("a percentile may add the requests that an fsync releases, a write's excess, and a batch's timer", () => {
+  const values = {
+    rate: 0.25,
+    cpuDemand: 2,
+    fsync: 3,
+    syncLoad: 1,
+    readShare: 0.25,
+    writeLatency: 9,
+    readLatency: 1,
+    batchWait: 7,
+  };
+  nearValues(termsAt(basisFor(MIXED), values), { group2: 1.5, kind0: 2, batch0: 7 });
 });

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { slow } from "../../slow.fixture.ts";
+import type { Shape } from "../algebra/named-counts.ts";
 import { termOf } from "../algebra/read-term.ts";
 import { number } from "../algebra/terms.ts";
 import { batchingFor, formsFor } from "../bases.fixture.ts";
@@ -17,8 +18,11 @@ import {
   structureFor,
   subjectFor,
 } from "../structures.fixture.ts";
+import { measuredMean, withJob } from "../terms/scripted-jobs.fixture.ts";
 import { withInputs } from "../terms/situation.ts";
 import type { Structure } from "../terms/structure.ts";
+import type { Screened } from "../trace/screening.ts";
+import { CYCLE_JOB, LATENCY_JOB } from "../trace/under-load.ts";
 import type { GeneralForms } from "./general-forms.ts";
 import { idleErrorAt, validate } from "./validation.ts";
 
@@ -99,4 +103,71 @@ test("the idle error is that of the typical write, or of the mean write if paths
   near(Number(error("same")), 1, 1e-3);
   near(Number(error("mixed")), 2, 1e-3);
   assert.equal(error("timed"), null);
+});
+
+/**
+ * Validates a latency of 1 s and a capacity against scripted probes, which are off by each shape's `skew`.
+ */
+async function validated(unseen: readonly Shape[], capacity = 1000) {
+  const runs: number[] = [];
+  const withLatency = withJob(subjectFor(), LATENCY_JOB, ({ shape }, _rate, _expected, run) => {
+    runs.push(run);
+    return measuredMean(1 + shape["skew"]);
+  });
+  const subject = withJob(
+    withLatency,
+    CYCLE_JOB,
+    ({ shape }, users) => users / capacity / (1 + shape["skew"]),
+  );
+  const structure = structureFor({ unseen, screened: screenedFor(subject, { behavior: "timed" }) });
+  const equations = { idleLatency: "1", commitLatency: "1", capacity: String(capacity) };
+  return { runs, ...(await validate(formsFor(structure, equations))) };
+}
+
+const SKEWED_SHAPES = [SKEWS[0], 9, ...SKEWS.slice(1, -1), 9, SKEWS[7]].map((skew) => ({ nodes: 3, skew }));
+
+test("eight unseen shapes are checked at five utilizations, and pass within 5%", async () => {
+  const { latency, runs } = await validated(SKEWED_SHAPES);
+  assert.deepEqual(
+    runs,
+    Array.from({ length: 40 }, (_, i) => 1000 + i),
+  );
+  for (const [i, { error, within, utilization }] of latency.entries()) {
+    near(Number(error), SKEWS[Math.floor(i / 5)]);
+    near(utilization, [0.01, 0.2, 0.4, 0.6, 0.8][i % 5]);
+    assert.equal(within, i >= 5 && i < 35);
+  }
+});
+
+test("a capacity passes within 3%, and is not checked if that takes too many messages", async () => {
+  // 3 × 8,800 + 72 users cause 22.5 messages each, which is just under 600,000.
+  const { capacity } = await validated(SKEWED_SHAPES, 8800);
+  assert.deepEqual(
+    capacity.map(({ error, within }) => [Number(error.toFixed(3)), within]),
+    SKEWS.map((skew) => [skew, Math.abs(skew) < 0.03]),
+  );
+  assert.deepEqual((await validated(SKEWED_SHAPES, 8900)).capacity, []);
+});
+
+test("the idle error takes 3 requests if all are alike, 200 if they vary, and 2,000 if some work is rare", () => {
+  const requestsFor = (changes: Partial<Screened>): number => {
+    let last = 0;
+    const subject = subjectFor(
+      scripted((i) => {
+        last = i;
+        return {};
+      }),
+    );
+    idleErrorAt(structureFor({ screened: screenedFor(subject, changes) }), subject.at);
+    // Two requests warm the protocol up.
+    return last - 2;
+  };
+  assert.deepEqual(
+    [
+      requestsFor({}),
+      requestsFor({ behavior: "mixed" }),
+      requestsFor({ behavior: "mixed", hasRareWork: true }),
+    ],
+    [3, 200, 2000],
+  );
 });

@@ -1,20 +1,24 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { near } from "../../models/queueing/checks.fixture.ts";
+import type { System } from "../algebra/shorten.ts";
 import { solved } from "../algebra/shorten.ts";
 import { number, valueAt } from "../algebra/terms.ts";
-import { formsFor } from "../bases.fixture.ts";
+import { basisFor, formsFor } from "../bases.fixture.ts";
 import {
+  constant,
   copies,
   kind,
   LEADER,
   load,
+  RING,
   role,
   structureFor,
   subjectFor,
   withCpu,
 } from "../structures.fixture.ts";
 import type { RoleLoad } from "../terms/load.ts";
+import { waitInputsOf } from "./wait-inputs.ts";
 import { waitTermsOf } from "./wait-terms.ts";
 
 const INPUTS = {
@@ -74,4 +78,22 @@ test("the bursts of nodes that take turns are a wait, unless those nodes are the
     ],
     [[], [], []],
   );
+});
+
+test("the busiest disk sets the records per fsync, which needs group commit", () => {
+  const write = kind(load(role("leader", { cpu: { cpuSend: 1 } }, 1), role("follower", {}, 3)));
+  const inputsWith = (groupCommit: boolean): System =>
+    waitInputsOf(
+      basisFor(
+        structureFor(
+          { write },
+          subjectFor({
+            ...RING,
+            disk: { fsync: constant(1), bandwidth: null, ...(!groupCommit && { groupCommit }) },
+          }),
+        ),
+      ),
+    );
+  near(valueAt(inputsWith(true)["syncLoad"], INPUTS), 3);
+  assert.deepEqual(Object.keys(inputsWith(false)), ["sendDemand"]);
 });
