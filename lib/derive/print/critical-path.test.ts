@@ -3,6 +3,7 @@ import { test } from "node:test";
 import type { SpaceTime, TraceMessage } from "../../core/trace.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { textOf, valueAt, ZERO } from "../algebra/terms.ts";
+import { scripted } from "../behaviors.fixture.ts";
 import { MACHINES, screenedFor, structureFor, subjectFor } from "../structures.fixture.ts";
 import { costInputs } from "../terms/situation.ts";
 import { epochs } from "../topologies.fixture.ts";
@@ -70,4 +71,9 @@ test("a step that waits for a timer says so", () => {
     criticalPath(structureFor({ screened }), 0).steps.map(({ term, waits }) => [term, waits]),
     [[ZERO, true]],
   );
+});
+
+test("the third request is followed, so that the first two can warm the protocol up", () => {
+  const { trace } = criticalPath(structureFor({}, subjectFor(scripted((i) => ({ trips: i })))), 0);
+  assert.equal(trace.messages.filter((one) => one.kind === "hop").length, 6);
 });

@@ -1,11 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SystemSpec } from "../../core/spec/system.ts";
+import { termOf } from "../algebra/read-term.ts";
 import { batchingFor, formsFor } from "../bases.fixture.ts";
 import { scripted } from "../behaviors.fixture.ts";
+import type { Threshold } from "../laws/laws.ts";
 import {
   BATCHED,
+  constant,
   copies,
+  FINDER,
   kind,
   LEADER,
   load,
@@ -106,4 +110,52 @@ test("settings are fixed unless they are inputs or have no effect", () => {
     ),
     [3, undefined],
   );
+});
+
+test("a model requires the condition of its paths only if it has the inputs for it", () => {
+  const requiresOf = (text: string) =>
+    define(structureFor({ range: { term: { term: termOf(text) }, least: 4 } as Threshold })).requires;
+  assert.deepEqual([requiresOf("nodes - 1"), requiresOf("nodes - groups")], [["nodes - 1 >= 4"], []]);
+});
+
+test("a model starts at the smallest cluster that it describes, and a window bounds its stable rates", () => {
+  assert.equal(define(structureFor({ others: [FINDER.shapes[1]] })).inputs["nodes"].min, 4);
+  const forms = formsFor(structureFor());
+  assert.deepEqual(definitionOf({ ...forms, basis: { ...forms.basis, slots: 2 } }, "").stable, [
+    "rate < capacity",
+  ]);
+});
+
+test("a measured delay is an input with a default of four digits, which no system supplies", () => {
+  const given = subjectFor();
+  const subject = { ...given, at: { ...given.at, costs: { ...given.at.costs, fixedDelay: 0.00123456 } } };
+  const { inputs, scope } = define(structureFor({ write: kind(load(LEADER), { fixedDelay: 1 }) }, subject));
+  assert.deepEqual([inputs["fixedDelay"].default, scope.inputs.includes("fixedDelay")], [0.001235, false]);
+});
+
+test("a constant keeps its name only if it has no unit", () => {
+  const { equations } = definitionOf(
+    formsFor(structureFor(), { fitted1: "3", batchWait: "0", wait: "fitted1 * cpuDemand + batchWait" }),
+    "",
+  );
+  assert.deepEqual(equations.filter((one) => /^(wait|fitted1|batchWait) /.test(one)).sort(), [
+    "fitted1 = 3",
+    "wait = fitted1 * cpuDemand",
+  ]);
+});
+
+test("listed counts fix a setting that is an input, and so does one fsync per record", () => {
+  const system = {
+    ...scripted(() => ({}), { width: 3 }),
+    disk: { fsync: constant(1), bandwidth: null, groupCommit: false },
+  };
+  const subject = { ...subjectFor(system), variables: ["width"] };
+  const cpuSend = subject.counts.define(
+    { letter: "K", index: "up", meaning: "" },
+    { kind: "listed", values: [[5, 2]] },
+  );
+  const { fixed } = define(
+    structureFor({ write: kind(load(LEADER), { delay: "width", cpuSend }) }, subject),
+  ).scope;
+  assert.deepEqual([fixed?.["width"], fixed?.["groupCommit"]], [3, "false"]);
 });

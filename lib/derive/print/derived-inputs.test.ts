@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { nearValues } from "../bases.fixture.ts";
 import { scripted } from "../behaviors.fixture.ts";
 import { clientsAt, constant, RING, subjectFor, WORKLOAD } from "../structures.fixture.ts";
 import { inputsAt, UNLIMITED } from "../trace/inputs.ts";
@@ -45,5 +46,20 @@ test("clients are at every node only if there are several nodes and none is left
   assert.deepEqual(
     [clients([0, 0], 1, 0), clients([0, 0], 1, "east", "west"), clients([0], 0)],
     ["every node", "node 1,remote", "node 0"],
+  );
+});
+
+test("the latencies of a path come from the system's own links", () => {
+  const remote = scripted(() => ({ trips: 2 }));
+  const free = {
+    ...remote,
+    network: { ...remote.network, egress: null },
+    cpu: { ...remote.cpu, send: constant(0), receive: constant(0) },
+  };
+  const scope = { protocol: free.protocol, inputs: ["commitPath", "clientPathP99"] };
+  nearValues(
+    derivedInputs(free, { ...WORKLOAD, ...clientsAt("lan") }, scope),
+    { commitPath: 0.004, clientPathP99: 0.006 },
+    1e-6,
   );
 });

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { formsFor } from "../bases.fixture.ts";
+import { SYMBOLS } from "../algebra/symbols.ts";
+import { ZERO } from "../algebra/terms.ts";
+import { formsFor, systemFor } from "../bases.fixture.ts";
 import {
   type Counts,
   copies,
@@ -13,7 +15,10 @@ import {
   structureFor,
   WRITE,
 } from "../structures.fixture.ts";
-import { FormulaWriter } from "./formulas.ts";
+import { UNLIMITED } from "../trace/inputs.ts";
+import { withAllKinds } from "../waits/general-forms.ts";
+import { namedWaits } from "../waits/wait-terms.ts";
+import { FormulaWriter, meaningAt } from "./formulas.ts";
 
 const writer = new FormulaWriter(formsFor(structureFor()));
 const paths = (...all: Counts[]) => writer.paths(WRITE, all.map(form));
@@ -72,4 +77,61 @@ test("the wait is followed by the equations that it needs and that are not shown
     new FormulaWriter(forms).wait().map(({ text }) => text),
     ["W = 2ρ", "ρ = λ/C"],
   );
+});
+
+test("a load lists each kind of work that a role has, and says if it is the busiest node's", () => {
+  const follower = {
+    ...role("follower", { ingress: copies(1), worker: { cpuSend: 1 } }, 2),
+    isUniform: false,
+  };
+  const { messages, work } = writer.load(
+    load(role("leader", { cpu: { cpuSend: 1 }, egress: copies(2) }), follower),
+  );
+  assert.deepEqual(
+    [messages.text, ...work.map(({ label, text }) => `${label}: ${text}`)],
+    [
+      "n",
+      "leader, bytes sent: 2(s + h)",
+      "leader, CPU time: t_send",
+      "busiest follower, bytes received: s + h",
+      "busiest follower, worker time: t_send",
+      "busiest follower, fsyncs: 2",
+    ],
+  );
+});
+
+test("the capacity is the lowest rate of any resource, and a part of a role is named in full", () => {
+  const write = kind(load(role("follower that sends up", { cpu: { cpuSend: 1 }, egress: copies(1) })));
+  const { text, bottleneck } = new FormulaWriter(formsFor(structureFor({ write }))).capacity();
+  assert.deepEqual([text, bottleneck], ["min(1/t_send, b/(s + h))", "the CPU of the follower that sends up"]);
+});
+
+test("a window that is wider than the resources need is not the bottleneck", () => {
+  const forms = formsFor(structureFor(), { capacity: "min(1 / cpuDemand, 21 / writeLatency)" });
+  assert.equal(new FormulaWriter(forms).capacity().bottleneck, "the leader's CPU");
+});
+
+test("the parts of a wait keep their names only if there are several", () => {
+  const { symbols } = namedWaits(["a", "b"].map((index) => ({ index, meaning: "", term: ZERO, rarity: 0 })));
+  const linesFor = (texts: Record<string, string>): string[] => {
+    const { basis, system } = formsFor(structureFor());
+    return new FormulaWriter(withAllKinds(basis, { system: { ...system, ...systemFor(texts) }, symbols }))
+      .wait()
+      .map(({ text }) => text);
+  };
+  assert.deepEqual(linesFor({ wait1: "2 * payload", wait: "wait1" }), ["W = 2s"]);
+  assert.deepEqual(linesFor({ wait1: "2 * payload", wait2: "3 * header", wait: "wait1 + wait2" }), [
+    "W = W_a + W_b",
+    "W_a = 2s",
+    "W_b = 3h",
+  ]);
+  assert.deepEqual(linesFor({ wait: "0" }), ["W = 0"]);
+});
+
+test("a meaning has its value in the user's terms: a round trip, bits per second, and four digits", () => {
+  const values = { delay: 0.001, bandwidth: 1e8, nodes: 1.23456, diskBandwidth: UNLIMITED };
+  const meanings = Object.keys(values).map((name) =>
+    meaningAt(name, { ...SYMBOLS[name], meaning: "x" }, values),
+  );
+  assert.deepEqual(meanings, ["x (2 ms)", "x (800 Mbit/s)", "x (1.235)", "x"]);
 });
