@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { mapValues } from "../../core/collections/records.ts";
 import { systemFor } from "../bases.fixture.ts";
 import { termOf } from "./read-term.ts";
+import type { Uses } from "./shorten.ts";
 import { collected, inlined, pruned, solved } from "./shorten.ts";
 import { textOf, type Values } from "./terms.ts";
 
@@ -66,4 +67,52 @@ test("a symbol that is not kept is written out wherever it is used", () => {
   const system = mapValues({ x: "a + b", y: "2 * c", T: "x * y + y" }, termOf);
   const kept = inlined(system, (name, _, uses) => name === "T" || uses.count > 1);
   assert.deepEqual(mapValues(kept, textOf), { y: "2 * c", T: "(a + b) * y + y" });
+});
+
+test("a fitted factor is rounded to a half, or else to two digits", () => {
+  assert.deepEqual(
+    [1.49, 1.296].map((factor) => shortened({ T: `about(${factor} * n)` }, { n: 1 }, { n: 20 })["T"]),
+    ["≈(3 * n / 2)", "≈(1.3 * n)"],
+  );
+  assert.deepEqual(
+    shortened({ T: "a + about(3.47 * n) * b" }, { a: 100, b: 1, n: 1 }, { a: 100, b: 1, n: 20 }),
+    { T: "a + ≈(7 * n / 2) * b" },
+  );
+});
+
+test("a kept equation loses no term", () => {
+  const system = systemFor({ x: "a + b", T: "x + b" });
+  const targets = [{ inputs: { a: 1, b: 1e-6 }, results: { T: 1 }, tolerance: 0.01 }];
+  assert.deepEqual(
+    mapValues(
+      pruned(system, ["T"], targets, () => false, ["x"]),
+      textOf,
+    ),
+    { x: "a + b", T: "x" },
+  );
+});
+
+test("a symbol is a summand only if every use of it is one", () => {
+  const seen: Record<string, Uses> = {};
+  inlined(systemFor({ x: "a", y: "b", T: "x + y", U: "x + 2 * y" }), (name, _, uses) => {
+    seen[name] = uses;
+    return true;
+  });
+  assert.deepEqual(
+    [seen["x"], seen["y"]],
+    [
+      { count: 2, isSummand: true },
+      { count: 2, isSummand: false },
+    ],
+  );
+});
+
+test("nested counts are multiplied out, and a factor leaves a sum only if it divides every term", () => {
+  const joined = (text: string): string => textOf(collected(termOf(text), (name) => name === "n"));
+  assert.deepEqual(
+    ["2 * (n - 1) + 3", "1 + n", "(2 * n + 3) * r / 2", "r * (4 * n + 8) / 4", "2 * n * r + 4 * r"].map(
+      joined,
+    ),
+    ["2 * n + 1", "1 + n", "(2 * n + 3) * r / 2", "r * (n + 2)", "(2 * n + 4) * r"],
+  );
 });

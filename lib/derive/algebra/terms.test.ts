@@ -2,9 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../../core/random/random.ts";
 import { loadMathjs } from "../../formula/mathjs.ts";
+import { near } from "../../models/queueing/checks.fixture.ts";
 import { termOf } from "./read-term.ts";
 import {
   approximate,
+  call,
   isMarked,
   product,
   substituted,
@@ -84,4 +86,26 @@ test("an approximate count keeps its mark in a sum, has its value, and is no lik
   assert.deepEqual([isMarked(whole), valueAt(whole, { nodes: 4, a: 2 })], [true, 12]);
   assert.equal(textOf(unmarked(whole)), "2 * (nodes - 1) * a");
   assert.equal(isMarked(approximate(ZERO)), false);
+});
+
+test("rounding allows for the error of a factor, and gives no negative zero", () => {
+  const at = (text: string, x: number): number => valueAt(termOf(text), { x });
+  assert.deepEqual(
+    [
+      at("floor(x)", 3 - 1e-12),
+      at("floor(x)", 2.999),
+      at("ceil(x)", 3 + 1e-12),
+      at("ceil(x)", 3.001),
+      at("ceil(x)", 0),
+    ],
+    [3, 2, 3, 4, 0],
+  );
+});
+
+test("the quantile of a wait has a value only at a stable load", () => {
+  const at = (busy: number, p: number): number =>
+    valueAt(call("waitInServices", [symbol("busy"), symbol("p")]), { busy, p });
+  // Within one service time, P(W ≤ t) = (1 − ρ) e^(ρt).
+  near(at(0.5, 0.5 * Math.exp(0.25)), 0.5, 1e-4);
+  assert.deepEqual([at(0, 0.9), at(-0.1, 0.9), at(1, 0.9)], [0, Number.NaN, Number.NaN]);
 });
