@@ -6,7 +6,8 @@ import { near } from "../../models/queueing/checks.fixture.ts";
 import { scenario } from "../../scenario/scenario.ts";
 import { study } from "../../study/study.ts";
 import { scripted } from "../behaviors.fixture.ts";
-import { clientsAt, constant, RING, subjectFor, WORKLOAD, withCpu } from "../structures.fixture.ts";
+import { workerPool } from "../roles.fixture.ts";
+import { clientsAt, constant, MACHINES, RING, subjectFor, WORKLOAD, withCpu } from "../structures.fixture.ts";
 import { machineCosts } from "./costs.ts";
 import { probe } from "./probe.ts";
 import {
@@ -213,5 +214,16 @@ test("the settings fix the cluster size if neither two nodes fewer nor up to fou
   assert.deepEqual(
     others.filter((size) => isTied(accepting(5, size))),
     [2, 10],
+  );
+});
+
+test("a variable that the shape lacks has its stated value when the cluster size is tried", () => {
+  const subject = subjectFor(workerPool({ ...MACHINES, workers: 3 }));
+  const check: Subject["protocol"]["check"] = ({ workers }, nodes) => {
+    if (!(Number(workers) < nodes)) throw new Error("too few nodes");
+  };
+  assert.equal(
+    isTied({ ...subject, protocol: { ...subject.protocol, check }, variables: ["workers"] }),
+    false,
   );
 });

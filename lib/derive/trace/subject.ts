@@ -352,8 +352,10 @@ const OTHER_SIZES = [1, 2, 3, 4, -1, -2];
 
 /** Whether `check` ties the cluster size to the settings, so that it must follow them. */
 export function isTied(subject: Subject): boolean {
-  const sizes = OTHER_SIZES.map((more) => subject.at.shape.nodes + more).filter((nodes) => nodes > 0);
+  const { at, system, variables } = subject;
+  const own = Object.fromEntries(variables.map((name) => [inputName(name), Number(system.settings[name])]));
+  const sizes = OTHER_SIZES.map((more) => at.shape.nodes + more).filter((nodes) => nodes > 0);
   return !sizes.some((nodes) =>
-    ifAllowed(() => systemAt(subject, { ...subject.at, shape: { ...subject.at.shape, nodes } })),
+    ifAllowed(() => systemAt(subject, { ...at, shape: { ...own, ...at.shape, nodes } })),
   );
 }

@@ -83,7 +83,9 @@ function hopsUntil(last: Use): number {
 export function tiersOf(booked: readonly Booked[], nodes: readonly number[]): (readonly number[])[] {
   const received = booked.flatMap(({ uses }) => uses).filter(({ activity }) => activity === "receive");
   const byNode = Map.groupBy(received, ({ node }) => node);
-  const hops = new Map(nodes.map((node) => [node, [...new Set(byNode.get(node)?.map(hopsUntil))].sort()]));
+  const hops = new Map(
+    nodes.map((node) => [node, [...new Set(byNode.get(node)?.map(hopsUntil))].sort((a, b) => a - b)]),
+  );
   const tiers = [...Map.groupBy(nodes, (node) => String(hops.get(node))).values()];
   const own = tiers.map(([node]) => hops.get(node) ?? []);
   const areApart = own.every((one) => one.length > 0) && new Set(own.flat()).size === own.flat().length;
