@@ -138,10 +138,12 @@ test("a constant keeps its name only if it has no unit", () => {
     formsFor(structureFor(), { fitted1: "3", batchWait: "0", wait: "fitted1 * cpuDemand + batchWait" }),
     "",
   );
-  assert.deepEqual(equations.filter((one) => /^(wait|fitted1|batchWait) /.test(one)).sort(), [
-    "fitted1 = 3",
-    "wait = fitted1 * cpuDemand",
-  ]);
+  assert.deepEqual(
+    equations
+      .filter((one) => /^(wait|fitted1|batchWait) /.test(one))
+      .sort((a, b) => a.localeCompare(b, "en")),
+    ["fitted1 = 3", "wait = fitted1 * cpuDemand"],
+  );
 });
 
 test("listed counts fix a setting that is an input, and so does one fsync per record", () => {
