@@ -87,3 +87,11 @@ test("a long wait for the next request is no outage, and a short one is a part o
   assert.equal(outageEnd([{ sent: 99, ended: 101, isOk: false }], facts), Infinity);
   assert.equal(outageEnd([served(90, 91)], { ...facts, pending: [99] }), Infinity);
 });
+
+test("the gaps between the requests of busy clients are a part of the outage", () => {
+  const facts = { healthyUntil: 100, begun: 100, changes: [100], pending: [], hasRetries: true };
+  const waiting = (times: number[]): EndedRequest[] =>
+    times.map((sent) => ({ sent, ended: 110, isOk: true }));
+  assert.equal(outageEnd(waiting([102, 104, 106, 108]), facts), 110);
+  assert.equal(outageEnd(waiting([102, 104, 106]), facts), 108);
+});

@@ -41,6 +41,8 @@ const HANG = { seconds: 1, factor: 10 };
 
 /** Idle time up to this fraction of an outage counts as a part of it, because the outage began with the fault. */
 const SHORT_IDLE = 0.1;
+/** Clients that send this many requests during an outage are not idle, so the gaps between them are a part of it. */
+const BUSY_REQUESTS = 4;
 
 /** Records the requests of each client location as they end. */
 export function recordRequests(clients: Clients): EndedRequest[][] {
@@ -76,6 +78,7 @@ function servedAt(
   const successes = candidates.filter(({ isOk }) => isOk);
   if (successes.length === 0) return Infinity;
   const success = successes.reduce((best, one) => (one.ended < best.ended ? one : best));
+  if (later.filter(({ sent }) => sent < success.ended).length >= BUSY_REQUESTS) return success.ended;
   const firstSent = later.reduce((first, { sent }) => Math.min(first, sent), Infinity);
   let idle = 0;
   for (const time of new Set([firstSent, success.sent])) {
