@@ -90,8 +90,10 @@ test("a long wait for the next request is no outage, and a short one is a part o
 
 test("the gaps between the requests of busy clients are a part of the outage", () => {
   const facts = { healthyUntil: 100, begun: 100, changes: [100], pending: [], hasRetries: true };
-  const waiting = (times: number[]): EndedRequest[] =>
-    times.map((sent) => ({ sent, ended: 110, isOk: true }));
-  assert.equal(outageEnd(waiting([102, 104, 106, 108]), facts), 110);
-  assert.equal(outageEnd(waiting([102, 104, 106]), facts), 108);
+  const before = Array.from({ length: 100 }, (_, sent) => ({ sent, ended: sent + 0.5, isOk: true }));
+  // The mean gap is a little over 1 s.
+  const endOfOne = (sent: number, ended: number): number =>
+    outageEnd([...before, { sent, ended, isOk: true }], facts);
+  assert.deepEqual([endOfOne(102, 106.5), endOfOne(102, 106)], [106.5, 104]);
+  assert.deepEqual([endOfOne(111, 120), endOfOne(112, 120)], [120, 108]);
 });

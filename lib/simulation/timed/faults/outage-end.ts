@@ -41,8 +41,8 @@ const HANG = { seconds: 1, factor: 10 };
 
 /** Idle time up to this fraction of an outage counts as a part of it, because the outage began with the fault. */
 const SHORT_IDLE = 0.1;
-/** Clients that send this many requests during an outage are not idle, so the gaps between them are a part of it. */
-const BUSY_REQUESTS = 4;
+/** Clients are busy if an outage lasts at least `outage` mean gaps between requests, and their idle time at most `idle`. */
+const BUSY_GAPS = { outage: 4, idle: 10 };
 
 /** Records the requests of each client location as they end. */
 export function recordRequests(clients: Clients): EndedRequest[][] {
@@ -78,7 +78,6 @@ function servedAt(
   const successes = candidates.filter(({ isOk }) => isOk);
   if (successes.length === 0) return Infinity;
   const success = successes.reduce((best, one) => (one.ended < best.ended ? one : best));
-  if (later.filter(({ sent }) => sent < success.ended).length >= BUSY_REQUESTS) return success.ended;
   const firstSent = later.reduce((first, { sent }) => Math.min(first, sent), Infinity);
   let idle = 0;
   for (const time of new Set([firstSent, success.sent])) {
@@ -86,7 +85,17 @@ function servedAt(
     const busyUntil = earlier.reduce((last, { ended }) => Math.max(last, ended), begun);
     idle += Math.max(0, time - busyUntil);
   }
-  return idle > SHORT_IDLE * (success.ended - begun) ? success.ended - idle : success.ended;
+  const whole = success.ended - begun;
+  const gap = meanGap(all);
+  const areBusy = whole - idle >= BUSY_GAPS.outage * gap && idle <= BUSY_GAPS.idle * gap;
+  return areBusy || idle <= SHORT_IDLE * whole ? success.ended : success.ended - idle;
+}
+
+/** Returns the mean time between two requests, or NaN for a single one. */
+function meanGap(all: readonly EndedRequest[]): number {
+  const first = all.reduce((time, { sent }) => Math.min(time, sent), Infinity);
+  const last = all.reduce((time, { sent }) => Math.max(time, sent), -Infinity);
+  return (last - first) / (all.length - 1);
 }
 
 /** Returns the time of the first success after the outage of one location, or Infinity if the run shows no end. */
