@@ -4,6 +4,7 @@ import {
   checkNames,
   DataError,
   DomainError,
+  EngineError,
   nearest,
   orElse,
   problemOf,
@@ -109,4 +110,12 @@ test("a user's subclass may have its own fields of the same names", () => {
     override readonly line = 7;
   }
   assert.equal(new ParseError("a.csv: no rows").line, 7);
+});
+
+test("no fallback replaces an error of the engine", () => {
+  const fail = (error: Error) => (): never => {
+    throw error;
+  };
+  assert.equal(orElse([Error], 1, fail(new DomainError("a: b"))), 1);
+  assert.throws(() => orElse([Error], 1, fail(new EngineError("a: b"))), { name: "EngineError" });
 });

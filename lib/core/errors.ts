@@ -110,6 +110,14 @@ export class EventLimitError extends LimitError {
   }
 }
 
+/**
+ * Thrown if a run breaks a rule of the simulator itself, such as an audit. No result of that system can be trusted, so
+ * no probe or search continues after it.
+ */
+export class EngineError extends LocatedError {
+  override readonly name = "EngineError";
+}
+
 /** An error as plain data, which workers can send and journals can store. */
 export type ErrorData = Readonly<Pick<Error, "name" | "message"> & Partial<Pick<ViolationError, "broken">>>;
 
@@ -121,7 +129,7 @@ export const REJECTIONS = [UsageError, DomainError];
 
 type ErrorClass = new (...given: never[]) => Error;
 
-/** Returns the result of `attempt`, or `fallback` if it throws an error of an expected class. */
+/** Returns the result of `attempt`, or `fallback` if it throws an error of an expected class other than `EngineError`. */
 export function orElse<Value, const Fallback>(
   expected: readonly ErrorClass[],
   fallback: Fallback,
@@ -130,7 +138,8 @@ export function orElse<Value, const Fallback>(
   try {
     return attempt();
   } catch (error) {
-    if (expected.some((kind) => error instanceof kind)) return fallback;
+    const isExpected = expected.some((kind) => error instanceof kind);
+    if (isExpected && !(error instanceof EngineError)) return fallback;
     throw error;
   }
 }

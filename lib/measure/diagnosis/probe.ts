@@ -1,6 +1,7 @@
 /** Simulates a few requests without faults, to see what a system does for them. */
 
 import { Memo } from "../../core/collections/memo.ts";
+import { orElse } from "../../core/errors.ts";
 import { silently } from "../../core/silently.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { probedProtocol } from "../../runs/code/protocol-code.ts";
@@ -33,16 +34,14 @@ export function probe(
 ): Probe | undefined {
   const completion = (_commit: number, latency: number): unknown => latencies.push(latency);
   const requests = { ...workload, arrivals: ARRIVALS, ...changes };
-  try {
+  return orElse([Error], undefined, () => {
     const options = { ...OPTIONS, operations, warmUp, completion };
     const run = silently(() =>
       simulateRun(probedProtocol(system), { ...system, faults: [] }, requests, options),
     );
     const unserved = (run.unserved ?? []).map(({ seconds }) => seconds);
     return { ...run, longest: Math.max(0, ...latencies, ...unserved) };
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 const alone = new WeakMap<SystemSpec, Memo<number[]>>();

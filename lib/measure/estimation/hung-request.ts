@@ -1,4 +1,5 @@
 /** Finds a request that a user's protocol has dropped, so that the diagnosis does not ask for longer runs. */
+import { orElse } from "../../core/errors.ts";
 import { EventLog, type LoggedEvent, pendingText } from "../../simulation/inspection/event-log.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
@@ -50,10 +51,8 @@ export function laterEvent(
   run: RunResult,
 ): LoggedEvent | undefined {
   const log = new EventLog({ ...options, to: Number.POSITIVE_INFINITY });
-  try {
-    rerun(log.attach(protocol), { maxSeconds: LONGER * run.seconds, maxEvents: 500_000 + 10 * run.events });
-  } catch {
-    // A limit or a failure after the end of the original run leaves the earlier events valid.
-  }
+  const limits = { maxSeconds: LONGER * run.seconds, maxEvents: 500_000 + 10 * run.events };
+  // A limit or a failure after the end of the original run leaves the earlier events valid.
+  orElse([Error], null, () => rerun(log.attach(protocol), limits));
   return log.events[events.length];
 }

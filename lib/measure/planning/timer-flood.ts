@@ -1,5 +1,5 @@
 /** Rejects a system whose periodic timers would cause more events than a run can handle. */
-import { DomainError, EventLimitError } from "../../core/errors.ts";
+import { DomainError, EngineError, EventLimitError } from "../../core/errors.ts";
 import { HOW_TO_LIFT, LIMITS } from "../../core/limits.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import { formatQuantity } from "../../core/units.ts";
@@ -19,6 +19,7 @@ function idleEventRate(system: SystemSpec, seconds: number): number {
       simulateRun(probedProtocol(system), system, null, { seed: 1, maxEvents, maxSeconds: seconds });
       return null;
     } catch (error) {
+      if (error instanceof EngineError) throw error;
       // The real run reports any other error, along with its seed.
       return error instanceof EventLimitError ? error.reached : null;
     }

@@ -2,7 +2,7 @@
 
 import { EventQueue } from "../../core/collections/event-queue.ts";
 import { type Distribution, distributionFrom } from "../../core/distributions.ts";
-import { EventLimitError, LimitError, ViolationError } from "../../core/errors.ts";
+import { EngineError, EventLimitError, LimitError, ViolationError } from "../../core/errors.ts";
 import { RandomStream, type RandomStreams } from "../../core/random/random.ts";
 import type { ParameterTable, ValuesOf } from "../../core/settings/parameters.ts";
 import type { NodeId, SystemSpec } from "../../core/spec/system.ts";
@@ -55,6 +55,8 @@ const MAX_PENDING_PER_NODE = 16;
  * million events.
  */
 const MAX_CHECKS_WITHOUT_PROGRESS = 256;
+/** Fraction of the clock by which time must advance per event in those checks. It is a few rounding errors. */
+const LEAST_PROGRESS = 2 ** -50;
 
 /** A protocol's settings, with their types erased. */
 export type Settings = ValuesOf<ParameterTable>;
@@ -459,6 +461,14 @@ export abstract class EngineBase {
     );
   }
 
+  /** Fails a run whose time stands still, or advances only by rounding errors. */
+  private failStall(events: number): never {
+    const problem = `${this.protocol.name}: simulated time must advance, got ${events} events at ${this.now} s`;
+    if (this.now > this.lastCheckTime)
+      throw new EngineError(`${problem} (check for timers whose delay is close to 0)`);
+    throw new LimitError(`${problem} (check for closed-loop clients with no think time and no latency)`);
+  }
+
   /** Starts the workload once the protocol reports that it is ready. */
   protected abstract startWorkloadIfReady(): void;
 
@@ -497,14 +507,11 @@ export abstract class EngineBase {
     if (clients !== null && clients.inFlight > MAX_IN_FLIGHT) this.failInFlightLimit(clients);
     const maxPending = Math.max(MAX_PENDING, MAX_PENDING_PER_NODE * this.nodes);
     if (this.queue.size > maxPending) this.failPendingLimit(this.queue.size, maxPending);
-    if (this.now > this.lastCheckTime) {
+    const events = MAX_CHECKS_WITHOUT_PROGRESS * this.checkInterval;
+    if (this.now > this.lastCheckTime * (1 + events * LEAST_PROGRESS)) {
       this.lastCheckTime = this.now;
       this.checksAtSameTime = 0;
-    } else if (++this.checksAtSameTime > MAX_CHECKS_WITHOUT_PROGRESS) {
-      throw new LimitError(
-        `${this.protocol.name}: simulated time must advance, got ${MAX_CHECKS_WITHOUT_PROGRESS * this.checkInterval} events at ${this.now} s (check for closed-loop clients with no think time and no latency)`,
-      );
-    }
+    } else if (++this.checksAtSameTime > MAX_CHECKS_WITHOUT_PROGRESS) this.failStall(events);
     this.checkInvariants();
   }
 

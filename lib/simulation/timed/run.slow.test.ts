@@ -245,6 +245,16 @@ test("closed-loop users with zero think time and zero latency fail instead of lo
   });
 });
 
+test("a run whose time advances only by rounding errors fails with an error that no probe ignores", () => {
+  const creeping = demo((_node, _operation, ctx) => ctx.setTimer("again", 2 ** -52), {
+    timers: { again: (_node, ctx) => ctx.setTimer("again", 2 ** -52) },
+  });
+  assert.throws(() => run(creeping, workload.deterministic(1), { history: "off", maxEvents: 5e6 }), {
+    name: "EngineError",
+    message: /^demo: simulated time must advance, got 1048576 events at 1\.0/,
+  });
+});
+
 test("changing the protocol, payload, or links leaves the arrivals unchanged", () => {
   const invoked = (protocol: string, jitter: number, payload: number): string => {
     const system = buildSystem(protocolNamed(protocol), {
@@ -315,6 +325,7 @@ test("the message audit detects a message that vanishes", () => {
       () =>
         simulateRun(protocolNamed("multi-paxos"), system, workload.poisson(100), { seed: 1, operations: 50 }),
       {
+        name: "EngineError",
         message:
           /^simulate multi-paxos: audit sent \+ duplicated = delivered \+ dropped \+ in flight must hold, got \d+ and \d+$/,
       },

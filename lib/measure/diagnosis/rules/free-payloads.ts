@@ -1,5 +1,7 @@
 /** Warns if the messages of a user's protocol do not pay for the values that they would have to carry. */
+
 import { deterministic, meanOf } from "../../../core/distributions.ts";
+import { succeeds } from "../../../core/errors.ts";
 import { protocolNamed } from "../../../protocols/index.ts";
 import { probedProtocol } from "../../../runs/code/protocol-code.ts";
 import { profileOf } from "../../../simulation/profile.ts";
@@ -22,12 +24,9 @@ function largestMessage({ system, workload }: Runs, reads: number, payload: numb
     return size;
   };
   const load = { ...workload, reads, payload: deterministic(payload).spec };
-  try {
-    simulateRun({ ...protocol, bytes }, { ...system, faults: [] }, load, PROBE);
-  } catch {
-    // The study's own runs report any error.
+  // The study's own runs report any error.
+  if (!succeeds([Error], () => simulateRun({ ...protocol, bytes }, { ...system, faults: [] }, load, PROBE)))
     return Number.NaN;
-  }
   return sizes.length === 0 ? Number.NaN : Math.max(...sizes);
 }
 
