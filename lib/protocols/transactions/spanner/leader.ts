@@ -80,7 +80,7 @@ export function stepDown(node: SpannerNode, tenure: LeaderState): void {
   tenure.txns.clear();
   tenure.locks = new LockTable();
   for (const map of [tenure.unacknowledged, tenure.waiting, tenure.reads]) map.clear();
-  Object.assign(tenure, { finished: [], unanswered: 0, isRenewing: false });
+  Object.assign(tenure, { finished: [], inCommitWait: [], unanswered: 0, isRenewing: false });
 }
 
 /**

@@ -30,7 +30,6 @@ export function localTransactionOf(
     call: -1,
     low: 0,
     votes: new Map(),
-    logged: false,
     heard: now,
     inquired: false,
   };

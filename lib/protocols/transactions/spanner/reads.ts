@@ -21,15 +21,17 @@ export function wakeAfter(stamp: number, time: TimeInterval, ctx: Ctx): void {
 }
 
 /** Returns whether a prepared transaction may still write one of the keys at or before the read timestamp. */
-const hasPendingWriter = (
-  { txns }: LeaderState,
+function hasPendingWriter(
+  { txns, locks }: LeaderState,
   { m }: ReceivedRequest<MessageOf<"readAt">>,
   ctx: Ctx,
-): boolean =>
-  [...txns.values()].some(
-    ({ status, low, keys }) =>
-      status !== "running" && ctx.rules.mustWait(low, m.at) && m.keys.some((key) => keys.get(key)),
-  );
+): boolean {
+  return m.keys.some((key) => {
+    // A prepared transaction holds the lock of each key that it writes.
+    const txn = txns.get(locks.writerOf(key) ?? Number.NaN);
+    return txn?.keys.get(key) === true && txn.status !== "running" && ctx.rules.mustWait(txn.low, m.at);
+  });
+}
 
 export function readAt(
   node: SpannerNode,

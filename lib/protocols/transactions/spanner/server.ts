@@ -302,11 +302,14 @@ export function finishCommitWaits(node: SpannerNode, ctx: Ctx): void {
   if (time === null) return;
   let next = Number.POSITIVE_INFINITY;
   for (const tenure of node.leaderStates.values()) {
-    for (const [attempt, txn] of tenure.txns) {
-      if (!txn.logged) continue;
-      if (hasPassed(txn.low, time, ctx)) finish(node, tenure, attempt, txn, ctx);
-      else next = Math.min(next, txn.low);
+    const { inCommitWait } = tenure;
+    while (inCommitWait.length > 0 && hasPassed(inCommitWait[0].at, time, ctx)) {
+      const { attempt } = inCommitWait[0];
+      inCommitWait.shift();
+      const txn = tenure.txns.get(attempt);
+      if (txn !== undefined) finish(node, tenure, attempt, txn, ctx);
     }
+    next = Math.min(next, inCommitWait[0]?.at ?? next);
   }
   if (next < Number.POSITIVE_INFINITY) wakeAfter(next, time, ctx);
   for (const tenure of node.leaderStates.values()) retryReads(node, tenure, ctx);
@@ -354,7 +357,8 @@ function logged(node: SpannerNode, tenure: LeaderState, command: Command, ctx: C
   } else if (command.what === "commit") {
     if (versionAt(state, command.writes[0], command.at)?.value !== attempt || txn === undefined) return false;
     ctx.claim("outcome", slotOf(attempt), command.at);
-    txn.logged = true;
+    const before = tenure.inCommitWait.findLastIndex(({ at }) => at <= txn.low);
+    tenure.inCommitWait.splice(before + 1, 0, { attempt, at: txn.low });
     finishCommitWaits(node, ctx);
   } else if (command.at > 0 && txn !== undefined) {
     acknowledge(tenure, txn.asked as ReceivedRequest<MessageOf<"decide">>, ctx);

@@ -181,7 +181,6 @@ export interface LocalTransaction {
   low: number;
   /** Yes votes received, by participant group. */
   readonly votes: Map<number, ReceivedRequest<MessageOf<"promised">>>;
-  logged: boolean;
   /**
    * Local time of the client's last message, in seconds. `inquired` is true if the leader has since asked the
    * client whether the transaction is still running.
@@ -207,6 +206,8 @@ export interface LeaderState {
   floor: number;
   locks: LockTable;
   readonly txns: Map<number, LocalTransaction>;
+  /** The attempts whose commits are logged and wait for their timestamps to pass, in the order of those. */
+  inCommitWait: { readonly attempt: number; readonly at: number }[];
   deadlocks: number;
   /** Requests received during the takeover, by call ID. `reads` holds the blocked snapshot reads. */
   readonly waiting: Map<number, ReceivedRequest>;
