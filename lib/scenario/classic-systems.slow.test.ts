@@ -8,9 +8,11 @@ const RUN = { seed: 1, workers: 1, progress: false, histories: false } as const;
 /** Clocks with the default uncertainty, whose cycle has more requests than a run may. */
 const SLOW_CLOCKS = { rate: 1000, pollInterval: "1 h", maxDrift: 200e-6 / 120 };
 
-test("the phases of any 20 runs leave no large gap in a node's cycle", () => {
+test("the phases of any 20 pairs of runs leave no large gap in a node's cycle", () => {
   for (const node of [0, 1, 2, 7]) {
-    const phases = Array.from({ length: 20 }, (_, run) => Number(phaseOf(run, node))).sort((a, b) => a - b);
+    const phases = Array.from({ length: 20 }, (_, run) =>
+      Number(phaseOf({ index: 2 * run, middle: 0 }, node)),
+    ).sort((a, b) => a - b);
     assert.ok(phases.every((phase, i) => phase >= 0 && (phases[i + 1] ?? phases[0] + 1) - phase < 0.1));
   }
 });
@@ -24,11 +26,23 @@ for (const name of few(["commit-wait", "spanner"]))
     assert.ok(Math.abs(Number(comparisons[0].error)) < 0.1, String(comparisons[0].error));
     assert.match(String(result.table({ verbose: true })), /spread over the phases/);
     // A replay checks that it repeats the run.
-    const [first, second] = [0, 1].map(
+    const [first, second] = [2, 3].map(
       (run) => result.overTime("commitLatency", { run, until: 1, interval: 1 })[0].estimate,
     );
     assert.ok(Math.abs(first / second - 1) > 0.1, `${first} and ${second}`);
   });
+
+test("spread runs give the mean of runs that cover the cycle, within a narrow interval", async () => {
+  const rowOf = async (more: { readonly duration?: string; readonly runs?: number }) =>
+    (await study(scenario("commit-wait", { rate: 400, ...more })).run(RUN)).rows[0];
+  const spread = await rowOf({});
+  const whole = await rowOf({ duration: "30 s", runs: 5 });
+  assert.deepEqual([spread.isSpread, whole.isSpread], [true, undefined]);
+  const [found, truth] = [spread, whole].map(({ measures }) => measures.commitLatency ?? assert.fail());
+  const text = `${found.mean} ± ${found.halfWidth} for ${truth.mean} ± ${truth.halfWidth}`;
+  assert.ok(Math.abs(found.mean - truth.mean) <= Math.hypot(found.halfWidth, truth.halfWidth), text);
+  assert.ok(found.n === 12 && found.halfWidth < 0.02 * found.mean, text);
+});
 
 test("runs with a stated length or a fault are not spread, and warn", async () => {
   for (const [more, faults] of [

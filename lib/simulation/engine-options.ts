@@ -2,6 +2,7 @@
 
 import type { MessageGuard } from "./inspection/message-guard.ts";
 import type { Observation } from "./observations.ts";
+import type { SpreadRun } from "./settling.ts";
 import type { Deviants } from "./timed/faults/byzantine-nodes.ts";
 import type { Tracer } from "./timed/tracer.ts";
 
@@ -39,7 +40,7 @@ export interface EngineOptions {
   readonly queuedCpu: boolean;
   /** Whether to count the bytes and messages of each node, which rules out the fast paths. */
   readonly countsTraffic?: boolean;
-  readonly phaseIndex?: number | undefined;
+  readonly spread?: SpreadRun | undefined;
   readonly long: LongRun | null;
   readonly watch: RunWatch | null;
   readonly observation: Observation | null;

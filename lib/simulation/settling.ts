@@ -15,11 +15,26 @@ export interface LoadHistory {
 /** Irrational steps with small continued fractions. Any number of their multiples lie evenly in [0, 1). */
 const PHASE_STEPS = [(Math.sqrt(5) - 1) / 2, Math.SQRT2 - 1, (Math.sqrt(13) - 3) / 2];
 
-/** Returns a node's phase in one of the runs that are spread over a cycle. Neighbors take different steps through it. */
-export const phaseOf = (run: number | undefined, node: number): number | undefined =>
-  run === undefined
-    ? undefined
-    : (0.5 + node * Math.SQRT1_2 + run * PHASE_STEPS[node % PHASE_STEPS.length]) % 1;
+/** One of the runs that are spread over a cycle. */
+export interface SpreadRun {
+  readonly index: number;
+  /** The time from the start of the run to the middle of its measurement, as a fraction of the cycle. */
+  readonly middle: number;
+}
+
+/**
+ * Returns a node's phase at the start of a spread run. Neighbors take different steps through the cycle.
+ *
+ * Each odd run measures the mirror image of the phases of the run before it. A latency that grows evenly during the
+ * cycle thus has the same mean in every pair (antithetic sampling).
+ */
+export function phaseOf(run: SpreadRun | undefined, node: number): number | undefined {
+  if (run === undefined) return undefined;
+  const pair = Math.floor(run.index / 2);
+  const phase = 0.5 + node * Math.SQRT1_2 + pair * PHASE_STEPS[node % PHASE_STEPS.length];
+  const start = run.index % 2 === 0 ? phase : -phase - 2 * run.middle;
+  return start - Math.floor(start);
+}
 
 export interface Settling<Settings> {
   /**

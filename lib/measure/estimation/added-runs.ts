@@ -3,7 +3,7 @@ import type { Interval } from "../../statistics/interval.ts";
 import { levelAfterStopping } from "../../statistics/sequential.ts";
 import type { RunSummary } from "./task.ts";
 
-export type MarkedRuns = readonly Pick<RunSummary, "isAdded" | "isBatch">[];
+export type MarkedRuns = readonly Pick<RunSummary, "isAdded" | "isBatch" | "isPaired">[];
 
 /** Returns the level at which an interval for a fixed number of runs covers `level` of the time for these runs. */
 export const levelFor = (runs: MarkedRuns, level: number): number =>

@@ -178,13 +178,14 @@ export class ControlVariates {
 /**
  * Returns true if control variates apply to a point: it has a single Poisson arrival stream and no faults.
  */
-export function supportsControlVariates({ system, workload, duration }: PointPlan): boolean {
+export function supportsControlVariates({ system, workload, duration, isSpread }: PointPlan): boolean {
   const { arrivals, roles = [] } = workload;
   return (
     hasClients(workload) &&
     arrivals.process === "poisson" &&
     roles.length < 2 &&
     duration === undefined &&
+    !isSpread &&
     (system.faults ?? []).length === 0
   );
 }

@@ -34,6 +34,7 @@ import {
 } from "../metrics/metrics.ts";
 import { afterStopping, levelFor, levelForMean, type MarkedRuns } from "./added-runs.ts";
 import { columnInterval } from "./column-values.ts";
+import { inPairs } from "./paired-runs.ts";
 import { type EndedRequests, requestsIn } from "./requests.ts";
 import { latencyValues, ownValues, scalarValues } from "./run-values.ts";
 import type { LatencySample, RunSummary } from "./task.ts";
@@ -231,6 +232,8 @@ function ownInterval(summaries: readonly RunSummary[], name: string, level: numb
     );
   const most = loadInfo(name)?.isUtilization && values.every((one) => one <= 1) ? 1 : undefined;
   const rivals = rivalsIn(summaries, name);
+  if (summaries[0].isPaired && !loadInfo(name) && values.length > 1)
+    return meanOfRuns(summaries, values, level);
   if (values.length > 1)
     return afterStopping(summaries, level, (strict) => loadInterval(values, rivals, strict, most).interval);
   // One value has no spread, so report a relative half-width of 100%.
@@ -253,10 +256,10 @@ export function meanInterval(
 }
 
 /** Like `meanInterval`, but allows for the stopping rule that chose the number of `runs`. */
-const meanOfRuns = (runs: MarkedRuns, values: readonly number[], level: number): Interval => ({
-  ...meanInterval(values, levelForMean(runs, level)),
-  level,
-});
+function meanOfRuns(runs: MarkedRuns, values: readonly number[], level: number): Interval {
+  const sampled = inPairs(runs, values);
+  return { ...meanInterval(sampled.values, levelForMean(sampled.runs, level)), level, n: values.length };
+}
 
 /** Like `meanInterval`, but allows for the choice of the busiest resource if every run knows its rivals. */
 export function loadInterval(

@@ -28,6 +28,7 @@ import { OK } from "../../simulation/timed/history.ts";
 import { type RunResult, type SimulateOptions, simulateRun } from "../../simulation/timed/run.ts";
 import { capacityIn, runSaturated } from "../capacity/saturated-run.ts";
 import { costsOf } from "../costs/run-cost.ts";
+import { spreadRun } from "../planning/cycles.ts";
 import { hungRequest } from "./hung-request.ts";
 import { warmUpJit } from "./jit-warm-up.ts";
 import { coursesOf, loadValues, peersOf, periodOf, usualLoad, watchesFor } from "./period.ts";
@@ -158,7 +159,7 @@ export function measuresOf(
 /** Returns the options that decide the course of a measured run. */
 export const runOptions = (task: StudyTask, seed: number, index?: number): SimulateOptions => ({
   seed,
-  ...(task.isSpread && { phaseIndex: index ?? 0 }),
+  ...(task.isSpread && { spread: spreadRun(task, index ?? 0) }),
   warmUp: task.warmUp,
   warmUpUntil: task.warmUpUntil ?? 0,
   operations: task.operations,
@@ -257,7 +258,8 @@ function runMeasured(task: StudyTask, seed: number, index: number | undefined): 
     return { ...summary, ...hung, ...restarted, seconds: run.seconds, eighths, isBatch: true };
   });
   const located = isFirst && withLines(task, runOptions(task, seed), run);
-  return { ...whole, ...located, ...hung, ...restarted, digest, ...(batches && { batches }) };
+  const kind = batches ? { batches } : task.isSpread && { isPaired: true as const };
+  return { ...whole, ...located, ...hung, ...restarted, digest, ...kind };
 }
 
 /** The facts of a run that also describe each of its batches. */

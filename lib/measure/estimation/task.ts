@@ -152,6 +152,8 @@ export interface RunSummary
   readonly digest?: string;
   /** Present if the stopping rule added this run after it had seen earlier ones. */
   readonly isAdded?: true;
+  /** Present if the run is one of those that are spread over a cycle, in pairs. */
+  readonly isPaired?: true;
   /** Present if this summarizes only a batch of a run. */
   readonly isBatch?: true;
   /** The summaries of the run's consecutive batches. Absent unless the task asks for them. */

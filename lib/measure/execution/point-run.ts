@@ -26,6 +26,7 @@ import { hasMeans, type Runs } from "../diagnosis/state.ts";
 import { columnInterval } from "../estimation/column-values.ts";
 import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "../estimation/control-variates.ts";
 import { columnIn } from "../estimation/estimates.ts";
+import { inWholePairs, PAIRED_RUNS } from "../estimation/paired-runs.ts";
 import { runsForRecovery } from "../estimation/rare-tails.ts";
 import type { Pilot, RunSummary, StudyTask } from "../estimation/task.ts";
 import { computedMetric, simulatedMetrics } from "../metrics/computed-metrics.ts";
@@ -402,7 +403,7 @@ class Sample {
     if (this.isHeavy || (areSame && isOneSample)) return all;
     const isTied = areSame || this.ties.length > 0;
     const forTies = isTied ? Math.min(TIED_RUNS, runsForRecovery(summaries[0].events)) : 0;
-    return Math.max(forTails, forTies, this.needsMany ? MANY_RUNS : 0);
+    return Math.max(forTails, forTies, this.needsMany ? MANY_RUNS : 0, plan.isSpread ? PAIRED_RUNS : 0);
   }
 
   outcome(precisionReached: boolean, found = this.diagnosis): PointOutcome {
@@ -489,7 +490,7 @@ async function runAtLength(
         return samples.map((one) => one.finish(end.isPrecise, end.isOverBudget));
       case "gathering":
       case "refining":
-        count = end.nextCount;
+        count = plans.some(({ isSpread }) => isSpread) ? inWholePairs(end.nextCount, most) : end.nextCount;
     }
   }
 }

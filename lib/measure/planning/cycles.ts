@@ -2,9 +2,11 @@
  * Chooses run lengths for systems that change over time. Recurring faults, stalls, and a protocol's own cycle are
  * part of the steady state, so a run must spend the same fraction of its time in each phase as the system does.
  */
+
 import { meanOf } from "../../core/distributions.ts";
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolNamed } from "../../protocols/index.ts";
+import type { SpreadRun } from "../../simulation/settling.ts";
 import { allRecur, type Cycle, faultCycles } from "./fault-cycles.ts";
 
 /** The length of a run. `warmUp` and `operations` are numbers of requests. */
@@ -67,14 +69,38 @@ export function isAffordable(cycle: Cycle, { network }: SystemSpec, rate: number
   return rate * Math.max(secondsFor(cycle), startOf(cycle)) <= most;
 }
 
+/** Number of requests in a cycle above which spread runs cost less than runs that cover it after a warm-up of one. */
+const SPREAD_REQUESTS = 10_000;
+
 /**
- * Whether runs must start at different phases of the protocol's cycle, because none can afford a whole one. A fault
- * could act on the part of the cycle that such a run skips, as a drifting clock does.
+ * Whether runs should start at different phases of the protocol's cycle, instead of covering it. A fault could act on the
+ * part of the cycle that such a run skips, as a drifting clock does.
+ *
+ * @param isLone whether a point has only one run, which must then cover the cycle if it can
  */
-export const needsSpreading = (system: SystemSpec, rate: number): boolean =>
-  protocolNamed(system.protocol).startsInCycle === true &&
-  (system.faults ?? []).length === 0 &&
-  cyclesOf(system).some((cycle) => cycle.kind === "protocol" && !isAffordable(cycle, system, rate));
+export function needsSpreading(system: SystemSpec, rate: number, isLone = false): boolean {
+  if (!protocolNamed(system.protocol).startsInCycle || (system.faults ?? []).length > 0) return false;
+  const cycles = cyclesOf(system);
+  const own = cycles.find(({ kind }) => kind === "protocol");
+  if (own === undefined) return false;
+  const isCheaper = !isLone && cycles.length === 1 && rate * own.period > SPREAD_REQUESTS;
+  return isCheaper || !isAffordable(own, system, rate);
+}
+
+/** Describes one of the runs that are spread over the cycle of a system with open arrivals. */
+export function spreadRun(
+  {
+    system,
+    workload,
+    warmUp,
+    operations,
+  }: RunLengths & { readonly system: SystemSpec; readonly workload: WorkloadSpec },
+  index: number,
+): SpreadRun {
+  const period = protocolNamed(system.protocol).cycle?.(system.settings) ?? Number.POSITIVE_INFINITY;
+  const { rate } = workload.arrivals as { readonly rate: number };
+  return { index, middle: (warmUp + operations / 2) / rate / period };
+}
 
 /** Returns the factor by which a run that covers cycles is longer than a cheap one. Such runs must be fewer. */
 export const costFactorOf = (system: SystemSpec, operations: number): number =>

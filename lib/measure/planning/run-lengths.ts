@@ -45,12 +45,17 @@ export function plannedLengths(
   quantiles: readonly number[],
   rate: number | null,
 ): Pick<PointPlan, "operations" | "warmUp" | "duration" | "warmUpUntil" | "isSpread"> {
-  const { warmUpUntil, ...lengths } = lengthsAt(plan, settings, quantiles, rate);
-  const warmUp = warmUpOf(settings.warmUp, lengths.warmUp);
   // Runs of equal numbers of requests would overweight the slow phases of a closed loop, which sends fewer in them.
   const isOpen = plan.workload.arrivals.process !== "closed";
   const maySpread = isOpen && settings.duration === undefined && settings.operations === null;
-  const isSpread = maySpread && rate !== null && !changes(plan.workload) && needsSpreading(plan.system, rate);
+  const isSpread =
+    maySpread &&
+    rate !== null &&
+    !changes(plan.workload) &&
+    needsSpreading(plan.system, rate, batchesOf(settings) > 1);
+  const coversNoCycle = isSpread && cyclesOf(plan.system).length === 1;
+  const { warmUpUntil, ...lengths } = lengthsAt(plan, settings, quantiles, coversNoCycle ? null : rate);
+  const warmUp = warmUpOf(settings.warmUp, lengths.warmUp);
   return {
     ...lengths,
     warmUp,

@@ -28,6 +28,7 @@ import { timeLeft } from "../../measure/progress/progress.ts";
 import type { StudyRow } from "../../results/row.ts";
 import { seedOfRun } from "../../runs/seeds.ts";
 import { endpointOfMeasure } from "../../simulation/deployment.ts";
+import type { SpreadRun } from "../../simulation/settling.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
 import { Study } from "../../study/study.ts";
 import { defaultModels } from "../default-models.ts";
@@ -119,7 +120,7 @@ async function runSteady(
 /** Returns the length of a row's runs, or that of a batch, so that describing one long run does not double the wait. */
 function firstBatchOf(
   row: StudyRow,
-): Pick<StudyRow, "operations" | "duration" | "warmUpUntil"> & { phaseIndex?: number } {
+): Pick<StudyRow, "operations" | "duration" | "warmUpUntil"> & { spread?: SpreadRun } {
   const part = row.batches ? row.replications / row.batches : 1;
   const duration = row.duration && { duration: part * row.duration };
   const { isSpread, ...times } = timesOf(row);
@@ -127,7 +128,7 @@ function firstBatchOf(
     operations: Math.ceil(part * row.operations),
     ...times,
     ...duration,
-    ...(isSpread && { phaseIndex: 0 }),
+    ...(isSpread && { spread: { index: 0, middle: 0 } }),
   };
 }
 

@@ -48,7 +48,7 @@ export abstract class EngineContext extends EngineTimers implements Context<Sett
     reach: () => this.reach,
     inFlight: () => messagesInFlight(this.slots, this.cores),
     abandon: (metric, id) => this.observations?.abandon(metric, id),
-    startPhase: () => phaseOf(this.options.phaseIndex, this.self),
+    startPhase: () => phaseOf(this.options.spread, this.self),
   });
 
   protected statusOf(_node: NodeId): NodeStatus {
