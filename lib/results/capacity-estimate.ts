@@ -1,6 +1,6 @@
 /** Completes the measured capacity of a row. */
 
-import { resolutionOf } from "../measure/capacity/saturation-search.ts";
+import { resolutionOf } from "../measure/capacity/saturation.ts";
 import type { CompareSpec } from "../measure/comparison/comparison.ts";
 import { compareAll, withDoubts } from "../measure/comparison/verdicts.ts";
 import { omittedCycleWarning } from "../measure/diagnosis/cycles.ts";

@@ -108,7 +108,8 @@ function atLoad(reader: SettingReader, system: SystemSpec, requests: WorkloadSpe
   const { arrivals } = requests;
   const fraction = arrivals.process === "closed" || changes(requests) ? undefined : loadOf(reader);
   if (fraction === undefined || arrivals.process === "closed") return requests;
-  const load = loadAt(saturationOf(system, requests, true), fraction);
+  // Only `measure=capacity` implies a load, which then shares the metric's search.
+  const load = loadAt(saturationOf(system, requests, reader.has("load")), fraction);
   const rate = Number((fraction * load.capacity).toPrecision(12));
   return { ...requests, arrivals: { ...arrivals, rate }, load };
 }

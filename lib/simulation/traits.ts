@@ -24,8 +24,8 @@ export interface Traits {
   /** True if concurrent writes to one key are all kept, so that its value grows with their number. */
   readonly keepsConflicts?: boolean;
   /**
-   * True if only CPUs, links, and disks limit unbatched writes, and each costs the same work at any load. The capacity
-   * behind `load` then follows from the utilization law, and one long run may replace several.
+   * True if only CPUs, links, and disks limit unbatched writes, and each costs the same work at any load. The first
+   * runs then show whether a rate is too high, and one long run may replace several.
    */
   readonly hasFixedDemand?: boolean;
   /** Number of groups over which the keys are divided. Defaults to 1. */

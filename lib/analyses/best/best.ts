@@ -1,7 +1,8 @@
 /** Finds the best value of a setting from a formula, for each point of a sweep, and checks it by simulation. */
+
 import { checkKeys, checkNames, DomainError, show, UsageError } from "../../core/errors.ts";
 import { DIRECTIONS, type Direction } from "../../core/general-metrics.ts";
-import { CAPACITY_LEVEL } from "../../measure/capacity/saturation-search.ts";
+import { CAPACITY_LEVEL } from "../../measure/capacity/saturation.ts";
 import type { ComparableModel } from "../../measure/comparison/comparison.ts";
 import {
   type MeasureReference,

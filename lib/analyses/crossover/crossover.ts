@@ -11,7 +11,7 @@ import { differingField } from "../../core/spec/workloads.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
 import { DERIVED } from "../../formula/solvers.ts";
-import { CAPACITY_LEVEL } from "../../measure/capacity/saturation-search.ts";
+import { CAPACITY_LEVEL } from "../../measure/capacity/saturation.ts";
 import { valueIn } from "../../measure/estimation/estimates.ts";
 import {
   isLatency,

@@ -50,7 +50,7 @@ async function searchAll(
   announce: (done: number, total: number) => void,
 ): Promise<void> {
   // A search that outlasts its time on this thread begins again on a worker.
-  const isShort = tasks.length === 1 && tasks[0].mayUseLaw === true;
+  const isShort = tasks.length === 1 && tasks[0].isForLoad === true;
   const job = { work: studyRuns, protocols: [], isShort };
   const { executor, close } = await openRunner("study", { ...options, on: THREADS }, job);
   let next = 0;

@@ -308,8 +308,6 @@ export interface WorkloadSpec {
   readonly load?: {
     readonly fraction: number;
     readonly capacity: number;
-    /** Present if the capacity follows from the utilization at a lower load. */
-    readonly isByLaw?: true;
     /** Present if open arrivals at 90% of the capacity collapse, or do not settle. */
     readonly doubt?: "collapses" | "drifts";
     /** An upper estimate of the requests in flight, from the runs that confirmed the capacity. Absent if they are few. */

@@ -100,7 +100,7 @@ export function expectedIn(
 }
 
 /**
- * Measures the capacity. If it differs from the expected one, the users may have been too few to fill the batches, so
+ * Measures the capacity, unless a `load` has done so. If it differs from the expected one, the users may have been too few to fill the batches, so
  * a second probe has enough for several.
  *
  * @param batch the most requests in a batch
@@ -111,6 +111,8 @@ async function probedCapacity(
   expected: Expected,
   batch: number,
 ): Promise<number | null> {
+  const known = point.real?.workload.load?.capacity;
+  if (known !== undefined) return known;
   const first = await capacityOf(structure, point, expected, CAPACITY_BUDGET);
   const batchTime = batch / expected.capacity;
   const isClose = first === null || Math.abs(first / expected.capacity - 1) <= CAPACITY_TOLERANCE;

@@ -17,6 +17,8 @@ export interface SaturatedRun {
   readonly warmUpUntil?: number;
   /** Time in seconds before which the clients send nothing, so that the run meets a later phase of a cycle. */
   readonly idleUntil?: number;
+  /** Present if the run is only close to the capacity, which follows from the utilization of its busiest resource. */
+  readonly isByLaw?: true;
   /** Present if the run includes the recurring faults. */
   readonly recurs?: true;
   /** A cycle that could lower the capacity, but that is too long for a run to cover. */
@@ -68,7 +70,7 @@ export function runSaturated(
   seed: number,
   maxEvents = MAX_EVENTS,
 ): SaturatedResult {
-  const { workload, stalled, recurs, omits: _, background: __, ...lengths } = run;
+  const { workload, stalled, recurs, omits: _, background: __, isByLaw: ___, ...lengths } = run;
   const maxSeconds = run.maxSeconds + (run.idleUntil ?? 0);
   const steady = recurs ? recurringSystem(system) : steadySystem(system);
   const sums = new Float64Array(3);
@@ -83,7 +85,11 @@ export function runSaturated(
 }
 
 /** Returns the capacity that a run shows, in successful requests per second. */
-export function capacityIn({ background, stalled }: SaturatedRun, { throughput, load }: RunResult): number {
+export function capacityIn(
+  { background, stalled, isByLaw }: SaturatedRun,
+  { throughput, load }: RunResult,
+): number {
+  if (isByLaw) return throughput / (load?.resources[0]?.utilization || 1);
   const used = load?.resources.find(
     ({ name, role }) => name === background?.name && role === background.role,
   );

@@ -3,8 +3,11 @@ import { test } from "node:test";
 import { readSystem } from "../../scenario/systems.ts";
 import { slow } from "../../slow.fixture.ts";
 import { saturationOf } from "../execution/capacities.ts";
+import { isStillBatching } from "./closed-peak.ts";
+import { previewOf } from "./open-peak.ts";
 import type { SaturatedRun } from "./saturated-run.ts";
-import { boundsOf, isStillBatching, previewOf, type Saturation } from "./saturation-search.ts";
+import type { Saturation } from "./saturation.ts";
+import { boundsOf } from "./saturation.ts";
 
 test("the bounds of a capacity combine the resolution of the search with the noise", () => {
   const errorOf = (utilization: number, more: Partial<Saturation> = {}): number => {

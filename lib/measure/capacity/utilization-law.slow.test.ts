@@ -1,56 +1,48 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sampled } from "../../cases.fixture.ts";
-import { scenario, study } from "../../index.ts";
-import { interval } from "../diagnosis/runs.fixture.ts";
+import { readSystem } from "../../scenario/systems.ts";
 import { saturationOf } from "../execution/capacities.ts";
-import { utilizationWarnings } from "./utilization-law.ts";
+import type { Saturation } from "./saturation.ts";
 
-const described = (name: string, settings: Record<string, string | number>) =>
-  study(scenario(name, { load: 0.5, ...settings }));
+function found(command: string, isForLoad = true): Saturation {
+  const [name, ...settings] = command.split(" ");
+  const { system, workload } = readSystem("x", name, settings);
+  return saturationOf(system, workload, isForLoad);
+}
+
+function assertNear({ capacity }: Saturation, expected: number, tolerance: number): void {
+  assert.ok(Math.abs(capacity / expected - 1) < tolerance, `${capacity}/s for ${expected}/s`);
+}
 
 test("across regions, the law gives the capacity of the leader's CPU, or of a TCP window", () => {
   // Five nodes: a request, a reply, four appends, and four acknowledgments take 5 us each.
-  const { load } = described("raft", { testbed: "regions", nodes: 5 }).workloadAt({});
-  assert.ok(load?.isByLaw && Math.abs(load.capacity / 20_000 - 1) < 0.01, JSON.stringify(load));
-  const three = described("raft", { testbed: "regions", nodes: 3 });
-  assert.equal(saturationOf(three.systemAt({}), three.workloadAt({}), true).limit?.name, "TCP window");
+  const five = found("raft testbed=regions nodes=5");
+  assert.deepEqual([five.run.isByLaw, five.run.workload.arrivals.process], [true, "deterministic"]);
+  assertNear(five, 20_000, 0.01);
+  assert.equal(found("raft testbed=regions nodes=3").limit?.name, "TCP window");
 });
 
-for (const name of sampled(["raft", "multi-paxos", "flexible-paxos", "zab", "epaxos"], 3))
+for (const name of sampled(["raft", "chain", "multi-paxos", "flexible-paxos", "zab", "epaxos"], 3))
   test(`the law agrees with the search within 2% for ${name}`, () => {
-    const one = described(name, { testbed: "lan", rtt: "5 ms", nodes: 5 });
-    const workload = one.workloadAt({});
-    const { capacity, isByLaw } = saturationOf(one.systemAt({}), workload);
-    assert.ok(workload.load?.isByLaw && !isByLaw);
-    assert.ok(
-      Math.abs(workload.load.capacity / capacity - 1) < 0.02,
-      `${workload.load.capacity}, ${capacity}`,
-    );
+    const command = `${name} testbed=lan rtt=5ms nodes=5`;
+    const quick = found(command);
+    const precise = found(command, false);
+    assert.ok(quick.run.isByLaw && !precise.run.isByLaw);
+    assertNear(quick, precise.capacity, 0.02);
   });
 
-test("a batch, a window, a stall, or a contended key calls for the search", () => {
-  for (const [name, settings] of [
-    ["raft", { batchMax: 4 }],
-    ["raft", { pipeline: 1 }],
-    ["raft", { stalls: "10 ms every 1 s" }],
-    ["epaxos", { testbed: "lan", keys: 100 }],
-    ["mencius", { testbed: "lan" }],
-  ] as const)
-    assert.equal(described(name, settings).workloadAt({}).load?.isByLaw, undefined, JSON.stringify(settings));
-});
-
-test("a point warns if its utilization contradicts the law", () => {
-  const workload = described("raft", { load: 0.8 }).workloadAt({});
-  const codesAt = (utilization: number) =>
-    utilizationWarnings(workload, interval(utilization)).map(({ code }) => code);
-  assert.deepEqual([0.75, 0.77, 0.83, 0.85].map(codesAt), [["inexact-load"], [], [], ["inexact-load"]]);
+test("a limit that no resource shows refutes the law, although few users agree with it", () => {
+  // The window holds 500 requests for one round trip each, and the leader's CPU could serve six times as many.
+  const windowed = found("multi-paxos rtt=100ms pipeline=500 payload=10B clients=leader");
+  assert.equal(windowed.run.isByLaw, undefined);
+  assertNear(windowed, 5000, 0.04);
 });
 
 test("a follower that falls behind sets the capacity, although the quorum runs ahead", () => {
   // It receives an append and sends an acknowledgment for each request.
   for (const receive of [200, 40]) {
-    const { load } = described("raft", { machine: `node 2: cpuReceive=${receive}us` }).workloadAt({});
-    assert.ok(Math.abs(Number(load?.capacity) * (receive + 5) * 1e-6 - 1) < 0.02, JSON.stringify(load));
+    const { system, workload } = readSystem("x", "raft", [`machine=node 2: cpuReceive=${receive}us`]);
+    assertNear(saturationOf(system, workload, true), 1e6 / (receive + 5), 0.02);
   }
 });

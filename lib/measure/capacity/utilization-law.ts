@@ -1,105 +1,74 @@
 /**
- * Finds a capacity by the utilization law: the throughput divided by the utilization of the busiest resource. A few
- * users suffice for that, whereas saturating a system with long paths takes thousands.
+ * Finds a capacity by the utilization law: the throughput divided by the utilization of the busiest resource. The law
+ * holds if the work per request does not depend on the load, which two runs with different loads must show.
  */
 
-import type { Feature } from "../../core/spec/features.ts";
-import { isActive } from "../../core/spec/features.ts";
-import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
-import { packetSavings } from "../../core/spec/tcp.ts";
-import type { Warning } from "../../core/warning.ts";
-import { warningOf } from "../../core/warning-codes.ts";
-import { protocolIndex } from "../../protocols/index.ts";
-import { LINK_RESOURCES } from "../../simulation/timed/load-watch.ts";
-import type { Interval } from "../../statistics/interval.ts";
-import { fallsBehind, runSaturated, type SaturatedRun } from "./saturated-run.ts";
-import type { Saturation } from "./saturation-search.ts";
+import type { Saturation } from "./saturation.ts";
+import type { Costs, Subject } from "./trials.ts";
+import {
+  attempt,
+  busiestIn,
+  COSTLY_EVENTS,
+  keepsUp,
+  MAX_USERS,
+  MIN_OPERATIONS,
+  MIN_USERS,
+  openLoop,
+  saturationIn,
+  type Trial,
+} from "./trials.ts";
 
-/** The features with which the work per request depends on the load, or with which a window may limit it first. */
-const DEPENDS_ON_LOAD: readonly Feature[] = [
-  ...(["batching", "batch delay", "limited pipeline", "reads", "uneven keys", "stalls"] as const),
-  ...([
-    "client timeout",
-    "slowly varying delays",
-    "overtaken appends",
-    "packet loss",
-    "pacing",
-    "slow start",
-  ] as const),
-];
-/**
- * The runs to try, with their lengths relative to those of a search. The law holds once a run gives the capacity of
- * the one before it. Short runs must agree closely, because noisy ones would often agree by chance.
- */
-const TRIALS = [
-  { users: 64, length: 1, agreement: 0 },
-  { users: 256, length: 1, agreement: 0.007 },
-  { users: 128, length: 4, agreement: 0.007 },
-  { users: 512, length: 8, agreement: 0.025 },
-];
-/** A CPU works for every request, whereas a link may serve only some, so its utilization has less noise. */
-const CPU_AGREEMENT = 0.02;
-/** Largest fraction of the keys that may be in use at the capacity, if conflicts cost extra work. */
-const MAX_KEYS_IN_USE = 0.02;
-/** Relative difference between a `load` and the utilization at which the law has failed. */
-const MISS = 0.05;
+/** Relative difference up to which two runs agree on the work per request. */
+export const AGREEMENT = 0.03;
+/** The fraction of the law's capacity at which an open run checks it. */
+const NEAR = 0.975;
+/** The length of that run, as a multiple of the requests in flight. */
+const ROUNDS = 3;
+/** Utilization below which four times the users would still leave the busiest resource some rest. */
+const FAR_BELOW = 0.25;
 
-/** Whether a system's description shows that each request costs the same work at any load. */
-export function hasFixedDemand(system: SystemSpec, workload: WorkloadSpec): boolean {
-  const { network, settings, faults = [] } = system;
-  const traits = protocolIndex.get(system.protocol)?.traits?.(settings, network.placement.length);
-  if (!traits?.hasFixedDemand || faults.length > 0) return false;
-  return workload.roles === undefined && !DEPENDS_ON_LOAD.some((one) => isActive(one, system, workload));
+/** Returns the seconds that the busiest resource spends on each request. */
+const demandIn = (run: Costs): number => busiestIn(run) / run.throughput;
+
+/** Whether the busiest resources of two runs spend the same time on each request. */
+export const agrees = (one: Costs, other: Costs): boolean =>
+  Math.abs(demandIn(one) / demandIn(other) - 1) <= AGREEMENT;
+
+/** Whether a closed run that agrees with the one before it may end the search. */
+export function mayEndEarly(
+  { isForLoad, scale = 1, slow, pauses }: Subject,
+  { run, result }: Trial,
+): boolean {
+  const { arrivals } = run.workload;
+  // Rare visits and slow events make the work of a short run a matter of chance.
+  if (!isForLoad || scale > 1 || slow || pauses) return false;
+  return arrivals.process === "closed" && arrivals.clients > MIN_USERS && result.operations.failed === 0;
 }
 
-/**
- * Returns the capacity of a system with a fixed demand, or null if its runs cast doubt on the law.
- *
- * @param closedLoop plans a run with a number of users
- */
-export function capacityByUtilization(
-  system: SystemSpec,
-  closedLoop: (users: number) => SaturatedRun,
-): Saturation | null {
-  const protocol = protocolIndex.get(system.protocol);
-  if (protocol === undefined) return null;
-  const { hasKeyConflicts } = protocol.traits?.(system.settings, system.network.placement.length) ?? {};
-  let before: Saturation | undefined;
-  for (const [seed, { users, length, agreement }] of TRIALS.entries()) {
-    const short = closedLoop(users);
-    const run = { ...short, operations: length * short.operations };
-    const result = runSaturated(protocol, system, run, seed);
-    const { load, throughput, operations } = result;
-    // The law counts the work that was done, which is less than the demand if a resource falls behind.
-    if (load?.resources.some((resource) => fallsBehind(resource, result, users, system))) return null;
-    const limit = load?.resources.find(({ batches }) => !batches);
-    if (!limit?.utilization || operations.failed > 0) return null;
-    // A full link carries more small messages, because they then share packets.
-    if (LINK_RESOURCES.includes(limit.name) && packetSavings(system, run.workload) > MISS) return null;
-    // By Little's law, users / utilization requests are in flight at the capacity.
-    if (hasKeyConflicts && users / limit.utilization > MAX_KEYS_IN_USE * run.workload.keys) return null;
-    const found = { run, limit, capacity: throughput / limit.utilization, isByLaw: true as const };
-    if (before !== undefined && confirms(before, found, agreement)) return found;
-    before = found;
-  }
-  return null;
-}
+/** Whether the law may give the capacity, because more users left the work per request unchanged. */
+export const isLevel = (subject: Subject, now: Trial, before: Costs): boolean =>
+  mayEndEarly(subject, now) && !now.result.load?.resources[0]?.batches && agrees(now.result, before);
 
-type Trial = { readonly capacity: number; readonly limit?: { readonly name: string } | null };
+/** Whether saturating a system would take many more users, and nothing has slowed the present ones yet. */
+export const isFarBelow = (now: Costs, before: Costs): boolean =>
+  busiestIn(now) < FAR_BELOW && now.throughput > 2 * before.throughput;
 
-/** Whether two successive trials find the same bottleneck, and capacities that differ by at most a fraction. */
-export function confirms(before: Trial, { limit, capacity }: Trial, agreement: number): boolean {
-  const allowed = limit?.name === "CPU" ? Math.max(agreement, CPU_AGREEMENT) : agreement;
-  return before.limit?.name === limit?.name && Math.abs(before.capacity / capacity - 1) <= allowed;
-}
+/** Returns the capacity that the law gives for a run in which a resource is nearly full. */
+export const byLaw = ({ run, result }: Trial): Saturation => ({
+  ...saturationIn({ run: { ...run, isByLaw: true }, result }),
+  capacity: 1 / demandIn(result),
+  ...(result.events > COSTLY_EVENTS && { isAgreed: true }),
+});
 
-/** Checks a capacity that the law gave against the utilization in a point's own runs. */
-export function utilizationWarnings({ load }: WorkloadSpec, utilization: Interval | undefined): Warning[] {
-  if (!load?.isByLaw || utilization === undefined || load.fraction >= 1) return [];
-  // Heartbeats add a little work at any load.
-  const slack = MISS * Math.max(0.5, load.fraction);
-  if (utilization.low - slack <= load.fraction && load.fraction <= utilization.high + slack) return [];
-  const [stated, seen] = [load.fraction, utilization.mean].map((fraction) => Math.round(100 * fraction));
-  const message = `at a load of ${stated}%, the busiest resource is ${seen}% busy, so the capacity behind load is inexact; find it with measure=capacity, and set a rate`;
-  return [warningOf("inexact-load", message)];
+/** Offers nearly the capacity that the law gives for a closed run. Returns null if the system does not sustain it. */
+export function nearLaw(subject: Subject, closed: Trial, users: number): Saturation | null {
+  // By Little's law, this many requests are in flight at the capacity.
+  const inFlight = users / busiestIn(closed.result);
+  if (inFlight > MAX_USERS) return null;
+  const operations = Math.max(MIN_OPERATIONS, Math.ceil(ROUNDS * inFlight));
+  const like = { ...closed.run, warmUp: Math.ceil(2 * inFlight) };
+  const run = openLoop(subject, NEAR / demandIn(closed.result), operations, like);
+  const result = attempt(subject, run, closed.result);
+  const holds = result !== null && keepsUp(result, closed.result) && agrees(result, closed.result);
+  return holds && busiestIn(result) < 0.999 ? byLaw({ run, result }) : null;
 }

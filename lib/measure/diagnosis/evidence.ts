@@ -131,9 +131,7 @@ export function evidenceOf(runs: Runs, limit: string | null = null): Evidence {
     (retry ?? timeout) === null &&
     regime === "constant";
   const resources = measuredResources(runs, flow).map((one) =>
-    isBelowCapacity && !load?.isByLaw && absorbsLoad(one, Number(load?.fraction))
-      ? { ...one, batches: true }
-      : one,
+    isBelowCapacity && absorbsLoad(one, Number(load?.fraction)) ? { ...one, batches: true } : one,
   );
   const overloaded = resources.find(({ isOverloaded }) => isOverloaded);
   const counts = countRequests(summaries);

@@ -3,11 +3,12 @@
  * load, the demand is the utilization times the rate, divided by the throughput. The noise of the arrivals cancels in
  * that ratio, so the first runs give it far more precisely than they give the growth of a backlog.
  */
+
 import { percent } from "../../core/words.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
-import { hasFixedDemand } from "../capacity/utilization-law.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import type { ScalarName } from "../metrics/metrics.ts";
+import { hasFixedDemand } from "../planning/fixed-demand.ts";
 import type { Evidence } from "./evidence.ts";
 import type { MeasuredResource } from "./resources.ts";
 import { MIN_EFFECTIVE_SIZE } from "./rules/settling.ts";

@@ -1,5 +1,5 @@
 import type { SystemSpec, WorkloadSpec } from "../../core/spec/system.ts";
-import type { Saturation } from "../capacity/saturation-search.ts";
+import type { Saturation } from "../capacity/saturation.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import type { MeasureReference } from "../metrics/metrics.ts";
 import type { Covering } from "../planning/observed-cycle.ts";

@@ -1,10 +1,11 @@
 /** Runs a point once or a few times, and treats the consecutive batches of those runs as independent runs. */
-import { hasFixedDemand } from "../capacity/utilization-law.ts";
+
 import { diagnose } from "../diagnosis/diagnose.ts";
 import { areCorrelated } from "../diagnosis/rules/batches.ts";
 import type { Runs } from "../diagnosis/state.ts";
 import { hasOpenLengths, widestOf } from "../estimation/short-runs.ts";
 import type { RunSummary } from "../estimation/task.ts";
+import { hasFixedDemand } from "../planning/fixed-demand.ts";
 import { BATCHES, MIN_RUNS, type RunSettings } from "../planning/options.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import { batchedLengths, MIN_WARM_UP } from "../planning/run-lengths.ts";

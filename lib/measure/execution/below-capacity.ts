@@ -4,15 +4,16 @@
  * Both have a full resource and a rising latency in short runs. If requests share work under load, only the capacity
  * can tell them apart. A stated rate below it then gets the runs and the diagnosis of the same `load`.
  */
+
 import { DomainError, LimitError } from "../../core/errors.ts";
 import { average } from "../../core/math/sum.ts";
-import { boundsOf } from "../capacity/saturation-search.ts";
-import { hasFixedDemand } from "../capacity/utilization-law.ts";
+import { boundsOf } from "../capacity/saturation.ts";
 import { provenOverload } from "../diagnosis/demand.ts";
 import { probe } from "../diagnosis/probe.ts";
 import { FULL } from "../diagnosis/resources.ts";
 import type { RunSummary } from "../estimation/task.ts";
 import { isPermanent } from "../planning/fault-cycles.ts";
+import { hasFixedDemand } from "../planning/fixed-demand.ts";
 import type { PointPlan } from "../planning/plan.ts";
 import { plannedLengths } from "../planning/run-lengths.ts";
 import { hasCapacity, loadAt, saturationOn } from "./capacities.ts";

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Saturation } from "../capacity/saturation-search.ts";
+import type { Saturation } from "../capacity/saturation.ts";
 import { loadAt } from "./capacities.ts";
 
 const found = (more: Partial<Saturation>): Saturation => ({ capacity: 10_000.4, ...more }) as Saturation;
 
 test("a load has the capacity to four digits, and keeps the search's doubts", () => {
-  assert.deepEqual(loadAt(found({ isByLaw: true }), 0.5), { fraction: 0.5, capacity: 10_000, isByLaw: true });
+  assert.deepEqual(loadAt(found({}), 0.5), { fraction: 0.5, capacity: 10_000 });
   assert.equal(loadAt(found({ doubt: "drifts" }), 0.5).doubt, "drifts");
 });
 

@@ -1,4 +1,5 @@
 /** Provides the capacity of a system. Each capacity is measured only once. */
+
 import { Memo } from "../../core/collections/memo.ts";
 import { DomainError, UsageError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
@@ -9,13 +10,9 @@ import { type Executor, runRetrying } from "../../runs/executor.ts";
 import { valueIn } from "../../runs/task.ts";
 import type { AnyProtocol } from "../../simulation/protocol.ts";
 import { overCycles, recurringSystem, type SaturatedRun, steadySystem } from "../capacity/saturated-run.ts";
-import {
-  type CapacityTask,
-  runCapacityTask,
-  type Saturation,
-  searchCapacity,
-} from "../capacity/saturation-search.ts";
-import { hasFixedDemand } from "../capacity/utilization-law.ts";
+import type { Saturation } from "../capacity/saturation.ts";
+import type { CapacityTask } from "../capacity/saturation-search.ts";
+import { runCapacityTask, searchCapacity } from "../capacity/saturation-search.ts";
 import { runTask, studyRuns } from "../estimation/single-run.ts";
 import type { StudyTask, TaskResult } from "../estimation/task.ts";
 import { type MeasureReference, ownMetricsOf } from "../metrics/metrics.ts";
@@ -106,14 +103,13 @@ const FEW_IN_FLIGHT = 1000;
 
 /** Describes a fraction of a capacity, with what the search has shown about it. */
 export function loadAt(found: Saturation, fraction: number): NonNullable<WorkloadSpec["load"]> {
-  const { isByLaw, doubt, latency = 0 } = found;
+  const { doubt, latency = 0 } = found;
   const capacity = Number(found.capacity.toPrecision(4));
   // Latency grows with the load, so that of the confirming runs bounds the latency at any lower load.
   const inFlight = Math.round(Math.min(fraction, 1) * capacity * latency);
   return {
     fraction,
     capacity,
-    ...(isByLaw && { isByLaw }),
     ...(doubt && { doubt }),
     ...(inFlight > FEW_IN_FLIGHT && { inFlight }),
   };
@@ -125,7 +121,7 @@ export const hasCapacity = (system: SystemSpec, workload: WorkloadSpec): boolean
 /**
  * Measures the capacity for a workload's mix of requests and clients. The arrival process does not matter.
  *
- * @param isForLoad whether the capacity only sets a rate, so that the utilization law may give it
+ * @param isForLoad whether the capacity only sets a rate, so that 3% is precise enough
  * @throws UsageError if the system has no steady stream of requests
  * @throws DomainError if nothing limits the throughput, or if no request succeeds
  */
@@ -137,7 +133,6 @@ export function saturationOf(given: SystemSpec, stated: WorkloadSpec, isForLoad 
   const { load: _, by: __, arrivals: ___, retry, ...mix } = stated;
   // Clients need their timeouts only to get past a node that is down.
   const workload = system.faults ? { ...mix, ...(retry && { retry }) } : { ...mix, timeout: null };
-  const mayUseLaw = isForLoad && hasFixedDemand(given, stated);
   const code = currentCode(protocol.name);
   const task: CapacityTask = {
     kind: "capacity",
@@ -146,7 +141,7 @@ export function saturationOf(given: SystemSpec, stated: WorkloadSpec, isForLoad 
     seeds: [0],
     system,
     workload,
-    ...(mayUseLaw && { mayUseLaw }),
+    ...(isForLoad && { isForLoad }),
     ...(code !== undefined && { code }),
   };
   return keptCapacity(task, () => search(task));

@@ -11,20 +11,19 @@ import { average, sum } from "../../core/math/sum.ts";
 import { errorOf } from "../../runs/task.ts";
 import { replicationInterval } from "../../statistics/interval.ts";
 import { isUneven, leadOf } from "../capacity/flow-balance.ts";
+import { refined } from "../capacity/refinement.ts";
 import { capacityIn, runSaturated, type SaturatedRun, withoutStalls } from "../capacity/saturated-run.ts";
+import type { Saturation } from "../capacity/saturation.ts";
+import { CAPACITY_LEVEL, isFull } from "../capacity/saturation.ts";
+import type { CapacityTask } from "../capacity/saturation-search.ts";
 import {
-  CAPACITY_LEVEL,
-  type CapacityTask,
   EVENT_GROWTH,
-  isFull,
   limitIn,
   longer,
   MAX_EVENTS,
   MAX_OPERATIONS,
   MIN_OPERATIONS,
-  refined,
-  type Saturation,
-} from "../capacity/saturation-search.ts";
+} from "../capacity/trials.ts";
 import { stateOf } from "../diagnosis/diagnose.ts";
 import { evidenceOf } from "../diagnosis/evidence.ts";
 import { lossesDrift } from "../diagnosis/rules/overload.ts";
@@ -42,6 +41,8 @@ const OVERLOADS = [2, 8, 32, 128];
 const NOISE = 0.03;
 /** Fraction of a capacity below which open arrivals count as unable to reach it. */
 const REACHED = 0.8;
+/** Fraction of a capacity below which runs that fall behind have collapsed, and show no capacity of their own. */
+const COLLAPSED = 0.7;
 /** Fraction of lost requests above which a system sheds load. */
 const NOTABLE_LOSS = 0.01;
 /** Number of mean latencies for which an overloaded system warms up. */
@@ -65,6 +66,8 @@ interface Probe extends Saturation {
   readonly inFlight?: number;
   /** Number of events per request. */
   readonly events?: number;
+  /** Requests per second that the runs serve, if they fall behind their arrivals at a full resource. */
+  readonly behind?: number;
 }
 
 const loses = ({ served = 1 }: Probe): boolean => served < 1 - NOTABLE_LOSS;
@@ -75,7 +78,7 @@ type Steps<Result> = Generator<StudyTask, Result, TaskResult>;
 /** Plans runs with Poisson arrivals that cover the same cycles as `like`. */
 function openRun({ system, workload: mix }: CapacityTask, like: SaturatedRun, rate: number): SaturatedRun {
   const workload = { ...mix, arrivals: { process: "poisson", rate } } as const;
-  const { background: _, idleUntil: __, ...lengths } = like;
+  const { background: _, idleUntil: __, isByLaw: ___, ...lengths } = like;
   const limit = runTimeLimit({ system, workload, operations: like.operations }, like.warmUp);
   return { ...lengths, workload, maxSeconds: Number(limit) + (like.warmUpUntil ?? 0) + (like.duration ?? 0) };
 }
@@ -88,6 +91,15 @@ interface Demands {
   readonly leastServed?: number;
   /** Whether the first run leaves no need for the others. */
   readonly isHopeless?: (first: RunSummary) => boolean;
+}
+
+/** Returns the throughput of runs that lose no request, but serve less than their rate at a full resource. */
+export function throughputBehind(runs: readonly RunSummary[], rate: number): number | undefined {
+  const throughput = average(runs.map(({ scalars }) => scalars.throughput));
+  const isBlocked = (run: RunSummary): boolean =>
+    run.ok === requestsIn(run) &&
+    (run.load?.resources ?? []).some(({ utilization, batches }) => !batches && utilization > 0.99);
+  return throughput < (1 - NOISE) * rate && runs.every(isBlocked) ? throughput : undefined;
 }
 
 /**
@@ -114,6 +126,9 @@ function* probe(task: CapacityTask, like: SaturatedRun, rate: number, demands: D
   const e = evidenceOf({ ...lengths, ...DIAGNOSIS, system, summaries });
   const { state } = stateOf(e);
   const served = sum(summaries.map(({ ok }) => ok)) / e.counts.requests;
+  const limit = limitIn({ load: summaries[0].load ?? null });
+  const behind = throughputBehind(summaries, rate);
+  if (behind !== undefined) return { run, rate, capacity: 0, limit, behind };
   if (state === "unstable" || served < leastServed) return { run, rate, capacity: 0, limit: null };
   const uneven = isUneven(summaries, e.counts.requests);
   const drifts = (level?: number): boolean => uneven || lossesDrift(e) || driftingIn(e, level).length > 0;
@@ -133,7 +148,7 @@ function* probe(task: CapacityTask, like: SaturatedRun, rate: number, demands: D
     capacity: mean * (1 - (stalled?.fraction ?? 0)),
     margin: halfWidth / mean,
     lead: leadOf(summaries),
-    limit: limitIn({ load: summaries[0].load ?? null }),
+    limit,
     served,
     events: summaries[0].events / requests,
     inFlight: mean * e.latency.mean || 0,
@@ -213,15 +228,20 @@ function sustained(task: CapacityTask, found: Saturation, like: SaturatedRun): S
 
 /** Corrects the capacity that a search found if no long run sustains it, or if a long run exceeds it. */
 export function* confirming(task: CapacityTask, found: Saturation): Steps<Saturation> {
-  if (found.isByLaw) return found;
   const { isUserDefined } = protocolOf(task);
   const least = isUserDefined ? OWN_CODE_OPERATIONS : MIN_OPERATIONS;
   const operations = Math.max(least, Math.ceil(found.run.operations / SEEDS.length));
   const rate = SERVED * found.capacity;
-  const below = yield* probe(task, { ...found.run, operations }, rate);
+  const first = yield* probe(task, { ...found.run, operations }, rate);
+  // Batches that are still growing fall behind too, but not for long.
+  const long = { ...longer(first.run, 2), warmUp: first.run.warmUp + 2 * first.run.operations };
+  const below = first.behind === undefined ? first : yield* probe(task, long, rate);
+  const { run, limit, behind = 0 } = below;
+  if (behind > COLLAPSED * found.capacity) return { run, limit, capacity: behind, margin: NOISE };
   const reached = REACHED * found.capacity;
   const closed = below.capacity > reached && !loses(below) ? found : sustained(task, found, below.run);
-  const enough = closed === found && isFull(found) ? reached : Number.POSITIVE_INFINITY;
+  const enough =
+    closed === found && (isFull(found) || found.run.isByLaw) ? reached : Number.POSITIVE_INFINITY;
   let open = yield* peakUnderOverload(task, below, closed.capacity, enough);
   // A probe lowers its rate only if it loses most requests.
   if ((loses(open) || open.rate < rate) && open.capacity > (1 + NOISE) * closed.capacity) {

@@ -1,7 +1,8 @@
 /** The rules for runs whose batches stand in for independent runs. */
+
 import { average } from "../../../core/math/sum.ts";
 import { Moments } from "../../../statistics/moments.ts";
-import { hasFixedDemand } from "../../capacity/utilization-law.ts";
+import { hasFixedDemand } from "../../planning/fixed-demand.ts";
 import { MIN_RUNS } from "../../planning/options.ts";
 import { ROUNDING } from "../demand.ts";
 import { ANY } from "../regime.ts";

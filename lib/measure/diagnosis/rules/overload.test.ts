@@ -273,8 +273,5 @@ test("a resource that is full far below the confirmed capacity is not near its o
   };
   startsAt(0.95, (fraction) => isNear(atLoad(fraction)));
   const ofMany = { pool: { size: 100, utilization: 0.7 } };
-  assert.deepEqual(
-    [isNear({}), isNear(atLoad(0.7, { isByLaw: true })), isNear(atLoad(0.7), ofMany)],
-    [true, true, true],
-  );
+  assert.deepEqual([isNear({}), isNear(atLoad(0.7), ofMany)], [true, true]);
 });

@@ -1,0 +1,148 @@
+/**
+ * Finds the peak throughput over the number of requests in flight. A closed loop keeps the bottleneck busy without
+ * overloading it, so this needs no knowledge of the resource, which may be a lock or a window.
+ */
+
+import { DomainError } from "../../core/errors.ts";
+import type { RunResult } from "../../simulation/timed/run.ts";
+import { isGathering, luckOf, requestsPerVisit } from "./flow-balance.ts";
+import { belowLimit, withoutLockstep } from "./open-peak.ts";
+import { fallsBehind, runSaturated } from "./saturated-run.ts";
+import type { Saturation } from "./saturation.ts";
+import { TIE } from "./saturation.ts";
+import { overPeriods } from "./slow-events.ts";
+import type { Costs, Subject, Trial } from "./trials.ts";
+import {
+  attempt,
+  busiestIn,
+  COLLAPSE,
+  COSTLY_EVENTS,
+  closedLoop,
+  FULL,
+  GAIN,
+  limitIn,
+  MAX_EVENTS,
+  MAX_OPERATIONS,
+  MAX_USERS,
+  MIN_OPERATIONS,
+  MIN_USERS,
+  saturationIn,
+  unlimited,
+} from "./trials.ts";
+import { AGREEMENT, byLaw, isFarBelow, isLevel, mayEndEarly, nearLaw } from "./utilization-law.ts";
+
+/** From this number on, the users double in each step. Below it, they quadruple. */
+const MANY_USERS = 1024;
+/** Number of visits by each user after which their moving to the bottleneck adds under 1% to a run's throughput. */
+const SETTLED_ROUNDS = 100;
+
+/** Repeats a trial over whole periods of the subject's slow event. */
+function covered({ protocol, system, slow }: Subject, trial: Trial): Trial {
+  const run = overPeriods(trial.run, slow, trial.result.throughput);
+  return { run, result: run.duration === undefined ? trial.result : runSaturated(protocol, system, run, 0) };
+}
+
+/** Returns the factor by which a run can be lengthened. */
+const roomOf = ({ run, result }: Trial): number =>
+  Math.min(MAX_OPERATIONS / run.operations, MAX_EVENTS / result.events);
+
+/** Runs a closed loop, and lengthens it while its users are still gathering at a queue. Returns null if it collapses. */
+function balanced(subject: Subject, users: number, best: Trial | undefined): Trial | null {
+  const { system, scale = 1 } = subject;
+  const run = closedLoop(subject, users, best?.result.throughput ?? 0);
+  const result = attempt(subject, run, best?.result);
+  if (result === null) return null;
+  // A small quota can run out during the warm-up. Its successes still give a first rate for the longer runs.
+  if (subject.pauses && best === undefined && result.throughput === 0)
+    return { run, result: { ...result, throughput: result.operations.ok / (result.load?.to ?? Infinity) } };
+  // A full resource with a known work per request gives the capacity, wherever the users still gather.
+  const isKnown = best && busiestIn(result) >= FULL && isLevel(subject, { run, result }, best.result);
+  if (isKnown) return { run, result };
+  const isLagging = result.load?.resources.some((resource) => fallsBehind(resource, result, users, system));
+  // The queue of a few users changes by chance. So does a long run's, which cannot raise its throughput by much.
+  const mayMislead =
+    users >= MIN_USERS && run.operations < SETTLED_ROUNDS * users * requestsPerVisit(result, system);
+  if (isLagging || !mayMislead || !isGathering(result, users, system)) return { run, result };
+  return roomOf({ run, result }) < 2 ? null : balanced({ ...subject, scale: 4 * scale }, users, best);
+}
+
+/** Ratio of the busiest resource's time per request in two runs, below which batches are still growing. */
+const CHEAPER = 0.9;
+
+/**
+ * Whether more users made requests cheaper, and left every resource with spare time. The users then travel in a
+ * few large batches, so a flat throughput may rise again.
+ */
+export const isStillBatching = (now: Costs, before: Costs): boolean =>
+  limitIn(now) === null &&
+  busiestIn(now) / now.throughput < (CHEAPER * busiestIn(before)) / before.throughput;
+
+/** Whether two runs are too costly to repeat for a `load`, and have the same throughput. */
+const isCostlyPlateau = (subject: Subject, before: Trial, now: Trial): boolean =>
+  mayEndEarly(subject, now) &&
+  now.result.events > COSTLY_EVENTS &&
+  Math.abs(now.result.throughput / before.result.throughput - 1) <= AGREEMENT;
+
+/** Returns the mean of two such runs. Later runs follow the one with fewer users, which is shorter. */
+function plateauOf(subject: Subject, before: Trial, { throughput }: RunResult): Saturation {
+  const found = withoutLockstep(subject, before);
+  if (found.run !== before.run) return found;
+  return { ...found, capacity: (found.capacity + throughput) / 2, isAgreed: true };
+}
+
+/** Adds users until the throughput stops growing. It starts again with longer runs if few requests prove to decide that. */
+export function peakOf(subject: Subject): Saturation {
+  const { protocol, system, scale = 1 } = subject;
+  let best: Trial | undefined;
+  let previous: Trial | undefined;
+  let mayExtrapolate = true;
+  let users = 1;
+  for (; users <= MAX_USERS; users *= users < MANY_USERS ? 4 : 2) {
+    const before = best?.result.throughput ?? 0;
+    const trial = balanced(subject, users, best);
+    if (trial === null) break;
+    const affordable = (roomOf(trial) * trial.run.operations) / MIN_OPERATIONS;
+    const wanted = Math.ceil(Math.min(requestsPerVisit(trial.result, system), affordable) / 2);
+    if (wanted > 2 * scale) return peakOf({ ...subject, scale: wanted });
+    const { run, result } = covered(subject, trial);
+    const { throughput, load, operations } = result;
+    if (best === undefined && throughput === 0 && !subject.pauses)
+      return peakOf({ ...subject, pauses: true });
+    if (best === undefined && operations.ok === 0)
+      throw new DomainError(`${protocol.name}: the capacity is unknown, because no request succeeds`);
+    const lagging = load?.resources.find((resource) => fallsBehind(resource, result, users, system));
+    const isPeak = throughput >= (scale > 1 ? COLLAPSE : TIE) * before;
+    const limited = isPeak && lagging && belowLimit(subject, trial.run, lagging, throughput);
+    if (limited) return limited;
+    const isSteady = !lagging && throughput >= TIE * before;
+    if (isSteady && previous && isLevel(subject, { run, result }, previous.result)) {
+      if (busiestIn(result) >= FULL) return byLaw({ run, result });
+      // One open run can replace all further users. If it fails, something that no run observes is the limit.
+      const isWorthTrying: boolean = mayExtrapolate && isFarBelow(result, previous.result);
+      const near = isWorthTrying ? nearLaw(subject, { run, result }, users) : null;
+      if (near !== null) return near;
+      mayExtrapolate &&= !isWorthTrying;
+    }
+    // The first runs are too short to win narrowly against a longer one whose bottleneck is always busy.
+    const isFirstFull = users <= MIN_USERS && busiestIn(result) >= FULL && operations.failed === 0;
+    const needed = isFirstFull ? 0.85 : best !== undefined && busiestIn(best.result) > 0.999 ? 1 : TIE;
+    // With rare visits, or a queue that no run samples, only the noise of such a run shows that it was lucky.
+    const mayBeLucky = users <= MIN_USERS && operations.failed === 0 && (scale > 1 || protocol.isUserDefined);
+    const luck = best && mayBeLucky ? luckOf(best.result) : 0;
+    if (throughput >= Math.min(needed, 1 - luck) * before) best = { run, result };
+    const gain = subject.isForLoad && users > MIN_USERS ? 1 + AGREEMENT : GAIN;
+    const isFlat = throughput < gain * before && !(previous && isStillBatching(result, previous.result));
+    if (isFlat && isSteady && previous && isCostlyPlateau(subject, previous, { run, result }))
+      return plateauOf(subject, previous, result);
+    if (users >= MIN_USERS ? isFlat : users > 4 && throughput < COLLAPSE * before) break;
+    previous = { run, result };
+    // Users that pause and are rejected only imitate the open arrivals of the confirmation.
+    if (subject.pauses && operations.failed > operations.ok) break;
+    if (scale > 1 && users >= MIN_USERS && busiestIn(result) > 0.999 && roomOf(trial) < 4) break;
+  }
+  if (subject.pauses && users > MAX_USERS) throw unlimited(subject);
+  // Users whose requests differ that much do not travel together.
+  return scale > 1 && users <= MAX_USERS
+    ? { ...saturationIn(best as Trial), isRare: true }
+    : withoutLockstep(subject, best as Trial);
+}
