@@ -44,6 +44,18 @@ test("spread runs give the mean of runs that cover the cycle, within a narrow in
   assert.ok(found.n === 12 && found.halfWidth < 0.02 * found.mean, text);
 });
 
+test("an extreme of the clocks comes only from runs that cover their cycle, as does a median", async () => {
+  const rowOf = async (measure: string) =>
+    (await study(scenario("clock-sync", { rate: 400, measure })).run(RUN)).rows[0];
+  const whole = await rowOf("uncertaintyP99");
+  // The uncertainty grows evenly from 0.25 to 6.25 ms.
+  assert.ok(Math.abs(Number(whole.measures["uncertaintyP99"]?.mean) / 0.00619 - 1) < 0.01);
+  const { isSpread, measures } = await rowOf("uncertainty");
+  assert.deepEqual([isSpread, measures["uncertaintyP99"], measures["clockError"]], [true, null, null]);
+  assert.ok(Math.abs(Number(measures["uncertainty"]?.mean) / 0.00325 - 1) < 0.02);
+  assert.equal((await rowOf("clientLatency.p50")).isSpread, undefined);
+});
+
 test("runs with a stated length or a fault are not spread, and warn", async () => {
   for (const [more, faults] of [
     [{ operations: 500 }, []],

@@ -60,6 +60,8 @@ export interface OwnMeasure extends MetricInfo {
    * True if the metric counts work that was lost after being acknowledged. A value above 0 causes a warning.
    */
   readonly isLoss?: boolean;
+  /** True if only runs over whole cycles of the protocol give the metric, as for an extreme within a cycle. */
+  readonly needsCycle?: boolean;
 }
 
 /**

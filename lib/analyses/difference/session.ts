@@ -255,7 +255,8 @@ function plansOf(
     system: (point: PointShape) => from.systemAt(point),
     workload: (point: PointShape) => from.workloadAt(point),
   };
-  const plans = atOnce(planPoints(points, builder, settings, settings.quantiles, momentsAmong(references)));
+  const asked = { ...settings, measures: references };
+  const plans = atOnce(planPoints(points, builder, asked, settings.quantiles, momentsAmong(references)));
   rejectIdleSettings(plans);
   return plans;
 }

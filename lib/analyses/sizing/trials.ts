@@ -204,9 +204,12 @@ async function simulateScenario(
 ): Promise<Measured> {
   // A recovery deadline needs windows of its own.
   const settings = settingsOf(context, within === null ? system : null);
-  const moments = momentsAmong(context.requirements.map(({ reference }) => reference));
+  const measures = context.requirements.map(({ reference }) => reference);
+  const moments = momentsAmong(measures);
   const builder = { system: () => system, workload: () => workload };
-  const [planned] = atOnce(planPoints([point], builder, settings, settings.quantiles, moments));
+  const [planned] = atOnce(
+    planPoints([point], builder, { ...settings, measures }, settings.quantiles, moments),
+  );
   if (measureFrom === 0 || !hasClients(workload)) return measure(planned, settings, context);
   const rate = rateOf(workload);
   const expected = measureFrom * rate;

@@ -11,7 +11,7 @@ import { warningOf } from "../../core/warning-codes.ts";
 import { percent } from "../../core/words.ts";
 import type { LoadProfile } from "../../simulation/timed/load-watch.ts";
 import { MIN_TAIL_EVENTS } from "../estimation/rare-tails.ts";
-import { LATENCY_NAMES, momentsAmong } from "../metrics/metrics.ts";
+import { LATENCY_NAMES, momentsAmong, ownMetricsOf } from "../metrics/metrics.ts";
 import { cyclesOf, secondsFor } from "../planning/cycles.ts";
 import type { Cycle } from "../planning/fault-cycles.ts";
 import type { Evidence } from "./evidence.ts";
@@ -73,7 +73,9 @@ export function unrepresentedCycles(e: Evidence): Warning[] {
     const message = `${cause}, so the results do not hold in the long run; set duration to ${length} ${timeText(needed)}, which takes about ${requests} requests per run`;
     // An open loop keeps its throughput through a stall or a slow phase.
     const onlyDelays = ["stalls", "protocol"].includes(kind) && e.isOpen;
-    return cause ? warningOf(CODES[kind], message, onlyDelays ? { metrics: LATENCY_NAMES } : {}) : [];
+    const metrics =
+      kind === "protocol" ? [...LATENCY_NAMES, ...ownMetricsOf(system.protocol)] : LATENCY_NAMES;
+    return cause ? warningOf(CODES[kind], message, onlyDelays ? { metrics } : {}) : [];
   });
 }
 

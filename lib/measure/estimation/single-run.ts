@@ -156,6 +156,12 @@ export function measuresOf(
   };
 }
 
+/** Returns the metrics to which a run over a part of the protocol's cycle gives no value. */
+function withoutCycle({ measures = {} }: AnyProtocol): Record<string, number> {
+  const names = Object.keys(measures).filter((name) => measures[name].needsCycle);
+  return Object.fromEntries(names.map((name) => [name, Number.NaN]));
+}
+
 /** Returns the options that decide the course of a measured run. */
 export const runOptions = (task: StudyTask, seed: number, index?: number): SimulateOptions => ({
   seed,
@@ -343,6 +349,7 @@ function summaryOf(
     scalars: { ...scalars, ...(hasClients(task.workload) ? {} : { throughput: Number.NaN }) },
     ...observations,
     ...withOwn(measuresOf(protocol, run, counts), {
+      ...(task.isSpread && withoutCycle(protocol)),
       ...costsOf(task.system, run),
       ...loadValues(load, period, observations.observed),
       ...(saturated && { capacity: saturated.capacity }),

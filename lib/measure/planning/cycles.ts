@@ -78,12 +78,21 @@ const SPREAD_REQUESTS = 10_000;
  *
  * @param isLone whether a point has only one run, which must then cover the cycle if it can
  */
-export function needsSpreading(system: SystemSpec, rate: number, isLone = false): boolean {
-  if (!protocolNamed(system.protocol).startsInCycle || (system.faults ?? []).length > 0) return false;
+export function needsSpreading(
+  system: SystemSpec,
+  rate: number,
+  asked: readonly { readonly measure: string; readonly statistic: string }[],
+  isLone: boolean,
+): boolean {
+  const { startsInCycle, measures } = protocolNamed(system.protocol);
+  if (!startsInCycle || (system.faults ?? []).length > 0) return false;
+  if (asked.some(({ measure }) => measures?.[measure]?.needsCycle)) return false;
   const cycles = cyclesOf(system);
   const own = cycles.find(({ kind }) => kind === "protocol");
   if (own === undefined) return false;
-  const isCheaper = !isLone && cycles.length === 1 && rate * own.period > SPREAD_REQUESTS;
+  // Pairs of runs narrow only the interval of a mean.
+  const areMeans = asked.every(({ statistic }) => statistic === "mean");
+  const isCheaper = areMeans && !isLone && cycles.length === 1 && rate * own.period > SPREAD_REQUESTS;
   return isCheaper || !isAffordable(own, system, rate);
 }
 

@@ -52,7 +52,7 @@ export function plannedLengths(
     maySpread &&
     rate !== null &&
     !changes(plan.workload) &&
-    needsSpreading(plan.system, rate, batchesOf(settings) > 1);
+    needsSpreading(plan.system, rate, settings.measures ?? [], batchesOf(settings) > 1);
   const coversNoCycle = isSpread && cyclesOf(plan.system).length === 1;
   const { warmUpUntil, ...lengths } = lengthsAt(plan, settings, quantiles, coversNoCycle ? null : rate);
   const warmUp = warmUpOf(settings.warmUp, lengths.warmUp);

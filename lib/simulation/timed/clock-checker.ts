@@ -128,6 +128,8 @@ const time = (title: string, meaning: string, of: OwnMeasure["of"]): OwnMeasure 
   better: "lower",
   meaning,
   of,
+  // A run that starts inside a cycle sees only a part of it, and only the synchronization at which all nodes boot.
+  needsCycle: true,
 });
 
 /** Metrics for every protocol that maintains synchronized clocks. */
@@ -154,11 +156,13 @@ export const clockMeasures: Readonly<Record<string, OwnMeasure>> = {
     meaning: "fraction of clock readings whose interval contained the true time",
     of: partOf("right", "readings"),
   },
-  uncertainty: time(
-    "clock uncertainty",
-    "mean half-width of the interval that a node believes to contain the true time",
-    clockMetric("secondsUnsure", "readings"),
-  ),
+  uncertainty: {
+    dimension: "time",
+    title: "clock uncertainty",
+    better: "lower",
+    meaning: "mean half-width of the interval that a node believes to contain the true time",
+    of: clockMetric("secondsUnsure", "readings"),
+  },
   uncertaintyP99: time(
     "p99 clock uncertainty",
     "99th percentile of the half-width of a node's time interval",
