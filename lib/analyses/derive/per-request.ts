@@ -1,6 +1,5 @@
 /** Implements `Study.perRequest`: the load formulas of each role and the capacity, beside simulated values. */
 
-import { boundsOf } from "../../measure/capacity/saturation.ts";
 import { isRejection } from "../../core/errors.ts";
 import type { Warning } from "../../core/warning.ts";
 import { warningOf } from "../../core/warning-codes.ts";
@@ -19,6 +18,7 @@ import { symbolsFor } from "../../derive/trace/inputs.ts";
 import { rolesAt } from "../../derive/trace/roles.ts";
 import { screen } from "../../derive/trace/screening.ts";
 import type { Subject } from "../../derive/trace/subject.ts";
+import { boundsOf } from "../../measure/capacity/saturation.ts";
 import { DEFAULT_TOLERANCE } from "../../measure/comparison/comparison.ts";
 import { saturationOf } from "../../measure/execution/capacities.ts";
 import { asResult, plotEstimates, type Result } from "../../views/common.ts";

@@ -1,11 +1,10 @@
 /** Simulates the points that a search picks, on one backend and with common random numbers. */
 
-import { boundsOf } from "../../measure/capacity/saturation.ts";
 import { checkKeys, LimitError, show, UsageError } from "../../core/errors.ts";
 import { checkNumber } from "../../core/settings/parameters.ts";
 import type { SystemSpec } from "../../core/spec/system.ts";
 import type { Warning } from "../../core/warning.ts";
-import { CAPACITY_LEVEL } from "../../measure/capacity/saturation.ts";
+import { boundsOf, CAPACITY_LEVEL } from "../../measure/capacity/saturation.ts";
 import { type Diagnosis, diagnose } from "../../measure/diagnosis/diagnose.ts";
 import { capacityWarning } from "../../measure/diagnosis/rules/capacity.ts";
 import { studyRuns as work } from "../../measure/estimation/single-run.ts";
@@ -14,10 +13,26 @@ import { openRunner } from "../../measure/execution/backend.ts";
 import { capacityRunOf, saturationOn } from "../../measure/execution/capacities.ts";
 import type { RunContext } from "../../measure/execution/point-run.ts";
 import { findWarmUp, runRound, runsOf } from "../../measure/execution/rounds.ts";
-import { type MeasureReference, momentsAmong, protocolsOf, refuseForeign } from "../../measure/metrics/metrics.ts";
-import { needsHistory, readAnalysisOptions, SHARED_RUN_KEYS, type SharedRunOptions } from "../../measure/planning/analysis-options.ts";
+import {
+  type MeasureReference,
+  momentsAmong,
+  protocolsOf,
+  refuseForeign,
+} from "../../measure/metrics/metrics.ts";
+import {
+  needsHistory,
+  readAnalysisOptions,
+  SHARED_RUN_KEYS,
+  type SharedRunOptions,
+} from "../../measure/planning/analysis-options.ts";
 import { checkListeners, JOB_KEYS, type JobOptions } from "../../measure/planning/job-options.ts";
-import { MIN_RUNS, MIN_STEADY_OPERATIONS, quantilesWith, type RunOptions, type RunSettings } from "../../measure/planning/options.ts";
+import {
+  MIN_RUNS,
+  MIN_STEADY_OPERATIONS,
+  quantilesWith,
+  type RunOptions,
+  type RunSettings,
+} from "../../measure/planning/options.ts";
 import { type PointPlan, planPoints, withOperations } from "../../measure/planning/plan.ts";
 import type { PointShape } from "../../measure/planning/points.ts";
 import { isShortStudy } from "../../measure/planning/study-size.ts";
