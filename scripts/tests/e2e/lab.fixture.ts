@@ -25,10 +25,36 @@ export const skip = found === undefined ? "no browser found" : false;
 /** A timeout in milliseconds that is long enough for a kernel to start on a busy machine. */
 export const LONG = 120_000;
 
+/** Chromium would load the popups of the address bar for each tab, which costs 0.5 s of CPU time. */
+const POPUPS = ["WebUIOmniboxPopup", "WebUIOmniboxAimPopup"];
+/** The features that Playwright turns off. They are repeated, because Chromium reads only the last list. */
+const OFF_IN_PLAYWRIGHT = [
+  "AimEnabled",
+  "AvoidCorsURLLoaderRestartOnRedirect",
+  "AvoidUnnecessaryBeforeUnloadCheckSync",
+  "DestroyProfileOnBrowserClose",
+  "HttpsFirstBalancedModeAutoEnable",
+  "HttpsUpgrades",
+  "LensOverlay",
+  "MediaRouter",
+  "NetworkTimeServiceQuerying",
+  "OptimizationHints",
+  "PaintHolding",
+  "PreconnectToSearch",
+  "SuppressFullscreenFromUnfocusedView",
+  "TcpPortRandomizationWin",
+  "ThirdPartyStoragePartitioning",
+];
+
 export const launchBrowser = (): Promise<Browser> =>
   chromium.launch({
     executablePath: found?.path ?? "",
-    args: ["--no-sandbox", "--disable-gpu", "--disable-background-networking"],
+    args: [
+      "--no-sandbox",
+      "--disable-gpu",
+      "--disable-background-networking",
+      `--disable-features=${[...POPUPS, ...OFF_IN_PLAYWRIGHT].join(",")}`,
+    ],
   });
 
 /** A workbench server in a temporary folder, and a browser to use it with. */
