@@ -23,6 +23,10 @@ export const writeCells = (file: string, cells: Readonly<Record<string, string>>
     }),
   });
 
+/** Returns code for a cell that waits until a file exists, without using the CPU. */
+export const waitsFor = (file: string): string =>
+  `import { existsSync } from "node:fs"; while (!existsSync("${file}")) await new Promise((go) => setTimeout(go, 20));`;
+
 export const kernelIsReady = (page: Page): Promise<unknown> =>
   page.waitForSelector('.kernel:text-is("Kernel ready")');
 

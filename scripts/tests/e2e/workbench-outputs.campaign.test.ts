@@ -17,6 +17,7 @@ import {
   press,
   run,
   save,
+  waitsFor,
   zoomIn,
 } from "./editor.fixture.ts";
 import { LabInBrowser, LONG, ran, skip } from "./lab.fixture.ts";
@@ -39,8 +40,6 @@ async function tooltipOf(chart: Locator, marker: Locator): Promise<string[]> {
   return chart.locator(".hovertext .line").allTextContents();
 }
 
-const waitsFor = (file: string): string =>
-  `import { existsSync } from "node:fs"; while (!existsSync("${file}")) await new Promise((go) => setTimeout(go, 20));`;
 const counts = (page: Page): Promise<string[]> => page.locator(".count").allTextContents();
 const outputs = async (page: Page): Promise<string[]> => (await onPage(page)).map(([, output]) => output);
 

@@ -21,6 +21,7 @@ import {
   press,
   run,
   save,
+  waitsFor,
   write,
   writeCells,
   zoomIn,
@@ -288,7 +289,7 @@ describe("saving in the workbench", { skip }, () => {
   });
 
   test("each tab keeps its own work, also from a run that outlasts it, and no save loses an outside edit", async () => {
-    const waits = 'import { existsSync as has } from "node:fs"; while (!has("go")); 6 * 9';
+    const waits = `${waitsFor("go")} 6 * 9`;
     const file = pathOf("tabs.ipynb");
     const one = await newEditor(lab, "tabs.ipynb", { a: "6 * 7" });
     const two = await openEditor(lab, "tabs.ipynb");
@@ -432,7 +433,7 @@ while (!has("${name}.go")) await new Promise((go) => setTimeout(go, 20)); k.n = 
   for (const choice of ["Restore", "Discard"])
     test(`the outputs of a closed tab's edit are never offered below the saved code, after ${choice}`, async () => {
       const name = `${choice}.ipynb`;
-      const waits = `import { existsSync as has } from "node:fs"; while (!has("${choice}")); a * 2`;
+      const waits = `${waitsFor(choice)} a * 2`;
       const one = await newEditor(lab, name, { a: "const a = 10", b: waits });
       await write(one, 0, "const a = 100");
       await press(one, "Run all");
