@@ -2,10 +2,11 @@
  * Tests a notebook in more tabs than the browser's connection limit, a kernel crash, and a kernel restart.
  */
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { sized } from "../../../lib/cases.fixture.ts";
+import { writeCells } from "./editor.fixture.ts";
 import { choose, LONG, ran, skip, textOf, withLab } from "./lab.fixture.ts";
 
 test(
@@ -13,13 +14,10 @@ test(
   { skip },
   () =>
     withLab(async (lab) => {
-      const lesson = readFileSync(join("notebooks", "start-here.ipynb"), "utf8");
-      writeFileSync(
-        join(lab.folder, "a.ipynb"),
-        sized(lesson.replace("0.3, 0.6, 0.8, 0.9]", "0.3]"), lesson),
-      );
-      const first = await lab.open(lab.address);
-      await first.waitForSelector(".questions li");
+      const file = join(lab.folder, "a.ipynb");
+      if (sized(true, false)) writeCells(file, { a: "const k = 2;", b: "k * 3", c: "k * 5" });
+      else copyFileSync(join("notebooks", "start-here.ipynb"), file);
+      await lab.logIn();
       const tabs = [];
       for (let i = 0; i < 8; i++) tabs.push(await lab.open("/notebook?path=a.ipynb"));
       const [page, ...others] = tabs;
