@@ -26,7 +26,7 @@ test(
   () =>
     withLab(async (lab) => {
       writeCells(join(lab.folder, "sums.ipynb"), CELLS);
-      await (await lab.open(lab.address)).waitForSelector(".questions li");
+      await lab.logIn();
       const page = await lab.open("/notebook?path=sums.ipynb");
       const old = (): Promise<unknown> =>
         page.evaluate("[...document.querySelectorAll('.cell.old')].map((cell) => cell.dataset.cell)");
