@@ -5,18 +5,20 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { type Browser, chromium, type Page } from "playwright-core";
-import { findBrowser } from "../../../lib/charts/export/browser.ts";
+import type { Browser, Page } from "playwright-core";
+import { sized } from "../../../lib/cases.fixture.ts";
 import { scenario, study } from "../../../lib/index.ts";
 import { newNotebook, sweepNotebook } from "../../../lib/lab/explore/explored-notebook.ts";
 import { asMimeBundle } from "../../../lib/notebook/mime.ts";
 import { joined } from "../../../lib/notebook/notebook-file.ts";
 import { recordingTerminal } from "../../cli/commands/recording-terminal.ts";
 import { site } from "../../cli/commands/site.ts";
+import { launchBrowser, skip } from "./lab.fixture.ts";
 
-const found = findBrowser();
+/** The options of the sweep, in the page and in Node. */
+const RUN = sized({ seed: 1, runs: 5, operations: 200, warmUp: 50 }, { seed: 1 });
 
-describe("a published notebook", { skip: found === undefined ? "no browser found" : false }, () => {
+describe("a published notebook", { skip }, () => {
   const folder = mkdtempSync(join(tmpdir(), "protolab published "));
   const pageFile = (name: string): string => join(folder, "site", "notebooks", `${name}.html`);
   const terminal = recordingTerminal();
@@ -60,7 +62,9 @@ describe("a published notebook", { skip: found === undefined ? "no browser found
       notebookOf(
         "sweep",
         'let rtt = "2 ms";',
-        joined(sweepNotebook().cells[0].source).replace('rtt: "2 ms"', "rtt"),
+        joined(sweepNotebook().cells[0].source)
+          .replace('rtt: "2 ms"', "rtt")
+          .replace("{ seed: 1 }", JSON.stringify(RUN)),
         'import { claim } from "protolab";\nclaim("the formula agrees", result.agrees());',
         'result.withColumn("twice = 2 * commitLatency").records()[0].estimate',
       ),
@@ -76,10 +80,7 @@ describe("a published notebook", { skip: found === undefined ? "no browser found
       ),
     ];
     await site(terminal, join(folder, "site"), { notebook });
-    browser = await chromium.launch({
-      executablePath: found?.path ?? "",
-      args: ["--no-sandbox", "--disable-gpu"],
-    });
+    browser = await launchBrowser();
   });
   after(async () => {
     await browser?.close();
@@ -92,7 +93,7 @@ describe("a published notebook", { skip: found === undefined ? "no browser found
       study(scenario("raft", { transport: "tcp", rtt: "5 ms", payload: "16 kB" }))
         .sweep({ nodes: [3, 5, 9], bandwidth: ["400 Mbit/s", "1 Gbit/s"], rate: [30, 120, 200] })
         .compareWith("derived")
-        .run({ seed: 1, progress: false }),
+        .run({ ...RUN, progress: false }),
     ]);
     const inNode = await browser.newPage();
     await inNode.setContent(String((await asMimeBundle(result.overview()))?.["text/html"]));
