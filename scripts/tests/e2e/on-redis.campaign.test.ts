@@ -19,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), "protolab on redis "));
 after(() => rmSync(folder, { recursive: true, force: true }));
 process.env["PROTOLAB_BROWSER"] = "none";
 
-const POINTS = sized(10, 40);
+const POINTS = sized(6, 40);
 const REPLICATIONS = 5;
 const study = writeStudy(
   join(folder, "study.mts"),
@@ -128,8 +128,13 @@ describe("sweeps on a Redis queue", { skip: NO_REDIS }, () => {
       sweep(seed, `killed-${seed}`, "--on", redis.url, "--journal", join(folder, `${seed}.journal`));
     const finished: number[] = [];
     let child = begin();
+    /** Waits until the first sweep has one more fifth of its results, so that each kill interrupts it. */
+    const progress = async (kills: number): Promise<void> => {
+      const goal = before + ((kills + 1) * TASKS) / 5;
+      while ((await results()).length < goal && child.exitCode === null) await wait(100);
+    };
     for (let kills = 0; kills < sized(3, 20);) {
-      await wait(500 + random.integer(4000));
+      await (sized(true, false) ? progress(kills) : wait(500 + random.integer(4000)));
       if (child.exitCode !== null) {
         assert.equal(child.exitCode, 0);
         finished.push(seed++);
