@@ -10,16 +10,15 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
-import { type Browser, chromium, type Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { sized } from "../../../lib/cases.fixture.ts";
-import { findBrowser } from "../../../lib/charts/export/browser.ts";
 import { queryOf, STORIES, subjectOf } from "../../../lib/lab/explore/stories.ts";
 import { readState } from "../../../lib/lab/explore/table.ts";
 import { writeSite } from "../../../lib/lab/site/site.ts";
 import { writeNotebook } from "../../../lib/notebook/notebook-file.fixture.ts";
 import { madePages, pagesWith } from "../../cli/commands/site.ts";
+import { launchBrowser, skip } from "./lab.fixture.ts";
 
-const found = findBrowser();
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 const CURVE = ".answer .figure svg";
 
@@ -41,7 +40,7 @@ function notebookOf(file: string, ...sources: string[]): string {
   return file;
 }
 
-describe("the published site", { skip: found === undefined ? "no browser found" : false }, () => {
+describe("the published site", { skip }, () => {
   const folder = mkdtempSync(join(tmpdir(), "protolab site "));
   let server: Server;
   let browser: Browser;
@@ -68,10 +67,7 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     host = `http://127.0.0.1:${(server.address() as AddressInfo).port}/some/where/`;
-    browser = await chromium.launch({
-      executablePath: found?.path ?? "",
-      args: ["--no-sandbox", "--disable-gpu"],
-    });
+    browser = await launchBrowser();
   });
   after(async () => {
     await browser?.close();
@@ -224,7 +220,10 @@ describe("the published site", { skip: found === undefined ? "no browser found" 
           );
         assert.ok(bottom > 300 && bottom <= 900, `${story.id}: ${selector} ends at ${bottom} px`);
       }
-      if (story === oneOfEach.get("crash")) assert.deepEqual(await complaints(page), []);
+      if (story !== oneOfEach.get("crash")) continue;
+      // The animation would compete with the audit for the page's thread.
+      await page.click('.motion button:text-is("Pause")');
+      assert.deepEqual(await complaints(page), []);
     }
     await page.close();
   });
