@@ -7,6 +7,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { Page } from "playwright-core";
+import { sized } from "../../../lib/cases.fixture.ts";
 import { readNotebook } from "../../../lib/notebook/notebook-file.ts";
 import { keyChartOf } from "../../../lib/notebook/summary-outputs.ts";
 import { choose, LONG, launchBrowser, ran } from "../../tests/e2e/lab.fixture.ts";
@@ -24,8 +25,9 @@ const pool = simulation("pool", { servers, rate: "100/s", service: "exponential(
 });
 const erlang = formula("Erlang C", "a = rate * service; response = service + erlangC(servers, a) * service / (servers - a)");
 erlang`;
+const RUN = sized("{ seed: 1, runs: 5, operations: 300, warmUp: 50 }", "{ seed: 1 }");
 const CHART = `const rate = readRows("rates.csv").map((row) => Number(row.rate));
-const result = await study(pool).sweep({ rate }).compareWith(erlang).run({ seed: 1 });
+const result = await study(pool).sweep({ rate }).compareWith(erlang).run(${RUN});
 result.plot({ title: servers + " servers, " + rate.length + " rates" })`;
 
 const press = (page: Page, name: string): Promise<void> =>
