@@ -36,9 +36,17 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
       '"5:6", "reviews.replicas": [3], "orders.replicas": [3]',
     "runs: 5, operations: 3000": "runs: 2, operations: 1500, warmUp: 200",
   },
-  "how-many-gpus": { "operations: 10_000": "operations: 600, warmUp: 200", "runs: 10": "runs: 5" },
+  "how-many-gpus": {
+    "operations: 10_000": "operations: 600, warmUp: 200",
+    "runs: 10": "runs: 5",
+    "[0, 1, 2, 3, 4]": "[0, 4]",
+  },
   "seven-logs-under-load": {
-    "[500, 1000, 2000, 4000, 8000, 16_000]": "[500]",
+    "[500, 1000, 2000, 4000, 8000, 16_000]": "[100]",
+    // Slower CPUs saturate with fewer writes in flight.
+    '"10 us"': '"100 us"',
+    "9000, 16_000": "900, 1600",
+    "rate: 16_000": "rate: 1600",
     "precision: full ? 0.01 : 0.03": "runs: 2, operations: 300, warmUp: 100",
     "nodes: 5": "nodes: 3",
   },
@@ -88,7 +96,11 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
   "when-does-a-second-attempt-pay": {
     "operations: 200, precision: 0.04": "operations: 20, warmUp: 2, runs: 5",
   },
-  "how-late-is-an-alert": { '"12 h", precision': '"2 h", runs: 5' },
+  "how-late-is-an-alert": {
+    '"12 h", precision': '"2 h", runs: 5',
+    "targets = 200": "targets = 50",
+    "[0, 1, 2, 5, 10]": "[0, 2, 10]",
+  },
   "retry-storms": {
     "50 : 10": "50 : 5",
     ".run(options)": ".run({ ...options, runs })",
@@ -125,6 +137,11 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
   "will-it-come-back": {
     "runs = 3": "runs = 1",
     "0.5, 0.7, 1 - 2 * margin, 1 + 2 * margin, 1.5": "0.5, 1.5",
+    "at=90s": "at=30s",
+    "60s=50/s,61s": "20s=50/s,21s",
+    "operations: 12_000": "operations: 5000",
+    "operations: 8000": "operations: 4000",
+    "operations: 15_000": "operations: 6000",
   },
   "why-does-backoff-need-jitter": { "most = 80": "most = 24", "runs: 40": "runs: 5", "runs: 20": "runs: 5" },
   "virtual-nodes": { "[10, 100, 1000]": "[10, 100]", "points = 1_000_000": "points = 50_000" },
@@ -144,6 +161,11 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
     "runs = 60": "runs = 6",
   },
   "how-is-data-lost": { "time: 200": "time: 40" },
-  "what-does-a-redis-failover-lose": { "runs = 40": "runs = 5" },
+  "what-does-a-redis-failover-lose": {
+    "runs = 40": "runs = 5",
+    "[5, 10, 15, 20]": "[5, 20]",
+    "maxRuns: 10": "maxRuns: 5",
+    "rate = 100": "rate = 40",
+  },
   "where-should-my-replicas-go": { "nodes = 5": "nodes = 3" },
 };
