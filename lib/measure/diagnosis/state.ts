@@ -64,7 +64,7 @@ export interface Runs {
   readonly canLengthen: boolean;
   /** Number of requests to which a run can be lengthened. Absent if an unsettled point may not end before that. */
   readonly longest?: number;
-  /** Whether many runs can follow, so that their number can make up for their length. */
+  /** Whether these are lengthened runs of which many follow, so that their number can make up for their length. */
   readonly areMany?: boolean;
 }
 

@@ -10,10 +10,10 @@ test("the longest runs are 16 times the planned ones, or more for many queues", 
   assert.equal(outlookOf({ system, operations: 20_000 }, {}, 4, 50).longest, 320_000);
 });
 
-test("runs count as many if 13 of them are certain", () => {
+test("runs count as many only if they were lengthened, and 13 of them are certain", () => {
   const plan = { system: PLAIN, operations: 20_000 };
   assert.equal(outlookOf(plan, {}, 4, 13).areMany, true);
   assert.equal(outlookOf(plan, {}, 4, 12).areMany, false);
-  assert.equal(outlookOf(plan, {}, 1, 200).areMany, true);
+  assert.equal(outlookOf(plan, {}, 1, 200).areMany, false);
   assert.deepEqual(outlookOf(plan, { isSettled: () => false }, 4, 50), {});
 });

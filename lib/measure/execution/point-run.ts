@@ -21,7 +21,6 @@ import { type Diagnosis, diagnosisOf, findingsOf, withMissedTails } from "../dia
 import { type Evidence, evidenceOf } from "../diagnosis/evidence.ts";
 import { heavyQueues, unseenHolds } from "../diagnosis/rules/holds.ts";
 import { hasFewDraws, identicalDifferences, identicalRuns } from "../diagnosis/rules/identical-runs.ts";
-import { fewIndependent } from "../diagnosis/rules/settling.ts";
 import { hasMeans, type Runs } from "../diagnosis/state.ts";
 import { columnInterval } from "../estimation/column-values.ts";
 import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "../estimation/control-variates.ts";
@@ -131,11 +130,11 @@ const LONGER_RUNS = 2;
  */
 const MAX_OPERATIONS_PER_QUEUE = 1000;
 /**
- * Minimum number of runs before the first precision check, if runs are correlated or have been lengthened. Rare
- * episodes of congestion then dominate the mean. A few runs that all miss those episodes would agree by chance and
- * give too narrow a confidence interval.
+ * Minimum number of runs before the first precision check, once runs have been lengthened. A point needs long
+ * runs when rare congestion episodes dominate its mean. A few runs that all miss those episodes would agree
+ * by chance and give too narrow a confidence interval.
  */
-const MANY_RUNS = 13;
+const MIN_LENGTHENED_RUNS = 13;
 
 /** Number of operations from which a run that was planned from the measured requests in flight is long. */
 const LONG_RUN = 25_000;
@@ -331,7 +330,7 @@ export function outlookOf(
   const operations = plan.operations / factor;
   return {
     longest: operations * LENGTHEN ** maxLengthenings({ ...plan, operations }),
-    areMany: maxRuns >= MANY_RUNS,
+    areMany: factor > 1 && maxRuns >= MIN_LENGTHENED_RUNS,
   };
 }
 
@@ -348,8 +347,6 @@ class Sample {
   isOpen = true;
   forTails = 0;
   isHeavy = false;
-  /** Whether the runs were ever so correlated that only many of them give a valid interval. */
-  needsMany = false;
   /** The warnings about differences from the group's first point that are the same in every run. */
   ties: Warning[] = [];
 
@@ -384,8 +381,6 @@ class Sample {
       this.forTails = runsForTails(plan, context, summaries);
     }
     this.control?.update(summaries);
-    const asFew = { ...this.evidence, areMany: false };
-    this.needsMany ||= outlook.areMany === true && findingsOf(fewIndependent, asFew).length > 0;
     this.isHeavy ||= heavyQueues(this.evidence).length > 0;
   }
 
@@ -403,7 +398,7 @@ class Sample {
     if (this.isHeavy || (areSame && isOneSample)) return all;
     const isTied = areSame || this.ties.length > 0;
     const forTies = isTied ? Math.min(TIED_RUNS, runsForRecovery(summaries[0].events)) : 0;
-    return Math.max(forTails, forTies, this.needsMany ? MANY_RUNS : 0, plan.isSpread ? PAIRED_RUNS : 0);
+    return Math.max(forTails, forTies, plan.isSpread ? PAIRED_RUNS : 0);
   }
 
   outcome(precisionReached: boolean, found = this.diagnosis): PointOutcome {
@@ -465,7 +460,7 @@ async function runAtLength(
   begun: readonly RunSummary[],
 ): Promise<PointOutcome[]> {
   const { minReplications, maxReplications } = context.settings;
-  const fewest = factor === 1 ? minReplications : Math.max(minReplications, MANY_RUNS);
+  const fewest = factor === 1 ? minReplications : Math.max(minReplications, MIN_LENGTHENED_RUNS);
   // When runs are longer, allow fewer of them, so that the maximum total number of operations stays the same.
   const cost = Math.max(factor, ...plans.map(({ system, operations }) => costFactorOf(system, operations)));
   const most = Math.max(minReplications, Math.ceil(maxReplications / cost));
