@@ -36,11 +36,7 @@ export const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, string
       '"5:6", "reviews.replicas": [3], "orders.replicas": [3]',
     "runs: 5, operations: 3000": "runs: 2, operations: 1500, warmUp: 200",
   },
-  "how-many-gpus": {
-    "operations: 10_000": "operations: 600, warmUp: 200",
-    "runs: 10": "runs: 5",
-    "[0, 1, 2, 3, 4]": "[0, 4]",
-  },
+  "how-many-gpus": { "operations: 10_000": "operations: 600, warmUp: 200", "runs: 10": "runs: 5" },
   "seven-logs-under-load": {
     "[500, 1000, 2000, 4000, 8000, 16_000]": "[100]",
     // Slower CPUs saturate with fewer writes in flight.
