@@ -186,6 +186,8 @@ function prune(folder: string): void {
   const before = Date.now() - DAY;
   for (const name of readdirSync(folder)) {
     const path = join(folder, name);
-    if (statSync(path).mtimeMs < before) rmSync(path, { force: true, recursive: true });
+    // Another process may have renamed its temporary file since the listing.
+    const status = statSync(path, { throwIfNoEntry: false });
+    if (status !== undefined && status.mtimeMs < before) rmSync(path, { force: true, recursive: true });
   }
 }

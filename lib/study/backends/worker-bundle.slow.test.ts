@@ -1,5 +1,14 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -147,4 +156,14 @@ test("workerBundle returns null if bundling is impossible", () => {
     message: "bench: could not bundle none.ts into .protolab/worker",
   });
   assert.equal(workerBundle(join(folder, "nowhere.ts"), join(folder, "nowhere")), null);
+});
+
+test("a bundle is kept although another process's file vanishes while the cache is pruned", () => {
+  const cache = join(folder, "shared");
+  mkdirSync(cache);
+  // Like a file that has just been renamed, a broken link is listed but has no status.
+  symlinkSync(join(cache, "gone"), join(cache, "renamed"));
+  const source = join(folder, "tiny.ts");
+  writeFileSync(source, "export const one = 1;");
+  assert.notEqual(workerBundle(source, cache), null);
 });
