@@ -275,3 +275,15 @@ test("a resource that is full far below the confirmed capacity is not near its o
   const ofMany = { pool: { size: 100, utilization: 0.7 } };
   assert.deepEqual([isNear({}), isNear(atLoad(0.7), ofMany)], [true, true]);
 });
+
+test("under 2% of unfinished requests in every run are stragglers, unless a resource is busy", () => {
+  const areFew = (open: number, mean = 0.89, cut = true): boolean => {
+    const run = { ok: 1000 - open, failed: 0, unknown: 0, open, cut };
+    const facts = { summaries: [{ ...run, cut: true }, run], resources: [{ utilization: { mean } }] };
+    return overload.hasStragglers(facts as unknown as Parameters<typeof overload.hasStragglers>[0]);
+  };
+  assert.deepEqual(
+    [areFew(19), areFew(20), areFew(19, 0.9), areFew(19, 0.5, false)],
+    [true, false, false, false],
+  );
+});

@@ -4,6 +4,7 @@ import { formatQuantity } from "../../../core/units.ts";
 import { percent } from "../../../core/words.ts";
 import { replicationInterval } from "../../../statistics/interval.ts";
 import { requestsIn } from "../../estimation/requests.ts";
+import type { RunSummary } from "../../estimation/task.ts";
 import { LATENCY_NAMES } from "../../metrics/metrics.ts";
 import { queuesOf } from "../../planning/run-lengths.ts";
 import { hasDrained, periodsOf } from "../cycles.ts";
@@ -43,14 +44,25 @@ export function slopeText({ latency: { change }, served, rate }: Evidence): stri
 }
 
 /**
- * Whether growth may end: below a confirmed capacity, in a bounded queue that longer runs would fill, or in a backlog that
- * began with a slow event.
+ * Whether runs reached their time limit with only a few slow requests, and no resource is busy. An overload that reaches
+ * the limit leaves many requests. The slow ones end last, so latency only seems to grow.
+ */
+export function hasStragglers({ summaries, resources }: Pick<Evidence, "summaries" | "resources">): boolean {
+  const hasFew = (run: RunSummary): boolean => run.open < FEW_TIMEOUTS * requestsIn(run);
+  const isBusy = resources.some(({ utilization }) => utilization.mean >= BUSY);
+  return !isBusy && summaries.every((run) => run.cut && hasFew(run));
+}
+
+/**
+ * Whether growth may end: below a confirmed capacity, in a bounded queue that longer runs would fill, in runs that are too
+ * short for their slowest requests, or in a backlog that began with a slow event.
  */
 function mayEnd(e: Evidence): boolean {
   const { isCapped, canLengthen, slow, overloaded } = e;
   return (
     e.isBelowCapacity ||
     (isCapped && canLengthen) ||
+    (hasStragglers(e) && !hidesBusyQueue(e)) ||
     (slow !== undefined && Number(overloaded?.backlog.first) < GROWTH * Number(overloaded?.backlog.second))
   );
 }
