@@ -283,7 +283,8 @@ test("under 2% of unfinished requests in every run are stragglers, unless a reso
     return overload.hasStragglers(facts as unknown as Parameters<typeof overload.hasStragglers>[0]);
   };
   assert.deepEqual(
-    [areFew(19), areFew(20), areFew(19, 0.9), areFew(19, 0.5, false)],
-    [true, false, false, false],
+    [0, 1, 19, 20].map((open) => areFew(open)),
+    [false, true, true, false],
   );
+  assert.deepEqual([areFew(19, 0.9), areFew(19, 0.5, false)], [false, false]);
 });

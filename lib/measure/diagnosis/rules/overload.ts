@@ -48,7 +48,7 @@ export function slopeText({ latency: { change }, served, rate }: Evidence): stri
  * the limit leaves many requests. The slow ones end last, so latency only seems to grow.
  */
 export function hasStragglers({ summaries, resources }: Pick<Evidence, "summaries" | "resources">): boolean {
-  const hasFew = (run: RunSummary): boolean => run.open < FEW_TIMEOUTS * requestsIn(run);
+  const hasFew = (run: RunSummary): boolean => run.open > 0 && run.open < FEW_TIMEOUTS * requestsIn(run);
   const isBusy = resources.some(({ utilization }) => utilization.mean >= BUSY);
   return !isBusy && summaries.every((run) => run.cut && hasFew(run));
 }
