@@ -127,7 +127,7 @@ const own: Own<typeof parameters, SpannerNode, SpannerMessage, object, SpannerRu
   leavesOut: "follower reads; reads far in the past; moving keys between groups",
   parameters,
   nodeLimit: "groupNodes",
-  defaults: { ...TRANSACTION_LOAD, ...LEADERLESS, rate: "100 1/s", operations: 5000 },
+  defaults: { ...TRANSACTION_LOAD, ...LEADERLESS, rate: "100 1/s", runs: 5, operations: 5000 },
   rules: spannerRules,
   entry: "any",
   masters: 1,
