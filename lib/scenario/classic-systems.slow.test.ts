@@ -26,9 +26,10 @@ for (const name of few(["commit-wait", "spanner"]))
     assert.ok(Math.abs(Number(comparisons[0].error)) < 0.1, String(comparisons[0].error));
     assert.match(String(result.table({ verbose: true })), /spread over the phases/);
     // A replay checks that it repeats the run.
-    const [first, second] = [2, 3].map(
-      (run) => result.overTime("commitLatency", { run, until: 1, interval: 1 })[0].estimate,
-    );
+    const startOf = (run: number): number =>
+      result.overTime("commitLatency", { run, until: 1, interval: 1 })[0].estimate;
+    const first = startOf(2);
+    const second = startOf(3);
     assert.ok(Math.abs(first / second - 1) > 0.1, `${first} and ${second}`);
   });
 
@@ -38,7 +39,8 @@ test("spread runs give the mean of runs that cover the cycle, within a narrow in
   const spread = await rowOf({});
   const whole = await rowOf({ duration: "30 s", runs: 5 });
   assert.deepEqual([spread.isSpread, whole.isSpread], [true, undefined]);
-  const [found, truth] = [spread, whole].map(({ measures }) => measures.commitLatency ?? assert.fail());
+  const found = spread.measures.commitLatency ?? assert.fail();
+  const truth = whole.measures.commitLatency ?? assert.fail();
   const text = `${found.mean} ± ${found.halfWidth} for ${truth.mean} ± ${truth.halfWidth}`;
   assert.ok(Math.abs(found.mean - truth.mean) <= Math.hypot(found.halfWidth, truth.halfWidth), text);
   assert.ok(found.n === 12 && found.halfWidth < 0.02 * found.mean, text);

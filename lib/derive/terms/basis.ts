@@ -100,8 +100,8 @@ export function expectedIn(
 }
 
 /**
- * Measures the capacity, unless a `load` has done so. If it differs from the expected one, the users may have been too few to fill the batches, so
- * a second probe has enough for several.
+ * Measures the capacity, unless a `load` has done so. If it differs from the expected one, the users may have been
+ * too few to fill the batches, so a second probe has enough for several.
  *
  * @param batch the most requests in a batch
  */

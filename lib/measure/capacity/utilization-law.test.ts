@@ -48,7 +48,8 @@ test("an open run replaces further users only below 25% utilization, and while t
 });
 
 test("the law divides the throughput by the utilization, and only a costly run spares other seeds", () => {
-  const [cheap, costly] = [250_000, 250_001].map((events) => byLaw(trial(0.98, 490, { events })));
+  const cheap = byLaw(trial(0.98, 490, { events: 250_000 }));
+  const costly = byLaw(trial(0.98, 490, { events: 250_001 }));
   assert.ok(Math.abs(cheap.capacity - 500) < 1e-9);
   assert.deepEqual([cheap.run.isByLaw, cheap.isAgreed, costly.isAgreed], [true, undefined, true]);
 });

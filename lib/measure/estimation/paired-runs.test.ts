@@ -31,7 +31,8 @@ test("the two runs of a pair measure mirrored phases of each node's cycle", () =
   for (const node of [0, 1, 5])
     for (const pair of [0, 1, 4]) {
       const phases = [0, 1].map((i) => Number(phaseOf({ index: 2 * pair + i, middle }, node)));
-      const [first, second] = phases.map((phase) => (phase + middle) % 1);
+      const first = (phases[0] + middle) % 1;
+      const second = (phases[1] + middle) % 1;
       assert.ok(phases.every((phase) => phase >= 0 && phase < 1));
       assert.ok(Math.abs(first + second - 1) < 1e-12, `${first} and ${second}`);
     }
