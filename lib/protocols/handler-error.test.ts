@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { EngineError } from "../core/errors.ts";
 import { randomStreams } from "../core/random/random.ts";
 import { defineProtocol } from "./define-protocol.ts";
 import { thrownByHandler } from "./handler-error.ts";
@@ -14,4 +15,10 @@ test("a call of an unknown method of context.random lists the known ones", () =>
         "context.random.int is not a function (its methods are uniform, integer, exponential, and normal)",
       ),
   );
+});
+
+test("an error of the engine is not blamed on a handler", () => {
+  const { protocol } = defineProtocol({ name: "zeno", boot: () => ({}), request(): void {}, messages: {} });
+  const error = new EngineError("zeno: simulated time must advance");
+  assert.equal(thrownByHandler(protocol, error, []), error.message);
 });

@@ -1,5 +1,5 @@
 /** Annotates errors thrown by a user-defined protocol with the file, line, and handler. */
-import { type ErrorData, isRejection, show } from "../core/errors.ts";
+import { EngineError, type ErrorData, isRejection, show } from "../core/errors.ts";
 import { ProcessMistake } from "../simulation/processes/model.ts";
 import type { Site } from "../simulation/processes/tracer.ts";
 import { profileOf } from "../simulation/profile.ts";
@@ -83,6 +83,7 @@ const withHint = ({ message }: Error): string =>
 
 /** Formats a handler's error in one line: `my-store.ts:23: messages.put must not throw, got TypeError: …`. */
 export function thrownByHandler(protocol: AnyProtocol, thrown: unknown, files: readonly string[]): string {
+  if (thrown instanceof EngineError) return thrown.message;
   const error = thrown instanceof Error ? thrown : new Error(show(thrown));
   const { place, handler } = locateError(protocol, error, files);
   if (error instanceof ProcessMistake) return `${place}: ${error.message}`;
