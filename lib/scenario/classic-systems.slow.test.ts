@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 import { scenario, study } from "protolab";
 import { few } from "../cases.fixture.ts";
@@ -56,6 +57,16 @@ test("an extreme of the clocks comes only from runs that cover their cycle, as d
   assert.deepEqual([isSpread, measures["uncertaintyP99"], measures["clockError"]], [true, null, null]);
   assert.ok(Math.abs(Number(measures["uncertainty"]?.mean) / 0.00325 - 1) < 0.02);
   assert.equal((await rowOf("clientLatency.p50")).isSpread, undefined);
+});
+
+test("simulate covers the cycle, because it shows percentiles and the clocks' errors", () => {
+  const command = ["scripts/protolab.mjs", "simulate", "clock-sync", "rate=400/s", "--seed", "1"];
+  assert.match(execFileSync(process.execPath, command, { encoding: "utf8", stdio: "pipe" }), /^clock error/m);
+});
+
+test("stated quantiles get runs that cover the cycle", async () => {
+  const result = await study(scenario("clock-sync", { rate: 400 })).run({ ...RUN, quantiles: [0.5] });
+  assert.equal(result.rows[0].isSpread, undefined);
 });
 
 test("runs with a stated length or a fault are not spread, and warn", async () => {

@@ -76,13 +76,13 @@ const SPREAD_REQUESTS = 10_000;
  * Whether runs should start at different phases of the protocol's cycle, instead of covering it. A fault could act on the
  * part of the cycle that such a run skips, as a drifting clock does.
  *
- * @param isLone whether a point has only one run, which must then cover the cycle if it can
+ * @param prefersWhole whether the runs must cover the cycle if they can, as a point's only run must
  */
 export function needsSpreading(
   system: SystemSpec,
   rate: number,
   asked: readonly { readonly measure: string; readonly statistic: string }[],
-  isLone: boolean,
+  prefersWhole: boolean,
 ): boolean {
   const { startsInCycle, measures } = protocolNamed(system.protocol);
   if (!startsInCycle || (system.faults ?? []).length > 0) return false;
@@ -92,7 +92,7 @@ export function needsSpreading(
   if (own === undefined) return false;
   // Pairs of runs narrow only the interval of a mean.
   const areMeans = asked.every(({ statistic }) => statistic === "mean");
-  const isCheaper = areMeans && !isLone && cycles.length === 1 && rate * own.period > SPREAD_REQUESTS;
+  const isCheaper = areMeans && !prefersWhole && cycles.length === 1 && rate * own.period > SPREAD_REQUESTS;
   return isCheaper || !isAffordable(own, system, rate);
 }
 

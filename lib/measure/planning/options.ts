@@ -189,6 +189,8 @@ export interface RunSettings {
   readonly attribution: boolean;
   readonly histories: boolean;
   readonly quantiles: readonly number[];
+  /** Present if the caller stated `quantiles`, and so needs narrow intervals for them. */
+  readonly wantsQuantiles?: true;
   readonly maxEvents: number;
   /** Time limit in seconds. If absent, it is derived from each system's faults. */
   readonly horizon?: number;
@@ -294,6 +296,7 @@ export function readRunOptions(stated: RunOptions): RunSettings {
     attribution: flag("attribution", given.attribution),
     histories: flag("histories", given.histories, true),
     quantiles: readQuantiles(given.quantiles, operations, batchesOf({ minReplications })),
+    ...(given.quantiles !== undefined && { wantsQuantiles: true }),
     maxEvents: number("maxEvents", given.maxEvents ?? 1e8, { integer: true, min: 1 }),
     ...(given.horizon === undefined ? {} : { horizon: setting("horizon", given.horizon) }),
     measures: given.measure === undefined ? null : readMeasures(given),

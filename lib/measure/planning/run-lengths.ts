@@ -48,11 +48,12 @@ export function plannedLengths(
   // Runs of equal numbers of requests would overweight the slow phases of a closed loop, which sends fewer in them.
   const isOpen = plan.workload.arrivals.process !== "closed";
   const maySpread = isOpen && settings.duration === undefined && settings.operations === null;
+  const prefersWhole = batchesOf(settings) > 1 || settings.wantsQuantiles === true;
   const isSpread =
     maySpread &&
     rate !== null &&
     !changes(plan.workload) &&
-    needsSpreading(plan.system, rate, settings.measures ?? [], batchesOf(settings) > 1);
+    needsSpreading(plan.system, rate, settings.measures ?? [], prefersWhole);
   const coversNoCycle = isSpread && cyclesOf(plan.system).length === 1;
   const { warmUpUntil, ...lengths } = lengthsAt(plan, settings, quantiles, coversNoCycle ? null : rate);
   const warmUp = warmUpOf(settings.warmUp, lengths.warmUp);

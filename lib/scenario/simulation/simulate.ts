@@ -22,7 +22,7 @@ import {
   metricTitle,
   momentsAmong,
 } from "../../measure/metrics/metrics.ts";
-import { type RunOptions, readRunOptions } from "../../measure/planning/options.ts";
+import { DEFAULT_QUANTILES, type RunOptions, readRunOptions } from "../../measure/planning/options.ts";
 import { horizonOf, runTimeLimit, timesOf } from "../../measure/planning/plan.ts";
 import { timeLeft } from "../../measure/progress/progress.ts";
 import type { StudyRow } from "../../results/row.ts";
@@ -58,8 +58,11 @@ async function runSteady(
   { progress, note, blocking = directly, ...given }: SimulateOptions,
 ): Promise<SimulateOutcome | null> {
   const { system, workload, seed, replications, protocol, horizon } = input;
+  // The report has percentiles, which runs over parts of a cycle would leave imprecise.
+  const maySpread = protocol.startsInCycle && input.operations === null && !input.duration;
   const options: RunOptions = {
     seed,
+    ...(maySpread && { quantiles: DEFAULT_QUANTILES }),
     ...given,
     onProgress: ({ done, total, rate, fraction = 0, secondsLeft, notice }) => {
       if (notice !== undefined) return note?.(notice);
