@@ -64,6 +64,13 @@ test("simulate covers the cycle, because it shows percentiles and the clocks' er
   assert.match(execFileSync(process.execPath, command, { encoding: "utf8", stdio: "pipe" }), /^clock error/m);
 });
 
+test("runs that cannot form six pairs cover the cycle", async () => {
+  const clocks = study(scenario("clock-sync", { rate: 400 }));
+  const spread = [];
+  for (const runs of [5, 12, 13]) spread.push((await clocks.run({ ...RUN, runs })).rows[0].isSpread);
+  assert.deepEqual(spread, [undefined, true, undefined]);
+});
+
 test("stated quantiles get runs that cover the cycle", async () => {
   const result = await study(scenario("clock-sync", { rate: 400 })).run({ ...RUN, quantiles: [0.5] });
   assert.equal(result.rows[0].isSpread, undefined);

@@ -1,8 +1,6 @@
 /** Combines runs that are spread over a cycle into their pairs, whose means lack most of the cycle's variation. */
+import { PAIRED_RUNS } from "../planning/cycles.ts";
 import type { MarkedRuns } from "./added-runs.ts";
-
-/** Number of runs from which their pairs give the interval. Fewer runs count as independent, which is cautious. */
-export const PAIRED_RUNS = 12;
 
 export interface Sampled {
   readonly runs: MarkedRuns;

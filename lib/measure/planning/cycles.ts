@@ -69,6 +69,8 @@ export function isAffordable(cycle: Cycle, { network }: SystemSpec, rate: number
   return rate * Math.max(secondsFor(cycle), startOf(cycle)) <= most;
 }
 
+/** Number of spread runs from which their pairs give the interval. Fewer runs count as independent, which is cautious. */
+export const PAIRED_RUNS = 12;
 /** Number of requests in a cycle above which spread runs cost less than runs that cover it after a warm-up of one. */
 const SPREAD_REQUESTS = 10_000;
 

@@ -14,6 +14,7 @@ import {
   cyclesOf,
   isAffordable,
   needsSpreading,
+  PAIRED_RUNS,
   type RunLengths,
 } from "./cycles.ts";
 import { allRecur, firstFaultAt, isPermanent, neverEnds, startOf } from "./fault-cycles.ts";
@@ -48,7 +49,7 @@ export function plannedLengths(
   // Runs of equal numbers of requests would overweight the slow phases of a closed loop, which sends fewer in them.
   const isOpen = plan.workload.arrivals.process !== "closed";
   const maySpread = isOpen && settings.duration === undefined && settings.operations === null;
-  const prefersWhole = batchesOf(settings) > 1 || settings.wantsQuantiles === true;
+  const prefersWhole = !allowsPairs(settings) || settings.wantsQuantiles === true;
   const isSpread =
     maySpread &&
     rate !== null &&
@@ -63,6 +64,12 @@ export function plannedLengths(
     ...(settings.warmUp === null && warmUpUntil && { warmUpUntil }),
     ...(isSpread && { isSpread }),
   };
+}
+
+/** Whether a point may get enough independent runs, and an even number of them, for an interval from their pairs. */
+function allowsPairs(settings: RunSettings): boolean {
+  const { minReplications: fewest, maxReplications: most } = settings;
+  return batchesOf(settings) === 1 && most >= PAIRED_RUNS && (most > fewest || most % 2 === 0);
 }
 
 function lengthsAt(
