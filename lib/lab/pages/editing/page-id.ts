@@ -13,18 +13,33 @@ export async function openPages(): Promise<Set<string | undefined>> {
   return new Set(held.map(({ name }) => name));
 }
 
-/** Locks an id. Returns the function that releases it, or undefined if another page has it. */
-function lock(id: string): Promise<(() => void) | undefined> {
+/** The function that releases an id, or undefined if another page has the id. */
+type Grant = (() => void) | undefined;
+
+function request(id: string, options: LockOptions): Promise<Grant> {
   return new Promise((resolve) => {
-    const hold = (): Promise<void> => new Promise((release) => resolve(release));
-    const signal = AbortSignal.timeout(RELEASE_TIMEOUT_MS);
-    navigator.locks.request(id, { signal }, hold).catch(() => resolve(undefined));
+    const hold = (held: Lock | null): Promise<void> | void =>
+      held === null ? resolve(undefined) : new Promise<void>((release) => resolve(release));
+    navigator.locks.request(id, options, hold).catch(() => resolve(undefined));
   });
+}
+
+async function lock(id: string): Promise<Grant> {
+  const awaited = await request(id, { signal: AbortSignal.timeout(RELEASE_TIMEOUT_MS) });
+  // On a busy machine, the time can run out although the id is free.
+  return awaited ?? request(id, { ifAvailable: true });
 }
 
 export class PageId {
   value: string = crypto.randomUUID();
-  #release: (() => void) | undefined;
+  #release: Grant;
+
+  constructor() {
+    // A reloaded tab must not depend on how soon the browser disposes of its former page.
+    addEventListener("pagehide", ({ persisted }) => {
+      if (!persisted) this.#release?.();
+    });
+  }
 
   /** Takes the id that this tab had before a reload, or a new one. A duplicated tab must not share the id. */
   async start(): Promise<void> {
