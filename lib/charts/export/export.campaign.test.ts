@@ -8,14 +8,15 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { chromium, type Page } from "playwright-core";
+import type { Page } from "playwright-core";
 import { descendantsOf, leftOf } from "../../../scripts/tests/e2e/command.fixture.ts";
 import type { Figure } from "../figure.ts";
 import { panels } from "../figures/panels.ts";
 import { allFigures, payloadFigure } from "../figures.fixture.ts";
 import { plainLines, textWidth } from "../text.ts";
 import { illFormed } from "../xml.fixture.ts";
-import { findBrowser, NO_BROWSER_HINT } from "./browser.ts";
+import { launchBrowser, skip } from "./browser.fixture.ts";
+import { findBrowser } from "./browser.ts";
 import { cleanSvg } from "./browser-images.ts";
 import { openPage } from "./browser-page.ts";
 import { type ExportJob, exportFigures, type FigureFormat } from "./export.ts";
@@ -25,8 +26,6 @@ import { plotlyLibrary } from "./plotly-file.ts";
 const folder = mkdtempSync(join(tmpdir(), "protolab-charts-"));
 after(() => rmSync(folder, { recursive: true }));
 const ALL: readonly FigureFormat[] = ["json", "html", "svg", "png", "pdf"];
-const found = findBrowser();
-const withoutReason = found === undefined ? `no browser here: ${NO_BROWSER_HINT}` : false;
 
 /** Runs `work` with one environment variable overridden. */
 async function withEnv<T>(name: string, value: string | undefined, work: () => Promise<T>): Promise<T> {
@@ -44,7 +43,7 @@ async function withEnv<T>(name: string, value: string | undefined, work: () => P
 }
 
 test("a browser renders plain Plotly JSON in every format, and repeated exports are byte-identical", {
-  skip: withoutReason,
+  skip,
 }, async () => {
   const figure = { ...payloadFigure({ warning: "unsafe: R+W<=N" }) };
   const job = (name: string): ExportJob => ({ figure, path: join(folder, name), formats: ALL, scale: 1.5 });
@@ -179,11 +178,8 @@ async function useOneFont(page: Page): Promise<void> {
 
 const DRAWN = "in a browser, no figure's text overlaps other text, the data, or the edge";
 
-test(DRAWN, { skip: withoutReason }, async () => {
-  const browser = await chromium.launch({
-    executablePath: found?.path ?? "",
-    args: ["--no-sandbox", "--font-render-hinting=none"],
-  });
+test(DRAWN, { skip }, async () => {
+  const browser = await launchBrowser("--font-render-hinting=none");
   try {
     const page = await browser.newPage({ offline: true });
     await page.setContent("<!DOCTYPE html>");
@@ -217,7 +213,7 @@ test(DRAWN, { skip: withoutReason }, async () => {
 });
 
 test("the page has no network access, reports errors, and stops on an abort", {
-  skip: withoutReason,
+  skip,
 }, async (t) => {
   let requests = 0;
   const server = createServer((_, response) => response.end(String(++requests)));
@@ -240,7 +236,7 @@ test("the page has no network access, reports errors, and stops on an abort", {
 });
 
 test("a browser does not outlive a process that is killed", {
-  skip: process.platform === "win32" || withoutReason,
+  skip: process.platform === "win32" || skip,
 }, async () => {
   const source = JSON.stringify(new URL("./browser-page.ts", import.meta.url).href);
   const program = `await (await import(${source})).openPage(); console.log("open");`;
@@ -334,7 +330,7 @@ test("rejects invalid jobs before writing anything", async () => {
 });
 
 test("a character that no font has is reported, and one that the browser can draw is not", {
-  skip: withoutReason,
+  skip,
 }, async () => {
   const hintFor = async (text: string): Promise<string | undefined> => {
     const figure = {

@@ -2,6 +2,7 @@
  * Tests the interactive diagram in a real browser: drawing, navigation, filters, and details. Skipped without
  * a browser.
  */
+
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,14 +10,11 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import type { Browser, Page } from "playwright-core";
-import { chromium } from "playwright-core";
-import { findBrowser, NO_BROWSER_HINT } from "../export/browser.ts";
+import { launchBrowser, skip } from "../export/browser.fixture.ts";
 import { exportFigures } from "../export/export.ts";
 import { largeTrace, raftStory } from "./space-time.fixture.ts";
 import { spaceTime } from "./space-time.ts";
 
-const found = findBrowser();
-const skip = found === undefined ? `no browser here: ${NO_BROWSER_HINT}` : false;
 const folder = mkdtempSync(join(tmpdir(), "protolab-space-time-"));
 let browser: Promise<Browser> | undefined;
 after(async () => {
@@ -29,18 +27,7 @@ async function open(
   html: string,
   options: { javaScriptEnabled?: boolean } = {},
 ): Promise<{ page: Page; seen: string[]; ms: number }> {
-  const flags = [
-    "--headless",
-    "--no-sandbox",
-    "--disable-gpu",
-    "--disable-quic",
-    "--no-first-run",
-    "--disable-background-networking",
-  ];
-  browser ??= chromium.launch({
-    executablePath: found?.path ?? "",
-    args: [...flags, "--disable-component-update", "--disable-sync"],
-  });
+  browser ??= launchBrowser();
   const page = await (await browser).newPage({ viewport: { width: 1100, height: 900 }, ...options });
   const seen: string[] = [];
   const note = (line: string) => {

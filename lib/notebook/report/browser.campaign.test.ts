@@ -2,22 +2,17 @@
  * Tests that a report renders in a real browser, loads nothing, and enforces its CSP. Skipped without a
  * browser.
  */
+
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { type Browser, chromium, type Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
+import { launchBrowser, skip } from "../../charts/export/browser.fixture.ts";
 import { notebookReport } from "./report.ts";
 
-const candidates = [
-  process.env["CHROMIUM"],
-  "/usr/bin/chromium",
-  "/usr/bin/chromium-browser",
-  "/usr/bin/google-chrome",
-];
-const executablePath = candidates.find((path) => path !== undefined && existsSync(path));
 const folder = mkdtempSync(join(tmpdir(), "protolab-browser-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -97,9 +92,7 @@ writeFileSync(
   }),
 );
 
-describe("a report in a browser", {
-  skip: executablePath === undefined ? "no chromium found" : false,
-}, () => {
+describe("a report in a browser", { skip }, () => {
   let browser: Browser;
   const open = async (
     options: { javaScriptEnabled?: boolean } = {},
@@ -115,12 +108,7 @@ describe("a report in a browser", {
     return { view, seen };
   };
   before(async () => {
-    browser = await chromium.launch({
-      executablePath: executablePath!,
-      args: "--headless --no-sandbox --disable-gpu --disable-quic --no-first-run --disable-background-networking --disable-component-update --disable-sync".split(
-        " ",
-      ),
-    });
+    browser = await launchBrowser();
   });
   after(async () => browser.close());
 

@@ -1,18 +1,18 @@
 /** Tests in a real browser that the report of every shipped notebook opens on its answer. */
+
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { type Browser, chromium, type Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { sampled } from "../../cases.fixture.ts";
-import { findBrowser } from "../../charts/export/browser.ts";
+import { launchBrowser, skip } from "../../charts/export/browser.fixture.ts";
 import { readNotebook } from "../notebook-file.ts";
 import { liftedSummary } from "../summary-outputs.ts";
 import { notebookReport } from "./report.ts";
 
-const found = findBrowser();
 const SCREEN = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
 /** The height of the key chart's text on the screen, in pixels. Tick labels of 6 px cannot be read. */
@@ -30,17 +30,13 @@ const notebooks = readdirSync("notebooks", { recursive: true, encoding: "utf8" }
   (path) => path.endsWith(".ipynb") && !path.includes(".ipynb_checkpoints"),
 );
 
-describe("the first screen of a report", { skip: found === undefined ? "no browser found" : false }, () => {
+describe("the first screen of a report", { skip }, () => {
   const folder = mkdtempSync(join(tmpdir(), "protolab-first-screen-"));
   let browser: Browser;
   let page: Page;
   before(async () => {
-    browser = await chromium.launch({
-      executablePath: found?.path ?? "",
-      args: ["--no-sandbox", "--disable-gpu"],
-    });
+    browser = await launchBrowser();
     page = await browser.newPage();
-    page.setDefaultTimeout(120_000);
   });
   after(async () => {
     await browser?.close();

@@ -1,9 +1,11 @@
 /** Tests that a user can adapt shipped notebooks, and start a new one in the workbench. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { LONG, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { runNotebook } from "../../../lib/notebook/notebook-run.ts";
 import { findingsOf, keyChartOf } from "../../../lib/notebook/summary-outputs.ts";
-import { LONG, skip, withLab } from "./lab.fixture.ts";
+import { withLab } from "./lab.fixture.ts";
 
 test("a new notebook in the workbench draws any Plotly figure", { skip }, () =>
   withLab(async (lab) => {

@@ -1,7 +1,9 @@
 /** Moves each slider of each system in Explore to both ends and to the middle, in a real browser. */
+
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { sampled } from "../../../lib/cases.fixture.ts";
+import { skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { isRejection, LimitError } from "../../../lib/core/errors.ts";
 import { hasClients } from "../../../lib/core/spec/no-clients.ts";
 import { sliderPoint } from "../../../lib/lab/explore/axis.ts";
@@ -11,7 +13,7 @@ import { readState } from "../../../lib/lab/explore/table.ts";
 import { protocolNamed } from "../../../lib/protocols/index.ts";
 import { simulateRun } from "../../../lib/simulation/timed/run.ts";
 import { study } from "../../../lib/study/study.ts";
-import { LabInBrowser, skip } from "./lab.fixture.ts";
+import { LabInBrowser } from "./lab.fixture.ts";
 
 /**
  * Stands in for the worker's whole simulations, which would take hours, and for its whole curves. It lets only the page's

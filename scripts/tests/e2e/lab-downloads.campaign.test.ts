@@ -1,4 +1,5 @@
 /** Tests in a real browser that each kind of page saves its charts, tables, and formulas, and that reports print whole. */
+
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -7,6 +8,7 @@ import { after, before, describe, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { parse } from "csv-parse/sync";
 import type { Locator, Page } from "playwright-core";
+import { skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { dataTable, formula, scenario, study } from "../../../lib/index.ts";
 import { newNotebook } from "../../../lib/lab/explore/explored-notebook.ts";
 import { Explored } from "../../../lib/lab/explore/study.ts";
@@ -16,7 +18,7 @@ import { asMimeBundle, type MimeBundle } from "../../../lib/notebook/mime.ts";
 import { writeNotebook } from "../../../lib/notebook/notebook-file.fixture.ts";
 import type { Cell } from "../../../lib/notebook/notebook-file.ts";
 import { notebookReport } from "../../../lib/notebook/report/report.ts";
-import { choose, LabInBrowser, skip } from "./lab.fixture.ts";
+import { choose, LabInBrowser } from "./lab.fixture.ts";
 
 const copies = formula(
   "Copies",
@@ -132,7 +134,6 @@ describe("saving outputs", { skip: skip || lacksPoppler }, () => {
 
   before(async () => {
     lab = await LabInBrowser.start();
-    lab.context.setDefaultTimeout(20_000);
     const values = [result.overview(), result, result.plot({ x: "rate", title: "Load ρ ≤ 1" }), wide];
     const cells = values.map(
       (value, i): Cell => ({

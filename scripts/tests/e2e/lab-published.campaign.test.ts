@@ -1,4 +1,5 @@
 /** Checks in a real browser that a published notebook gives the results of Node, and has only the files that it reads. */
+
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,13 +8,13 @@ import { after, before, describe, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import type { Browser, Page } from "playwright-core";
 import { sized } from "../../../lib/cases.fixture.ts";
+import { launchBrowser, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { scenario, study } from "../../../lib/index.ts";
 import { newNotebook, sweepNotebook } from "../../../lib/lab/explore/explored-notebook.ts";
 import { asMimeBundle } from "../../../lib/notebook/mime.ts";
 import { joined } from "../../../lib/notebook/notebook-file.ts";
 import { recordingTerminal } from "../../cli/commands/recording-terminal.ts";
 import { site } from "../../cli/commands/site.ts";
-import { launchBrowser, skip } from "./lab.fixture.ts";
 
 /** The options of the sweep, in the page and in Node. */
 const RUN = sized({ seed: 1, runs: 5, operations: 200, warmUp: 50 }, { seed: 1 });
@@ -41,7 +42,6 @@ describe("a published notebook", { skip }, () => {
   /** Opens a page, moves a slider, and waits for the results. */
   async function moved(name: string, slider: string, value: string): Promise<Page> {
     const page = await browser.newPage();
-    page.setDefaultTimeout(180_000);
     await page.goto(pathToFileURL(pageFile(name)).href);
     await page.fill(`#${slider}`, value);
     await page.keyboard.press("Tab");

@@ -12,12 +12,12 @@ import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import type { Browser, Page } from "playwright-core";
 import { sized } from "../../../lib/cases.fixture.ts";
+import { launchBrowser, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { queryOf, STORIES, subjectOf } from "../../../lib/lab/explore/stories.ts";
 import { readState } from "../../../lib/lab/explore/table.ts";
 import { writeSite } from "../../../lib/lab/site/site.ts";
 import { writeNotebook } from "../../../lib/notebook/notebook-file.fixture.ts";
 import { madePages, pagesWith } from "../../cli/commands/site.ts";
-import { launchBrowser, skip } from "./lab.fixture.ts";
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 const CURVE = ".answer .figure svg";
@@ -78,7 +78,6 @@ describe("the published site", { skip }, () => {
 
   async function open(address: string, width = 1000): Promise<Page> {
     const page = await browser.newPage({ viewport: { width, height: 900 } });
-    page.setDefaultTimeout(60_000);
     page.on("pageerror", ({ message }) => wrong.push(message));
     page.on("request", (request) => {
       const url = request.url();

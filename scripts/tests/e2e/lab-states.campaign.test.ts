@@ -1,9 +1,11 @@
 /** Tests in a real browser that a page's messages match its state, and that its controls lead to a result. */
+
 import assert from "node:assert/strict";
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import type { Page } from "playwright-core";
+import { skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { writeNotebook } from "../../../lib/notebook/notebook-file.fixture.ts";
 import { readNotebook } from "../../../lib/notebook/notebook-file.ts";
 import {
@@ -16,7 +18,7 @@ import {
   write,
   writeCells,
 } from "./editor.fixture.ts";
-import { LabInBrowser, ran, skip, textOf } from "./lab.fixture.ts";
+import { LabInBrowser, ran, textOf } from "./lab.fixture.ts";
 
 async function type(page: Page, field: string, text: string): Promise<void> {
   await page.fill(field, text);
@@ -27,7 +29,6 @@ describe("the state of a page", { skip }, () => {
   let lab: LabInBrowser;
   before(async () => {
     lab = await LabInBrowser.start();
-    lab.context.setDefaultTimeout(30_000);
     await lab.logIn();
   });
   after(async () => {

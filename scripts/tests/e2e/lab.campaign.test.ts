@@ -2,6 +2,7 @@
  * Tests the workbench in a real browser: a new user's first steps, multiple tabs, security, and
  * accessibility.
  */
+
 import assert from "node:assert/strict";
 import fs, { readFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -10,8 +11,9 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import type { Page } from "playwright-core";
+import { LONG, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { joined, readNotebook } from "../../../lib/notebook/notebook-file.ts";
-import { choose, LabInBrowser, LONG, ran, skip, textOf } from "./lab.fixture.ts";
+import { choose, LabInBrowser, ran, textOf } from "./lab.fixture.ts";
 
 const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 /**

@@ -1,10 +1,11 @@
 /** Starts the workbench with a real browser, for browser tests. */
+
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
-import { findBrowser } from "../../../lib/charts/export/browser.ts";
+import type { Browser, BrowserContext, Page } from "playwright-core";
+import { LONG, launchBrowser } from "../../../lib/charts/export/browser.fixture.ts";
 import { type Lab, startLab } from "../../../lib/lab/server/server.ts";
 import { buildPages } from "../../../lib/lab/site/build-pages.ts";
 import { type Pages, readyPages } from "../../../lib/lab/site/pages.ts";
@@ -18,44 +19,6 @@ for (const path of [
   "../../../lib/lab/pages/manual.ts",
 ])
   assert.ok(existsSync(new URL(path, import.meta.url)), path);
-
-const found = findBrowser();
-/** The reason to skip browser tests, or false if they can run. */
-export const skip = found === undefined ? "no browser found" : false;
-/** A timeout in milliseconds that is long enough for a kernel to start on a busy machine. */
-export const LONG = 120_000;
-
-/** Chromium would load the popups of the address bar for each tab, which costs 0.5 s of CPU time. */
-const POPUPS = ["WebUIOmniboxPopup", "WebUIOmniboxAimPopup"];
-/** The features that Playwright turns off. They are repeated, because Chromium reads only the last list. */
-const OFF_IN_PLAYWRIGHT = [
-  "AimEnabled",
-  "AvoidCorsURLLoaderRestartOnRedirect",
-  "AvoidUnnecessaryBeforeUnloadCheckSync",
-  "DestroyProfileOnBrowserClose",
-  "HttpsFirstBalancedModeAutoEnable",
-  "HttpsUpgrades",
-  "LensOverlay",
-  "MediaRouter",
-  "NetworkTimeServiceQuerying",
-  "OptimizationHints",
-  "PaintHolding",
-  "PreconnectToSearch",
-  "SuppressFullscreenFromUnfocusedView",
-  "TcpPortRandomizationWin",
-  "ThirdPartyStoragePartitioning",
-];
-
-export const launchBrowser = (): Promise<Browser> =>
-  chromium.launch({
-    executablePath: found?.path ?? "",
-    args: [
-      "--no-sandbox",
-      "--disable-gpu",
-      "--disable-background-networking",
-      `--disable-features=${[...POPUPS, ...OFF_IN_PLAYWRIGHT].join(",")}`,
-    ],
-  });
 
 /** A workbench server in a temporary folder, and a browser to use it with. */
 export class LabInBrowser {
@@ -82,7 +45,6 @@ export class LabInBrowser {
     const lab = await startLab({ folder, port: 0, pages: async () => pages });
     const browser = await launchBrowser();
     const context = await browser.newContext({ viewport: { width: 1100, height: 900 } });
-    context.setDefaultTimeout(LONG / 2);
     return new LabInBrowser(folder, pages, lab, browser, context);
   }
 

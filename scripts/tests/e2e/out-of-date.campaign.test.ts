@@ -2,14 +2,16 @@
  * Tests in a real browser that the workbench marks and reruns stale cells after a file or parameter changes,
  * that a first edit runs the cells that it needs, and that an app leaves the editor alone.
  */
+
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
+import { LONG, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { attempt } from "../../../lib/files/written-files.ts";
 import { inFile, newEditor, onPage, press, run, save, writeCells } from "./editor.fixture.ts";
-import { choose, LONG, ran, skip, textOf, withLab } from "./lab.fixture.ts";
+import { choose, ran, textOf, withLab } from "./lab.fixture.ts";
 
 const CELLS = {
   parameters: "let factor = 2;\nlet other = 1;",

@@ -2,6 +2,7 @@
  * Uses every key, button, and menu item of the notebook editor in a real browser. The keys come from their table
  * and the controls from the page, so one that is added without a check fails the test.
  */
+
 import assert from "node:assert/strict";
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,6 +10,7 @@ import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import type { Page } from "playwright-core";
+import { LONG, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { type Command, EDITOR_KEYS, keysIn } from "../../../lib/lab/editor-keys.ts";
 import { readNotebook } from "../../../lib/notebook/notebook-file.ts";
 import {
@@ -23,7 +25,7 @@ import {
   write,
   writeCells,
 } from "./editor.fixture.ts";
-import { choose, type LabInBrowser, LONG, skip, withLab } from "./lab.fixture.ts";
+import { choose, type LabInBrowser, withLab } from "./lab.fixture.ts";
 
 /** Reports the name of each control that appears on the page, and of each one that is clicked. */
 const WATCH_CONTROLS = `{

@@ -2,12 +2,14 @@
  * Opens each shipped notebook from the Home page and saves it. Only a few are also run, because
  * `notebooks.campaign.test.ts` runs all of them on the same kernel.
  */
+
 import assert from "node:assert/strict";
 import { dirname, join } from "node:path";
 import { after, before, describe, test } from "node:test";
+import { skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { joined, readNotebook } from "../../../lib/notebook/notebook-file.ts";
 import { notebookFiles } from "../../tools/test-runner/test-files.ts";
-import { LabInBrowser, skip } from "./lab.fixture.ts";
+import { LabInBrowser } from "./lab.fixture.ts";
 
 /** The timeout for running one notebook, in milliseconds. */
 const SLOWEST = 10 * 60_000;

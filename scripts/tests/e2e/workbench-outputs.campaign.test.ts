@@ -1,10 +1,12 @@
 /** Tests in a real browser that charts respond, that queued cells outlast their tab, and that long outputs fold. */
+
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Locator, Page } from "playwright-core";
+import { LONG, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import {
   cellAt,
   close,
@@ -20,7 +22,7 @@ import {
   waitsFor,
   zoomIn,
 } from "./editor.fixture.ts";
-import { LabInBrowser, LONG, ran, skip } from "./lab.fixture.ts";
+import { LabInBrowser, ran } from "./lab.fixture.ts";
 
 let lab: LabInBrowser;
 const pathOf = (name: string): string => join(lab.folder, name);

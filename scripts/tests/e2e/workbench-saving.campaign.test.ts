@@ -1,4 +1,5 @@
 /** Tests in a real browser that Save writes what the page shows, and that unsaved work survives. */
+
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,6 +8,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import * as fc from "fast-check";
 import type { Page } from "playwright-core";
 import { sized, thorough } from "../../../lib/cases.fixture.ts";
+import { LONG, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import {
   type CellState,
   cellAt,
@@ -26,7 +28,7 @@ import {
   writeCells,
   zoomIn,
 } from "./editor.fixture.ts";
-import { choose, LabInBrowser, LONG, skip } from "./lab.fixture.ts";
+import { choose, LabInBrowser } from "./lab.fixture.ts";
 
 let lab: LabInBrowser;
 const pathOf = (name: string): string => join(lab.folder, name);
@@ -201,11 +203,12 @@ describe("saving in the workbench", { skip }, () => {
       assert.equal(await close(page), false);
     });
 
-  test("the outputs that a run removes from an emptied cell stay away after an immediate reload", async () => {
+  test("the outputs that a run removes from an emptied cell stay away after an immediate reload on a busy machine", async () => {
     const page = await newEditor(lab, "emptied.ipynb", { a: "6 * 7" });
     await run(page, 0);
     await write(page, 0, "");
     await run(page, 0);
+    await page.addInitScript("AbortSignal.timeout = () => AbortSignal.abort()");
     await unchangedBy(page, () => page.reload());
     await page.close();
   });

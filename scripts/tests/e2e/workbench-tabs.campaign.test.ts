@@ -1,13 +1,15 @@
 /**
  * Tests a notebook in more tabs than the browser's connection limit, a kernel crash, and a kernel restart.
  */
+
 import assert from "node:assert/strict";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { sized } from "../../../lib/cases.fixture.ts";
+import { LONG, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { writeCells } from "./editor.fixture.ts";
-import { choose, LONG, ran, skip, textOf, withLab } from "./lab.fixture.ts";
+import { choose, ran, textOf, withLab } from "./lab.fixture.ts";
 
 test(
   "eight tabs show the same outputs, the next cell replaces a crashed kernel, and Restart clears variables",

@@ -2,11 +2,13 @@
  * Tests a reader's first edit of each lesson, in Chromium and from the installed package. It runs most of the
  * course, so CI leaves it out. `PROTOLAB_LESSONS=1,13` selects lessons by number.
  */
+
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import type { Browser } from "playwright-core";
+import { launchBrowser, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { COURSE } from "../../../lib/lab/server/notebook-topics.ts";
-import { LONG, launchBrowser, skip, textOf } from "../../tests/e2e/lab.fixture.ts";
+import { textOf } from "../../tests/e2e/lab.fixture.ts";
 import { startWorkbench, tarball, userProject } from "./user-project.fixture.ts";
 
 /** The timeout for running a cell and the cells that it needs, in milliseconds. */
@@ -26,7 +28,6 @@ describe("the first edit of a lesson", { skip }, () => {
     test(`${lesson}. ${COURSE[lesson - 1]}`, async (t) => {
       const page = await browser.newPage();
       t.after(() => page.close());
-      page.setDefaultTimeout(LONG);
       await page.goto(await startWorkbench(t, folder));
       await page.click(`.questions a:text-matches("^${lesson}[.] ")`);
       const cell = page.locator(".cell.code:has(.outputs > *)").last();

@@ -2,15 +2,17 @@
  * Takes a notebook from a blank page to an app in Chromium, with only the workbench's controls. If `PROTOLAB_SCREENS`
  * names a folder, each screen is saved there, at the widths of a laptop and a phone.
  */
+
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { Page } from "playwright-core";
 import { sized } from "../../../lib/cases.fixture.ts";
+import { launchBrowser } from "../../../lib/charts/export/browser.fixture.ts";
 import { readNotebook } from "../../../lib/notebook/notebook-file.ts";
 import { keyChartOf } from "../../../lib/notebook/summary-outputs.ts";
-import { choose, LONG, launchBrowser, ran } from "../../tests/e2e/lab.fixture.ts";
+import { choose, ran } from "../../tests/e2e/lab.fixture.ts";
 import { startWorkbench } from "./user-project.fixture.ts";
 
 const PARAMETERS = "let servers = 4; // 4 to 8";
@@ -108,7 +110,6 @@ export async function fromBlankPageToApp(t: TestContext, folder: string): Promis
   const browser = await launchBrowser();
   t.after(() => browser.close());
   const context = await browser.newContext();
-  context.setDefaultTimeout(LONG);
   const errors: Error[] = [];
   context.on("weberror", (event) => errors.push(event.error()));
   const editor = await context.newPage();

@@ -7,8 +7,9 @@
  * - `worker`, `node`: the page's worker script simulates Raft at `size` rates, in the browser or in this
  *   process.
  */
+import { skip } from "../../../../lib/charts/export/browser.fixture.ts";
 import type { Answer, Question } from "../../../../lib/lab/messages.ts";
-import { LabInBrowser, skip } from "../../../tests/e2e/lab.fixture.ts";
+import { LabInBrowser } from "../../../tests/e2e/lab.fixture.ts";
 import { firstCurve, slide } from "../../../tests/e2e/workbench-times.fixture.ts";
 import { childArguments, report } from "../child.ts";
 
