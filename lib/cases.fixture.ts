@@ -2,7 +2,8 @@
  * Scales the number of test cases. `npm test` runs a few, and `npm run campaign` runs all of them in every
  * test file that imports this module.
  */
-import { type TestContext, test } from "node:test";
+import { test } from "node:test";
+import type { TestArguments, TestBody } from "./slow.fixture.ts";
 
 const ALL = process.env["PROTOLAB_CASES"] === "all";
 
@@ -29,6 +30,6 @@ export const cases = (count: number): number => (ALL ? count : Math.ceil(count /
 export const few = <T>(list: readonly T[], count = 1): readonly T[] => (ALL ? list : list.slice(0, count));
 
 /** Declares a test that runs only under `npm run campaign` without `--ci`. */
-export function thorough(name: string, run: (t: TestContext) => void | Promise<void>): void {
-  if (sized(false, true)) test(name, run);
+export function thorough(name: string, ...rest: TestArguments): void {
+  if (sized(false, true)) test(name, ...(rest as [TestBody]));
 }

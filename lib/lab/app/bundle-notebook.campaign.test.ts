@@ -1,10 +1,12 @@
 /** Tests notebooks that import the user's files, by running their browser bundles in an empty context. */
+
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { runInNewContext } from "node:vm";
+import { thorough } from "../../cases.fixture.ts";
 import type { CellReply, CellRequest } from "../messages.ts";
 import { bundleNotebook, type PageNotebook } from "./bundle-notebook.ts";
 
@@ -112,7 +114,7 @@ test("code that would get another answer in a page is named", async () => {
   await assert.rejects(bundle('Buffer.from("a")'), /a cell uses Buffer/);
 });
 
-test("a scenario has its protocol, its testbed's round trips, and its default model", async () => {
+thorough("a scenario has its protocol, its testbed's round trips, and its default model", async () => {
   const lines = [
     'import { scenario, study } from "protolab";',
     'const cluster = scenario("multi-paxos", { testbed: "regions", rate: 100 });',

@@ -10,7 +10,7 @@ import { startScript } from "./worker.fixture.ts";
 
 const pages = readyPages() ?? (await buildPages());
 
-for (const { id, model } of sampled(systemsOf(pages), 3))
+for (const { id, model } of sampled(systemsOf(pages), 6))
   test(`${id}: the worker draws its model, simulates a point, and records an animation`, async () => {
     const { hear, stop } = startScript(pages["explore-worker.js"]);
     const state = `system=${id}`;

@@ -8,6 +8,7 @@ import { after, before, describe, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { parse } from "csv-parse/sync";
 import type { Locator, Page } from "playwright-core";
+import { thorough } from "../../../lib/cases.fixture.ts";
 import { skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { dataTable, formula, scenario, study } from "../../../lib/index.ts";
 import { newNotebook } from "../../../lib/lab/explore/explored-notebook.ts";
@@ -258,7 +259,7 @@ describe("saving outputs", { skip: skip || lacksPoppler }, () => {
     await page.close();
   });
 
-  test("Explore saves its table and each chart, in the workbench and on a site", async () => {
+  thorough("Explore saves its table and each chart, in the workbench and on a site", async () => {
     const query = "system=mmc&servers=2&serviceTime=10ms&need=mean,12ms,150/s";
     const explored = new Explored(readState(query));
     const run = { ...explored.run, workers: 1, progress: false };

@@ -11,7 +11,7 @@ import { after, before, describe, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import type { Browser, Page } from "playwright-core";
-import { sized } from "../../../lib/cases.fixture.ts";
+import { sized, thorough } from "../../../lib/cases.fixture.ts";
 import { launchBrowser, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { queryOf, STORIES, subjectOf } from "../../../lib/lab/explore/stories.ts";
 import { readState } from "../../../lib/lab/explore/table.ts";
@@ -175,7 +175,7 @@ describe("the published site", { skip }, () => {
     await page.close();
   });
 
-  test("one more retry keeps the service down, and the URL records the setting", async () => {
+  thorough("one more retry keeps the service down, and the URL records the setting", async () => {
     const page = await open(`${host}index.html`);
     await page.click("text=What happens with one retry too many?");
     await page.waitForSelector('.storm [role=status]:text("the service recovers after")');

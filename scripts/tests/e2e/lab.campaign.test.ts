@@ -11,6 +11,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import type { Page } from "playwright-core";
+import { thorough } from "../../../lib/cases.fixture.ts";
 import { LONG, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { joined, readNotebook } from "../../../lib/notebook/notebook-file.ts";
 import { choose, LabInBrowser, ran, textOf } from "./lab.fixture.ts";
@@ -200,7 +201,7 @@ describe("the workbench in a browser", { skip, concurrency: true }, () => {
       assert.deepEqual(await old(), []);
     });
 
-    test("three tabs share a kernel, and can stop a cell, see a kernel crash, and restart", async () => {
+    thorough("three tabs share a kernel, and can stop a cell, see a kernel crash, and restart", async () => {
       const others = [await lab.open("/notebook?path=mmc.ipynb"), await lab.open("/notebook?path=mmc.ipynb")];
       const [second] = others;
       const run = async (code: string, gives: string): Promise<void> => {

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
-import { sized } from "../../../lib/cases.fixture.ts";
+import { sized, thorough } from "../../../lib/cases.fixture.ts";
 import { randomStreams } from "../../../lib/core/random/random.ts";
 import { connectRedis, redisPackages } from "../../../lib/runs/redis/client.ts";
 import { NO_REDIS, type TestRedis, testRedis } from "../../../lib/runs/redis/redis.fixture.ts";
@@ -79,7 +79,7 @@ describe("sweeps on a Redis queue", { skip: NO_REDIS }, () => {
     return keys;
   }
 
-  test("the results are unchanged when one of three workers dies", async () => {
+  thorough("the results are unchanged when one of three workers dies", async () => {
     const first = startWorker();
     startWorker();
     startWorker();

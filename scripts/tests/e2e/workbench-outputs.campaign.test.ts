@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Locator, Page } from "playwright-core";
+import { thorough } from "../../../lib/cases.fixture.ts";
 import { LONG, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import {
   cellAt,
@@ -101,28 +102,31 @@ describe("outputs in the workbench", { skip }, () => {
     await page.close();
   });
 
-  test("a zoom keeps numbers on the axes and names in the download, and a legend hides bars", async () => {
-    const rows = `import { plot } from "protolab";
+  thorough(
+    "a zoom keeps numbers on the axes and names in the download, and a legend hides bars",
+    async () => {
+      const rows = `import { plot } from "protolab";
       const rows = ["a", "b"].flatMap((kind, i) => [1, 2, 3].map((x) => ({ kind, x, y: x * 10 ** i })));`;
-    const page = await newEditor(lab, "own.ipynb", {
-      a: `${rows} plot(rows, { x: "x", y: "y", series: "kind", xScale: "log" })`,
-      b: 'plot(rows, { x: "x", y: "y", series: "kind", bars: true })',
-    });
-    await run(page, 1);
-    const lines = cellAt(page, 0);
-    await lines.locator(".picture").hover();
-    for (let i = 0; i < 2; i++) await zoomIn(lines);
-    await lines.locator(".xtick >> text=/\\./").first().waitFor();
-    assert.match(await downloaded(lines, "Save SVG"), /a<\/tspan>.*b<\/tspan>/);
-    await lines.getByText("Reset zoom").click();
-    await lines.locator('.xtick >> text="1"').waitFor();
-    const bars = cellAt(page, 1);
-    await bars.locator(".picture").hover();
-    await bars.locator(".js-fill").nth(5).waitFor();
-    await bars.locator(".legendtoggle").last().click();
-    await bars.locator(".js-fill").nth(3).waitFor({ state: "detached" });
-    await page.close();
-  });
+      const page = await newEditor(lab, "own.ipynb", {
+        a: `${rows} plot(rows, { x: "x", y: "y", series: "kind", xScale: "log" })`,
+        b: 'plot(rows, { x: "x", y: "y", series: "kind", bars: true })',
+      });
+      await run(page, 1);
+      const lines = cellAt(page, 0);
+      await lines.locator(".picture").hover();
+      for (let i = 0; i < 2; i++) await zoomIn(lines);
+      await lines.locator(".xtick >> text=/\\./").first().waitFor();
+      assert.match(await downloaded(lines, "Save SVG"), /a<\/tspan>.*b<\/tspan>/);
+      await lines.getByText("Reset zoom").click();
+      await lines.locator('.xtick >> text="1"').waitFor();
+      const bars = cellAt(page, 1);
+      await bars.locator(".picture").hover();
+      await bars.locator(".js-fill").nth(5).waitFor();
+      await bars.locator(".legendtoggle").last().click();
+      await bars.locator(".js-fill").nth(3).waitFor({ state: "detached" });
+      await page.close();
+    },
+  );
 
   test("a tab that opens during a closed tab's run has its outputs as unsaved work", async () => {
     const first = await newEditor(lab, "orphan.ipynb", { a: `${waitsFor("later")} 7` });

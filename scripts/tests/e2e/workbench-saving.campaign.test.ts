@@ -173,7 +173,7 @@ describe("saving in the workbench", { skip }, () => {
     assert.deepEqual(lab.wrong, []);
   });
 
-  for (let seed = 1; seed <= sized(1, 25); seed++)
+  for (let seed = 1; seed <= sized(0, 25); seed++)
     test(`sequence ${seed} of edit, run, hover, save, leave, reload, and restart ends with a file that equals the page`, async () => {
       const name = `sequence-${seed}.ipynb`;
       let page = await newEditor(lab, name, {
@@ -186,7 +186,7 @@ describe("saving in the workbench", { skip }, () => {
       await run(page, 2);
       const rounds = await fc.sample(fc.shuffledSubarray(ROUND, { minLength: ROUND.length }), {
         seed,
-        numRuns: sized(1, 3),
+        numRuns: 3,
       });
       const steps = [...rounds.flat(), "save"];
       const picks = await fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: steps.length });

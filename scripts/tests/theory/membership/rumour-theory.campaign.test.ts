@@ -2,21 +2,26 @@
  * Compares simulated rumor spreading with its model from 100 to a million nodes, and reports the CPU time per
  * message.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sized } from "../../../../lib/cases.fixture.ts";
 import { networks } from "../../../../lib/core/spec/networks.ts";
 import { rumourSpread } from "../../../../lib/models/membership/rumour-spread.ts";
 import { gossip } from "../../../../lib/protocols/builders.ts";
 import { protocolNamed } from "../../../../lib/protocols/index.ts";
 import { simulateRun } from "../../../../lib/simulation/timed/run.ts";
 
-for (const [nodes, runs] of [
+/** Numbers of nodes, each with its number of runs. */
+const SIZES = [
   [100, 1000],
   [1000, 200],
   [10_000, 50],
   [100_000, 5],
   [1_000_000, 1],
-] as const)
+] as const;
+
+for (const [nodes, runs] of sized(SIZES.slice(0, 3), [...SIZES]))
   test(`with ${nodes} nodes, spreading time and messages are within 10% of the model, plus sampling noise`, (t) => {
     const system = gossip({ network: networks.lan({ nodes, rtt: 1e-3 }) });
     const before = process.cpuUsage();
