@@ -90,6 +90,19 @@ function plateauOf(subject: Subject, before: Trial, { throughput }: RunResult): 
   return { ...found, capacity: (found.capacity + throughput) / 2, isAgreed: true };
 }
 
+/** Returns the factor on the length of runs in which one of so many requests visits the bottleneck. */
+export function scaleFor(trial: Trial, perVisit: number): number {
+  const affordable = (roomOf(trial) * trial.run.operations) / MIN_OPERATIONS;
+  return Math.ceil(Math.min(perVisit, affordable) / 2);
+}
+
+/** Returns the ratio to the best throughput so far with which a run with more users replaces the best run. */
+export function ratioToWin(users: number, result: RunResult, best: Costs | undefined): number {
+  // The first runs are too short to win narrowly against a longer one whose bottleneck is always busy.
+  if (users <= MIN_USERS && busiestIn(result) >= FULL && result.operations.failed === 0) return 0.85;
+  return best !== undefined && busiestIn(best) > 0.999 ? 1 : TIE;
+}
+
 /** Adds users until the throughput stops growing. It starts again with longer runs if few requests prove to decide that. */
 export function peakOf(subject: Subject): Saturation {
   const { protocol, system, scale = 1 } = subject;
@@ -101,8 +114,7 @@ export function peakOf(subject: Subject): Saturation {
     const before = best?.result.throughput ?? 0;
     const trial = balanced(subject, users, best);
     if (trial === null) break;
-    const affordable = (roomOf(trial) * trial.run.operations) / MIN_OPERATIONS;
-    const wanted = Math.ceil(Math.min(requestsPerVisit(trial.result, system), affordable) / 2);
+    const wanted = scaleFor(trial, requestsPerVisit(trial.result, system));
     if (wanted > 2 * scale) return peakOf({ ...subject, scale: wanted });
     const { run, result } = covered(subject, trial);
     const { throughput, load, operations } = result;
@@ -123,9 +135,7 @@ export function peakOf(subject: Subject): Saturation {
       if (near !== null) return near;
       mayExtrapolate &&= !isWorthTrying;
     }
-    // The first runs are too short to win narrowly against a longer one whose bottleneck is always busy.
-    const isFirstFull = users <= MIN_USERS && busiestIn(result) >= FULL && operations.failed === 0;
-    const needed = isFirstFull ? 0.85 : best !== undefined && busiestIn(best.result) > 0.999 ? 1 : TIE;
+    const needed = ratioToWin(users, result, best?.result);
     // With rare visits, or a queue that no run samples, only the noise of such a run shows that it was lucky.
     const mayBeLucky = users <= MIN_USERS && operations.failed === 0 && (scale > 1 || protocol.isUserDefined);
     const luck = best && mayBeLucky ? luckOf(best.result) : 0;

@@ -8,7 +8,7 @@ import { capacityIn, runSaturated } from "./saturated-run.ts";
 import type { Saturation } from "./saturation.ts";
 import { CAPACITY_LEVEL } from "./saturation.ts";
 import type { Subject } from "./trials.ts";
-import { longer, MAX_EVENTS, MAX_OPERATIONS, MAX_RUNS } from "./trials.ts";
+import { eventLimitOf, longer, MAX_EVENTS, MAX_OPERATIONS, MAX_RUNS } from "./trials.ts";
 
 /** Standard error of the capacity, relative to its mean, at which the runs end. */
 const STANDARD_ERROR = 0.004;
@@ -18,48 +18,74 @@ const MIN_RUNS = 5;
 /** Relative excess of the mean rate of short runs over the true rate, above which they are lengthened. */
 const MAX_BIAS = 0.002;
 
-/** Returns null if a run ends in rejections, on which its users may even spend all events in one instant. */
+/**
+ * Returns null if a run ends in rejections, on which its users may even spend all events in one instant.
+ *
+ * @param eventsPerRequest the usual cost of a request, if another seed of the run has shown it
+ */
 export function servingRun(
   { protocol, system }: Subject,
   run: SaturatedRun,
   seed: number,
+  eventsPerRequest?: number,
 ): SaturatedResult | null {
-  const result = orElse([LimitError], null, () => runSaturated(protocol, system, run, seed));
+  const limit = eventsPerRequest && eventLimitOf(run, eventsPerRequest);
+  const result = orElse([LimitError], null, () => runSaturated(protocol, system, run, seed, limit));
   return result?.load?.byArrival.lost.at(-1) === 1 ? null : result;
 }
 
+/** The runs with other seeds so far. */
+export interface Repeats {
+  readonly capacities: readonly number[];
+  readonly events: number;
+}
+
+/** Returns the standard error of the search's capacity and its repeats, relative to their mean. */
+function errorOf(found: Saturation, { capacities }: Repeats): number {
+  const all = [found.capacity, ...capacities];
+  return sampleStandardDeviation(all) / mean(all) / Math.sqrt(all.length);
+}
+
+export function needsAnotherRun(found: Saturation, repeats: Repeats, slack: number): boolean {
+  const runs = repeats.capacities.length;
+  if (found.isRare && runs < MIN_RUNS) return true;
+  // A few runs can agree by chance, so they must agree more closely.
+  const target = slack * STANDARD_ERROR * Math.min(1, runs / MIN_RUNS);
+  return runs < MAX_RUNS && repeats.events < MAX_EVENTS && errorOf(found, repeats) > target;
+}
+
 /**
- * Repeats the run with other seeds, because the search favors a run that was lucky.
+ * Returns the factor on the length of the runs that would bring their bias to half of its limit, as far as affordable.
  *
  * A run's rate is its requests over a random time, so the mean of the rates exceeds the total requests over the
- * total time by their relative variance. The runs are lengthened until that bias is negligible.
+ * total time by their relative variance.
  */
+export function lengtheningOf(found: Saturation, repeats: Repeats, slack: number): number {
+  const runs = repeats.capacities.length;
+  const bias = errorOf(found, repeats) ** 2 * (runs + 1);
+  const byRequests = MAX_OPERATIONS / found.run.operations;
+  const byEvents = (runs * MAX_EVENTS) / repeats.events / MIN_RUNS;
+  return Math.floor(Math.min((2 * bias) / (slack * MAX_BIAS), byRequests, byEvents));
+}
+
+/** Repeats the run with other seeds, because the search favors a run that was lucky. */
 export function refined(subject: Subject, found: Saturation): Saturation {
-  const values: number[] = [];
-  const errorOf = (all: number[]): number => sampleStandardDeviation(all) / mean(all) / Math.sqrt(all.length);
   const slack = subject.isForLoad ? SLACK_FOR_LOAD : 1;
-  // A few runs can agree by chance, so they must agree more closely.
-  const target = (): number => slack * STANDARD_ERROR * Math.min(1, values.length / MIN_RUNS);
+  const capacities: number[] = [];
   let events = 0;
   do {
-    const result = servingRun(subject, found.run, values.length + 1);
+    const result = servingRun(subject, found.run, capacities.length + 1, found.eventsPerRequest);
     // More runs cannot refine a rate that ends in rejections. Its confirmation replaces it.
     if (result === null) return found;
-    values.push(capacityIn(found.run, result));
+    capacities.push(capacityIn(found.run, result));
     events += result.events;
-  } while (
-    (found.isRare && values.length < MIN_RUNS) ||
-    (values.length < MAX_RUNS && events < MAX_EVENTS && errorOf([found.capacity, ...values]) > target())
-  );
-  const bias = errorOf([found.capacity, ...values]) ** 2 * (values.length + 1);
-  const { operations } = found.run;
-  const affordable = Math.min(MAX_OPERATIONS / operations, (values.length * MAX_EVENTS) / events / MIN_RUNS);
-  const factor = Math.floor(Math.min((2 * bias) / (slack * MAX_BIAS), affordable));
+  } while (needsAnotherRun(found, { capacities, events }, slack));
+  const factor = lengtheningOf(found, { capacities, events }, slack);
   if (factor >= 2) {
     const run = longer(found.run, factor);
-    const result = servingRun(subject, run, 0);
+    const result = servingRun(subject, run, 0, found.eventsPerRequest);
     return result === null ? found : refined(subject, { ...found, run, capacity: capacityIn(run, result) });
   }
-  const { halfWidth } = replicationInterval([found.capacity, ...values], CAPACITY_LEVEL);
-  return { ...found, capacity: mean(values), margin: halfWidth / mean(values) };
+  const { halfWidth } = replicationInterval([found.capacity, ...capacities], CAPACITY_LEVEL);
+  return { ...found, capacity: mean(capacities), margin: halfWidth / mean(capacities) };
 }

@@ -1,13 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readSystem } from "../../scenario/systems.ts";
+import type { RunResult } from "../../simulation/timed/run.ts";
 import { slow } from "../../slow.fixture.ts";
 import { saturationOf } from "../execution/capacities.ts";
-import { isStillBatching } from "./closed-peak.ts";
+import { isStillBatching, ratioToWin, scaleFor } from "./closed-peak.ts";
 import { previewOf } from "./open-peak.ts";
 import type { SaturatedRun } from "./saturated-run.ts";
 import type { Saturation } from "./saturation.ts";
 import { boundsOf } from "./saturation.ts";
+import type { Trial } from "./trials.ts";
 
 test("the bounds of a capacity combine the resolution of the search with the noise", () => {
   const errorOf = (utilization: number, more: Partial<Saturation> = {}): number => {
@@ -34,6 +36,25 @@ test("a flat throughput may rise again if requests became a tenth cheaper, and n
     ),
     [true, false, false, true, false],
   );
+});
+
+test("more users may tie with the best run, unless its bottleneck was always busy", () => {
+  const run = (utilization: number, failed = 0): RunResult =>
+    ({ operations: { failed }, load: { resources: [{ utilization }] } }) as unknown as RunResult;
+  assert.equal(ratioToWin(256, run(1), run(0.999)), 0.97);
+  assert.equal(ratioToWin(256, run(1), run(1)), 1);
+  assert.equal(ratioToWin(1, run(0.5), undefined), 0.97);
+  // Up to 64 users, a full resource outweighs the luck of a shorter run.
+  assert.equal(ratioToWin(64, run(0.97), run(1)), 0.85);
+  assert.equal(ratioToWin(64, run(0.96), run(1)), 1);
+  assert.equal(ratioToWin(64, run(1, 1), run(1)), 1);
+});
+
+test("rare visits lengthen the runs, up to half of the limits on requests and events", () => {
+  const trial = (events: number): Trial => ({ run: { operations: 3000 }, result: { events } }) as Trial;
+  assert.equal(scaleFor(trial(1000), 20), 10);
+  assert.equal(scaleFor(trial(1000), 1e6), 67);
+  assert.equal(scaleFor(trial(200_000), 1e6), 5);
 });
 
 test("a run of 100,000 requests is first tried at an eighth of its length, unless it must cover a cycle", () => {

@@ -16,6 +16,8 @@ export interface Saturation {
   readonly lead?: number;
   /** The resource that limits the capacity, or null if it is none that runs observe, as with a lock. */
   readonly limit: ResourceUse | null;
+  /** The events per request in `run`, by which other seeds of it are limited. */
+  readonly eventsPerRequest?: number;
   /** Present if two costly runs agree so well that a `load` needs no other seeds. */
   readonly isAgreed?: true;
   /** Present if few requests visit the bottleneck, so that a single run is imprecise. */

@@ -102,6 +102,12 @@ export function openLoop(
   );
 }
 
+const eventsPerRequestIn = ({ events, operations }: RunResult): number => events / operations.issued;
+
+/** Returns the number of events after which a run has collapsed. */
+export const eventLimitOf = ({ warmUp, operations }: SaturatedRun, eventsPerRequest: number): number =>
+  Math.ceil(EVENT_GROWTH * (warmUp + operations) * eventsPerRequest);
+
 /** Returns the result of a run, or null if it collapses into retries and timeouts. */
 export function attempt(
   { protocol, system }: Subject,
@@ -109,10 +115,8 @@ export function attempt(
   before?: RunResult,
 ): SaturatedResult | null {
   if (before === undefined) return runSaturated(protocol, system, run, 0);
-  const expected = ((run.warmUp + run.operations) * before.events) / before.operations.issued;
-  return orElse([LimitError], null, () =>
-    runSaturated(protocol, system, run, 0, Math.ceil(EVENT_GROWTH * expected)),
-  );
+  const limit = eventLimitOf(run, eventsPerRequestIn(before));
+  return orElse([LimitError], null, () => runSaturated(protocol, system, run, 0, limit));
 }
 
 /** Whether the latency of a run grows by less than 1% of the time that passes, and no further requests fail. */
@@ -133,6 +137,7 @@ export const saturationIn = ({ run, result }: Trial): Saturation => ({
   run,
   capacity: result.throughput,
   limit: limitIn(result),
+  eventsPerRequest: eventsPerRequestIn(result),
   ...(result.slowWait && { slowWait: result.slowWait }),
 });
 
