@@ -27,7 +27,7 @@ interface LocatedOptions extends ErrorOptions {
 }
 
 /** An error with a location, and with a stack trace that reaches the code that called the library. */
-class LocatedError extends Error {
+export class LocatedError extends Error {
   /** The model, protocol, command, or file that the message starts with. Empty if there is none. */
   declare readonly where: string;
   /** The line in that file. */
@@ -122,7 +122,7 @@ export class EngineError extends LocatedError {
 export type ErrorData = Readonly<Pick<Error, "name" | "message"> & Partial<Pick<ViolationError, "broken">>>;
 
 /** The classes of the errors that a user's input can cause. */
-export const USER_ERRORS = [UsageError, DataError, DomainError];
+export const USER_ERRORS = [UsageError, DataError, DomainError, EngineError];
 
 /** The classes of the errors that reject a name or a value. */
 export const REJECTIONS = [UsageError, DomainError];

@@ -1,10 +1,12 @@
 /** Provides the capacity of a system. Each capacity is measured only once. */
 
 import { Memo } from "../../core/collections/memo.ts";
-import { DomainError, UsageError } from "../../core/errors.ts";
+import { DomainError, LocatedError, UsageError } from "../../core/errors.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
 import { canonicalJson, type SystemSpec, type WorkloadSpec } from "../../core/spec/system.ts";
 import { protocolIndex, protocolNamed } from "../../protocols/index.ts";
+import { ownProtocol } from "../../protocols/registry.ts";
+import { locatedMessage } from "../../runs/code/own-error.ts";
 import { currentCode } from "../../runs/code/protocol-code.ts";
 import { type Executor, runRetrying } from "../../runs/executor.ts";
 import { valueIn } from "../../runs/task.ts";
@@ -20,12 +22,20 @@ import { faultCycles } from "../planning/fault-cycles.ts";
 import { confirming } from "./confirmed-capacity.ts";
 
 const known = new WeakMap<AnyProtocol, Memo<Saturation>>();
-let search = (task: CapacityTask): Saturation => {
-  const steps = confirming(task, searchCapacity(task));
-  let step = steps.next();
-  while (!step.done) step = steps.next(runTask(step.value));
-  return step.value;
-};
+let search = searchHere;
+
+function searchHere(task: CapacityTask): Saturation {
+  try {
+    const steps = confirming(task, searchCapacity(task));
+    let step = steps.next();
+    while (!step.done) step = steps.next(runTask(step.value));
+    return step.value;
+  } catch (error) {
+    const own = ownProtocol(task.system.protocol);
+    if (own === undefined || error instanceof LocatedError) throw error;
+    throw new DomainError(locatedMessage(own, error), { cause: error });
+  }
+}
 
 /** Whether the metrics include the capacity. A protocol's own metric of that name takes precedence. */
 export const wantsCapacity = (measures: readonly MeasureReference[], protocol: string): boolean =>

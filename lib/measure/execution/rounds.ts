@@ -226,7 +226,7 @@ export async function withMeasuredRate(plan: PointPlan, context: RunContext): Pr
   return { ...plan, ...lengths, ...(isLonger && { duration: lengths.operations / rate }) };
 }
 
-/** Runs the trials of a finished point on the workers, and adds their warnings. A trial that fails shows nothing. */
+/** Runs the trials of a finished point on the workers, and adds their warnings. A rejected trial shows nothing. */
 export async function withTrials<Point extends { readonly plan: PointPlan; readonly diagnosis: Diagnosis }>(
   point: Point,
   context: Pick<RunContext, "executor" | "work" | "codes" | "signal">,
@@ -241,6 +241,7 @@ export async function withTrials<Point extends { readonly plan: PointPlan; reado
   const found = await Promise.all(
     trials.map(async (one) => {
       const [outcome] = await runRetrying(context.executor, work, { ...task, ...one }, context.signal);
+      if (outcome.is === "error" && outcome.name === "EngineError") throw errorOf(outcome);
       return outcome.is === "done" && outcome.value !== null ? [idealTransport(one, outcome.value)] : [];
     }),
   );

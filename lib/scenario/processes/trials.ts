@@ -4,9 +4,9 @@ import { DomainError, isRejection, LimitError } from "../../core/errors.ts";
 import type { Settings } from "../../core/settings/setting-texts.ts";
 import { silently } from "../../core/silently.ts";
 import { hasClients } from "../../core/spec/no-clients.ts";
-import { filesOfCode, mapLocations, thrownByHandler } from "../../protocols/handler-error.ts";
 import { type OwnProtocol, ownProtocol } from "../../protocols/registry.ts";
-import { keptProtocol, probedProtocol } from "../../runs/code/protocol-code.ts";
+import { locatedMessage } from "../../runs/code/own-error.ts";
+import { probedProtocol } from "../../runs/code/protocol-code.ts";
 import type { WithProcesses } from "../../simulation/processes/engine.ts";
 import { TimeEvidence } from "../../simulation/processes/time-evidence.ts";
 import { simulateWith } from "../../simulation/timed/run.ts";
@@ -58,19 +58,8 @@ export function runTrial(
     return found;
   } catch (error) {
     if (error instanceof LimitError && found.world) return found;
-    return { ...found, error: isRejection(error) ? error : new DomainError(located(own, error)) };
+    return { ...found, error: isRejection(error) ? error : new DomainError(locatedMessage(own, error)) };
   }
-}
-
-/** Describes an error of a trial, with its line in the user's file or cell. */
-function located(own: OwnProtocol, error: unknown): string {
-  const { code } = keptProtocol(own);
-  if (code === undefined || !("text" in code))
-    return thrownByHandler(own.protocol, error, [own.place?.file ?? "?"]);
-  return mapLocations(
-    { name: "", message: thrownByHandler(own.protocol, error, filesOfCode(code.text)) },
-    code,
-  );
 }
 
 const counts = new WeakMap<object, Memo<number>>();

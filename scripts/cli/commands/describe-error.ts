@@ -1,5 +1,5 @@
 /** Converts errors to user-facing messages and exit codes. */
-import { DataError, DomainError, LimitError, UsageError } from "../../../lib/core/errors.ts";
+import { DataError, DomainError, EngineError, LimitError, UsageError } from "../../../lib/core/errors.ts";
 import { reasonOf } from "../../../lib/runs/file-error.ts";
 
 /** Whether an error is a file system error with a path, such as ENOSPC or ENOTDIR. */
@@ -17,7 +17,8 @@ export function describeError(error: unknown): { readonly message: string; reado
   const { message, name } = error;
   // Match WorkerError by name, to avoid importing the worker code just to report an error.
   const isExpected =
-    name === "WorkerError" || [DomainError, DataError, LimitError].some((kind) => error instanceof kind);
+    name === "WorkerError" ||
+    [DomainError, DataError, EngineError, LimitError].some((kind) => error instanceof kind);
   if (isExpected) return { message, code: 1 };
   if (isFileError(error)) {
     const done = WRITE_SYSCALLS.includes(error.syscall ?? "") ? "written" : "used";
