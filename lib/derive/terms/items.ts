@@ -12,7 +12,7 @@ import type { Sample } from "../laws/laws.ts";
 import type { Atom } from "../trace/costs.ts";
 import type { Activity } from "../trace/ledger.ts";
 import { type Measured, meanOf } from "../trace/measured.ts";
-import { keyOf, type Label, OWN_TIME, type Piece } from "../trace/pieces.ts";
+import { isSameItem, keyOf, type Label, OWN_TIME, type Piece } from "../trace/pieces.ts";
 import type { Point, Subject } from "../trace/subject.ts";
 
 export interface Item extends Label, Pick<Found, "equalGroups"> {
@@ -40,20 +40,22 @@ export type Tally = ReadonlyMap<string, Tallied>;
  * @param divisor the requests times the nodes that one sample covers
  */
 export function tallyOf(samples: readonly (readonly Piece[])[], varies: boolean, divisor = 1): Tally {
-  const sums = new Map<string, { label: Label; counts: number[]; payloads: number; bytes: number }>();
+  // A few items have many pieces each, so a search is quicker than a key.
+  const sums: { label: Label; counts: number[]; payloads: number; bytes: number }[] = [];
   for (const [i, pieces] of samples.entries())
-    for (const label of pieces) {
-      const { count, payloads, bytes } = label;
-      const key = keyOf(label);
-      const one = sums.get(key) ?? { label, counts: samples.map(() => 0), payloads: 0, bytes: 0 };
-      sums.set(key, one);
-      one.counts[i] += count / divisor;
-      one.payloads += payloads / divisor / samples.length;
-      one.bytes += bytes / divisor / samples.length;
+    for (const piece of pieces) {
+      let one = sums.find(({ label }) => isSameItem(label, piece));
+      if (one === undefined) {
+        one = { label: piece, counts: samples.map(() => 0), payloads: 0, bytes: 0 };
+        sums.push(one);
+      }
+      one.counts[i] += piece.count / divisor;
+      one.payloads += piece.payloads / divisor / samples.length;
+      one.bytes += piece.bytes / divisor / samples.length;
     }
-  const entries = [...sums].map(([key, { label, counts, payloads, bytes }]): [string, Tallied] => {
+  const entries = sums.map(({ label, counts, payloads, bytes }): [string, Tallied] => {
     const count = meanOf(counts, varies);
-    return [key, { ...label, count, payloads: payloads / count.value, bytes: bytes / count.value }];
+    return [keyOf(label), { ...label, count, payloads: payloads / count.value, bytes: bytes / count.value }];
   });
   return new Map(entries);
 }

@@ -86,8 +86,9 @@ function classesAt(traces: Traces, splitter: Splitter, point: Point): Classes {
   const classes = Map.groupBy(requests, ({ entry, kinds }) => `${entry} ${[...kinds].sort(byCodePoint)}`);
   const entries = [...classes].map(([key, own]): [string, TalliedClass] => {
     const hops = new Map(own.flatMap(({ steps }) => steps.map(({ hop }) => [hopKey(hop), hop])));
+    const byHop = own.map(({ steps }) => Map.groupBy(steps, ({ hop }) => hopKey(hop)));
     const steps = [...hops].map(([name, hop]) => {
-      const found = own.map(({ steps: all }) => all.filter((step) => hopKey(step.hop) === name));
+      const found = byHop.map((all) => all.get(name) ?? []);
       const pieces = found.map((all) =>
         all.flatMap(({ uses }) => uses.flatMap((use) => splitter.piecesOf(use, point))),
       );
@@ -102,8 +103,9 @@ function classesAt(traces: Traces, splitter: Splitter, point: Point): Classes {
         { hop: { ...hop, from }, share, tally: tallyOf(pieces, traces.varies), position },
       ] as const;
     });
+    const members = new Set(own);
     const share = meanOf(
-      requests.map((one) => Number(own.includes(one))),
+      requests.map((one) => Number(members.has(one))),
       traces.varies,
     );
     return [key, { entry: own[0].entry, kinds: own[0].kinds, share, steps: new Map(steps) }];

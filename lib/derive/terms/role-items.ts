@@ -9,7 +9,7 @@ import type { CountLaws } from "../laws/count-laws.ts";
 import type { RoleSizes } from "../laws/role-sizes.ts";
 import type { Shapes } from "../laws/shapes.ts";
 import { type Booked, ON_CPU } from "../trace/ledger.ts";
-import { blockMean } from "../trace/measured.ts";
+import { blockMean, type Measured } from "../trace/measured.ts";
 import { type Label, type Piece, Splitter, secondsIn } from "../trace/pieces.ts";
 import { rolesAt } from "../trace/roles.ts";
 import { type Subject, turnsAt } from "../trace/subject.ts";
@@ -41,17 +41,18 @@ export interface RoleItems {
   readonly busiest: ReadonlyMap<Shape, readonly number[]>;
 }
 
+const BESIDE_CPU: Partial<Record<Label["activity"], Resource>> = {
+  work: "worker",
+  out: "egress",
+  in: "ingress",
+  disk: "disk",
+};
+
 /** Returns the resource that a use keeps busy. Delays keep none busy, and with group commit neither do fsyncs. */
 export function resourceOf({ system }: Subject, { activity, cost }: Label): Resource | undefined {
   if (ON_CPU.includes(activity)) return "cpu";
   if (cost === "fsync" && system.disk?.groupCommit !== false) return undefined;
-  const resources: Partial<Record<Label["activity"], Resource>> = {
-    work: "worker",
-    out: "egress",
-    in: "ingress",
-    disk: "disk",
-  };
-  return resources[activity];
+  return BESIDE_CPU[activity];
 }
 
 /** The nodes of a role that send and receive the same kinds of messages, as the middle of a chain does. */
@@ -162,15 +163,17 @@ function workAt(traces: Traces, splitter: Splitter, parts: Parts, shape: Shape):
   });
   const busy = (pieces: readonly Piece[]): number =>
     sum(pieces.map((piece) => (resourceOf(subject, piece) ? secondsIn(piece, typical) : 0)));
+  const works = Array.from({ length: nodes }, (_, node) =>
+    blockMean(
+      byNode.map((turn) => busy(turn[node])),
+      traces.loadVaries,
+    ),
+  );
+  const workOf = (node: number): Measured => works[node];
   const roleOf = rolesAt(subject, point);
   const roles = [...parts.nodesAt(point)].map(([name, all]) => {
     const role = roleOf[all[0]];
     const sharesEqually = traces.rotating.has(role) && !traces.uneven.has(role);
-    const workOf = (node: number) =>
-      blockMean(
-        byNode.map((turn) => busy(turn[node])),
-        traces.loadVaries,
-      );
     const working = traces.divided.has(role) ? all.filter((node) => workOf(node).value > 0) : [];
     const tiers = working.length > 0 ? tiersOf(booked, working) : [all];
     const meanOf = (tier: readonly number[]): number => average(tier.map((node) => workOf(node).value));

@@ -231,13 +231,13 @@ type Reply = [
 const withJobs = (Base: ReturnType<typeof withFlights>) =>
   class extends Base {
     /** The timers that are set, by their node and their deadline. */
-    readonly deadlines = new Map<string, Use>();
+    readonly deadlines = Array.from({ length: this.nodes }, () => new Map<number, Use>());
     readonly records = new Map<Held, Use>();
     /** Longer timers, such as heartbeats, start work that belongs to no request. */
     longestTimer = Number.POSITIVE_INFINITY;
 
     expect(use: Use | null): void {
-      if (use?.cause && use.seconds <= this.longestTimer) this.deadlines.set(`${use.node} ${use.end}`, use);
+      if (use?.cause && use.seconds <= this.longestTimer) this.deadlines[use.node].set(use.end, use);
     }
 
     override setTimer(name: string, delay: number, kind?: TimerKind): void {
@@ -275,11 +275,11 @@ const withJobs = (Base: ReturnType<typeof withFlights>) =>
       const body = this.slots.body[slot] as object;
       if (type === slots.WRITTEN) return [this.written(body as Held[], arrived)];
       if (type === slots.EXECUTE) {
-        const before = this.booked.at(-1)?.uses.filter((one) => one.node === node && one.end === arrived);
-        return [before?.at(-1) ?? null];
+        const before = this.booked.at(-1)?.uses.findLast((one) => one.node === node && one.end === arrived);
+        return [before ?? null];
       }
       if (type === slots.TIMER) {
-        const timer = this.deadlines.get(`${node} ${arrived}`) ?? null;
+        const timer = this.deadlines[node].get(arrived) ?? null;
         return [timer?.activity === "timer" ? this.book(timer) : timer];
       }
       const bytes = this.slots.reals[slot * slots.REALS + slots.BYTES];

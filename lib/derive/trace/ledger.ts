@@ -52,8 +52,12 @@ export const ON_CPU: readonly Activity[] = ["receive", "send", "reply", "compute
 const ROUNDING = 2 ** -44;
 export const isSameTime = (a: number, b: number): boolean => Math.abs(a - b) < ROUNDING;
 
-const resourceOf = ({ activity, node }: Use): string =>
-  `${ON_CPU.includes(activity) ? "cpu" : activity} ${node}`;
+/** The other activities, each of which has a resource of its own at every node. */
+const OFF_CPU: readonly Activity[] = ["out", "delay", "in", "disk", "work", "timer", "request"];
+
+/** Numbers the resources of all nodes. */
+const resourceOf = ({ activity, node }: Use): number =>
+  node * (OFF_CPU.length + 1) + OFF_CPU.indexOf(activity) + 1;
 
 /**
  * Returns the copies whose transmission a message waited for, ending with its own or a later one. They are those ahead

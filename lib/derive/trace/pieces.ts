@@ -24,6 +24,9 @@ export type Piece = Label & Amount;
 export const keyOf = ({ activity, kind, cost, hasPayload }: Label): string =>
   `${activity} ${kind} ${cost} ${hasPayload}`;
 
+export const isSameItem = (a: Label, b: Label): boolean =>
+  a.activity === b.activity && a.cost === b.cost && a.kind === b.kind && a.hasPayload === b.hasPayload;
+
 export const secondsIn = ({ cost, count, payloads, bytes }: Piece, { costs, payload }: Point): number =>
   costs[cost] * (payloads * payload + bytes || count);
 
@@ -42,22 +45,16 @@ function paired(
   theirs: readonly Booked[],
   isWanted: (use: Use) => boolean,
 ): [Use, Use][] {
-  const named = (all: readonly Booked[]): Map<string, Use> => {
-    const seen = new Map<string, number>();
-    const entries = all.flatMap(({ uses }, request) =>
-      uses.filter(isWanted).map((use): [string, Use] => {
-        const name = `${request} ${use.activity} ${use.node} ${use.peer} ${use.kind}`;
-        seen.set(name, (seen.get(name) ?? 0) + 1);
-        return [`${name} ${seen.get(name)}`, use];
-      }),
-    );
-    return new Map(entries);
-  };
-  const others = named(theirs);
-  return [...named(ours)].flatMap(([name, use]): [Use, Use][] => {
-    const other = others.get(name);
-    return other === undefined ? [] : [[use, other]];
-  });
+  const nameOf = ({ activity, node, peer, kind }: Use): string => `${activity} ${node} ${peer} ${kind}`;
+  const pairs: [Use, Use][] = [];
+  for (const [request, { uses }] of ours.entries()) {
+    const others = Map.groupBy(theirs[request]?.uses.filter(isWanted) ?? [], nameOf);
+    for (const use of uses.filter(isWanted)) {
+      const other = others.get(nameOf(use))?.shift();
+      if (other !== undefined) pairs.push([use, other]);
+    }
+  }
+  return pairs;
 }
 
 const isSized = ({ bytes }: Use): boolean => bytes > 0;
