@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few } from "../cases.fixture.ts";
-import { slow } from "../slow.fixture.ts";
+import { costly, slow } from "../slow.fixture.ts";
 import {
   DISTRIBUTIONS,
   type Distribution,
@@ -126,7 +126,7 @@ function checkDraws({ of, atoms }: Row, seed: number): void {
   );
 }
 
-slow("samples follow the CDF, match the stated moments, and stay in the support", () => {
+costly("samples follow the CDF, match the stated moments, and stay in the support", () => {
   for (const row of ROWS) for (const seed of few([1, 2, 3])) checkDraws(row, seed);
 });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import type { CheckedOperation } from "../core/history-types.ts";
 import { protocolNamed } from "../protocols/index.ts";
+import { costly } from "../slow.fixture.ts";
 import { campaignSystem, rowsJudge } from "./campaign.ts";
 
 const raft = protocolNamed("raft");
@@ -22,7 +22,7 @@ function history(writes: number): CheckedOperation[] {
   return [...concurrent, row(writes, "read", 0, 2), row(writes + 1, "read", 1, 4)];
 }
 
-test("a history that exhausts the checker's steps is undecided, and no violation", () => {
+costly("a history that exhausts the checker's steps is undecided, and no violation", () => {
   const decided: boolean[] = [];
   const check = rowsJudge(raft, campaignSystem(raft).settings, undefined, (is) => decided.push(is));
   assert.equal(typeof check?.(history(4)), "string");

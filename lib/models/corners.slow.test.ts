@@ -1,16 +1,18 @@
 /**
  * Checks that every model returns a plausible, finite result or a clear error at the corners of its domain.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { randomStreams } from "../core/random/random.ts";
+import { costly } from "../slow.fixture.ts";
 import { corner, wrongAt } from "./corners.fixture.ts";
 import { modelIndex, models } from "./index.ts";
 
 /** Models that are about 100 times slower than the others. */
 const SLOW = /^(chainCommitLatency|craqCommitLatency|electionTime|failureDetectorQuality|timeToDataLoss)$/;
 
-test("at its corner cases, every model returns a valid result or a clear error", () => {
+costly("at its corner cases, every model returns a valid result or a clear error", () => {
   const wrong: string[] = [];
   for (const model of modelIndex.values()) {
     // Seed by model ID, so that adding a model does not change the cases of the others.

@@ -1,4 +1,5 @@
 /** Tests the products' messages against real clusters, and the note on what their traffic leaves out. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { networks } from "../core/spec/networks.ts";
@@ -6,6 +7,7 @@ import { sampleFiles } from "../input/sample-files.fixture.ts";
 import { settingWarnings } from "../measure/diagnosis/setup.ts";
 import { scenario } from "../scenario/scenario.ts";
 import { readSystem } from "../scenario/systems.ts";
+import { costly } from "../slow.fixture.ts";
 import { study } from "../study/study.ts";
 import { productIndex } from "./index.ts";
 import { products } from "./system.ts";
@@ -157,17 +159,20 @@ test("etcd's acknowledgment is the part of headerBytes beyond an empty message, 
   );
 });
 
-test("the capacity of a link includes the packets that small messages share, also on a long path", async () => {
-  const far = { transport: "tcp", rtt: "400 ms", bandwidth: "20 Mbit/s", payload: "36 B", nodes: 2 };
-  // An append has 100 B, and 190 B in a packet of its own.
-  const capacity = await meanOf("raft", "capacity", {
-    ...far,
-    clients: "leader",
-    electionTimeoutMin: "5 s",
-    electionTimeoutMax: "9 s",
-  });
-  assertNear(capacity, 2.5e6 / (100 * (1538 / 1448)), 0.05);
-});
+costly(
+  "the capacity of a link includes the packets that small messages share, also on a long path",
+  async () => {
+    const far = { transport: "tcp", rtt: "400 ms", bandwidth: "20 Mbit/s", payload: "36 B", nodes: 2 };
+    // An append has 100 B, and 190 B in a packet of its own.
+    const capacity = await meanOf("raft", "capacity", {
+      ...far,
+      clients: "leader",
+      electionTimeoutMin: "5 s",
+      electionTimeoutMax: "9 s",
+    });
+    assertNear(capacity, 2.5e6 / (100 * (1538 / 1448)), 0.05);
+  },
+);
 
 test("vLLM says that its traffic omits the streamed answers", () => {
   const { system, workload } = readSystem("test", "vllm", []);

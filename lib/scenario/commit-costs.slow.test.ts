@@ -8,6 +8,7 @@ import { predict } from "../measure/comparison/comparison.ts";
 import { fairnessWarnings } from "../measure/diagnosis/fairness.ts";
 import { unequalCosts } from "../measure/diagnosis/unequal-costs.ts";
 import { unrepresented } from "../protocols/declarations.ts";
+import { costly } from "../slow.fixture.ts";
 import { defaultModels } from "./default-models.ts";
 import { splitDesign } from "./designs.ts";
 import { readSystem } from "./systems.ts";
@@ -51,7 +52,7 @@ test("the models count each cost as by hand", () => {
   }
 });
 
-test("the models agree with the simulation under these costs", async () => {
+costly("the models agree with the simulation under these costs", async () => {
   const costs: ScenarioSettings[] = [
     { commitMessages: "with-value", cpuExecute: "100 us", payload: "10 kB", rate: 1500 },
     { fsync: "1 ms", groupCommit: false, syncCommit: true, rtt: "10 ms", rate: 150 },
@@ -117,7 +118,7 @@ test("a model that lacks a cost names it", () => {
   }
 });
 
-test("derive writes the cost of execution and the fsyncs into the capacity", async () => {
+costly("derive writes the cost of execution and the fsyncs into the capacity", async () => {
   const settings = {
     commitMessages: "separate",
     cpuExecute: "2 ms",
@@ -170,7 +171,7 @@ test("a cost without an effect is rejected, and a user's protocol can pay for ex
   assert.ok(Math.abs(Number(rows[0].measures.throughput?.mean) - 500) < 1);
 });
 
-test("unequal costs give one warning, and only if they decide a ranking under this load", async () => {
+costly("unequal costs give one warning, and only if they decide a ranking under this load", async () => {
   const lan = "testbed=lan fsync=none payload=16B cpuRequest=2us cpuReply=2us";
   const warned = (shared: string, ...designs: string[]): string[] =>
     fairnessWarnings([designs.map((design) => caseOf(`${design} ${shared}`))]).map(({ message }) => message);

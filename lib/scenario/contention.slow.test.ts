@@ -1,14 +1,16 @@
 /** Checks how collisions, lost heartbeats, and forks hurt protocols, in cases that no model covers. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sized } from "../cases.fixture.ts";
+import { costly } from "../slow.fixture.ts";
 import { study } from "../study/study.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
 import { runOnce } from "./simulation/run-once.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false };
 
-test("collisions overload Fast Paxos at half of Raft's capacity", async () => {
+costly("collisions overload Fast Paxos at half of Raft's capacity", async () => {
   const machines = { nodes: 5, cpuReceive: "10 us", cpuSend: "10 us", fsync: "p50 0.5 ms, p99 3 ms" };
   const settings = { ...machines, rtt: "1 ms", jitter: 0.05, clients: "every node", rate: 5000 };
   const result = await study(scenario("fast-paxos", settings)).run({
@@ -30,7 +32,7 @@ test("PreVote prevents most elections that lost heartbeats cause", () => {
   assert.ok(elections(true) < 3);
 });
 
-test("forks among the honest miners make a double spend likelier", async () => {
+costly("forks among the honest miners make a double spend likelier", async () => {
   const miners: ScenarioSettings = { hardware: "ideal", nodes: 7, miners: "[1,1,1,1,1,1]", checkTime: 0 };
   const attack = { attack: "double-spend", attackerShare: 0.3, confirmations: 4, interval: "4 s" };
   const result = await study(scenario("proof-of-work", { ...miners, ...attack }))

@@ -4,6 +4,7 @@ import { predict } from "../measure/comparison/comparison.ts";
 import { specOf } from "../measure/comparison/model-choice.ts";
 import { menciusCommitLatency } from "../models/consensus/mencius-commit-latency.ts";
 import { menciusWanCommit } from "../models/consensus/wan/mencius-wan-commit.ts";
+import { costly } from "../slow.fixture.ts";
 import { study } from "../study/study.ts";
 import { defaultModels, whyNoModel } from "./default-models.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
@@ -139,7 +140,7 @@ test("an overloaded producer's requests in flight are fully used, and the warnin
   assert.match(String(result.table()), /at payload 10 kB, /);
 });
 
-test("the column of the saturated resource names a full block, and only a full one", async () => {
+costly("the column of the saturated resource names a full block, and only a full one", async () => {
   for (const [name, settings, limit] of [
     ["tendermint", { blockLimit: 5 }, "block limit"],
     ["tendermint", { blockLimit: 5, commitWait: 0, rtt: "10 ms" }, "block limit"],
@@ -175,7 +176,7 @@ test("on ideal machines, both models of Mencius give one mean, whichever is eval
   }
 });
 
-test("Raft has no model if a batch delay shifts pipelines that are always full", () => {
+costly("Raft has no model if a batch delay shifts pipelines that are always full", () => {
   const batches = { batchMax: 64, batchDelay: "1 ms", pipeline: 1, rtt: "5 ms" };
   assert.equal(predicted("raft", { ...batches, rate: 1000 }), undefined);
   assert.match(whyNoModel(caseOf("raft", { ...batches, rate: 1000 }), "commitLatency"), /full pipelines/);

@@ -6,7 +6,7 @@ import type { Comparable } from "../measure/comparison/compare-spec.ts";
 import { type Prediction, predict } from "../measure/comparison/comparison.ts";
 import { modelIndex } from "../models/index.ts";
 import { defineProtocol } from "../protocols/define-protocol.ts";
-import { slow } from "../slow.fixture.ts";
+import { costly, slow } from "../slow.fixture.ts";
 import { study } from "../study/study.ts";
 import type { AnyPoint } from "../views/plots/sweep-options.ts";
 import { formula } from "./formula.ts";
@@ -221,7 +221,7 @@ slow("R24: a chart over the rates of a load sweep marks the capacity", async () 
   assert.match(JSON.stringify(result.plot({ x: "rate" }).layout), /capacity[^"]{0,3}(?:9\d\d|1,?0\d\d)/);
 });
 
-slow("a function that divides bytes by bits gets a warning, and its chart has no p99", async () => {
+costly("a function that divides bytes by bits gets a warning, and its chart has no p99", async () => {
   const links = { hardware: "ideal", transport: "ideal", bandwidth: "100 Mbit/s", payload: 12_500, rate: 1 };
   const subject = study(scenario("raft", links)).sweep({ nodes: [3, 5] });
   const resultOf = (bits: number) =>

@@ -1,6 +1,8 @@
 /** Checks the field's known rankings with only a testbed, the swept setting, and the workload stated. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { costly } from "../slow.fixture.ts";
 import type { Interval } from "../statistics/interval.ts";
 import { withoutModels } from "../study/study.fixture.ts";
 import { study } from "../study/study.ts";
@@ -31,12 +33,12 @@ async function assertRises(
     );
 }
 
-test("leaderless protocols sustain more conflict-free load than a single leader", async () => {
+costly("leaderless protocols sustain more conflict-free load than a single leader", async () => {
   for (const other of ["epaxos", "mencius"])
     await assertRises("throughput", ["raft", other], { testbed: "lan", nodes: 5, users: 256 });
 });
 
-test("EPaxos wins across regions at a low conflict rate, and loses at a high one", async () => {
+costly("EPaxos wins across regions at a low conflict rate, and loses at a high one", async () => {
   const regions = { testbed: "regions", nodes: 5, rate: 100 };
   await assertRises("clientLatency", ["epaxos", "raft"], { ...regions, conflictRate: 0.02 });
   await assertRises("clientLatency", ["raft", "epaxos"], { ...regions, conflictRate: 0.5 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario, study } from "../index.ts";
-import { slow } from "../slow.fixture.ts";
+import { costly, slow } from "../slow.fixture.ts";
 
 test("a refused rate names the setting to use", () => {
   const advice = {
@@ -37,7 +37,7 @@ slow(
   },
 );
 
-slow("derive gives a formula for a store that was built for few keys", async () => {
+costly("derive gives a formula for a store that was built for few keys", async () => {
   const { rows } = await study(scenario("sharded-store")).perRequest({ progress: false });
   assert.ok(rows.some(({ formula }) => formula !== null));
 });

@@ -1,4 +1,5 @@
 /** Compares the models with the simulation under `transport=tcp`. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type CompareSpec, predict } from "../measure/comparison/comparison.ts";
@@ -9,6 +10,7 @@ import { zabCommitLatency } from "../models/consensus/zab-commit-latency.ts";
 import { unrepresented } from "../protocols/declarations.ts";
 import { protocolNamed } from "../protocols/index.ts";
 import { simulateRun } from "../simulation/timed/run.ts";
+import { costly } from "../slow.fixture.ts";
 import type { ScenarioSettings } from "./scenario.ts";
 import { specsOf } from "./specs.fixture.ts";
 
@@ -37,7 +39,7 @@ function assertAgrees(model: CompareSpec["model"], name: string, settings: Scena
 const SHARED = { nodes: 5, rtt: "14ms", egress: "100Mbit/s", payload: "100KiB", rate: 9.15 };
 const LONG = { nodes: 2, rtt: "150ms", bandwidth: "10Gbit/s", payload: "1MiB" };
 
-test("the leader's model and the flow models are within 5% on shared links", () => {
+costly("the leader's model and the flow models are within 5% on shared links", () => {
   for (const more of [
     {},
     { transport: "ideal", linkSharing: "fair" },

@@ -1,6 +1,8 @@
 /** Tests the warning that a result depends on the ideal transport. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { costly } from "../slow.fixture.ts";
 import { study } from "../study/study.ts";
 import { builtStudy } from "./built-study.fixture.ts";
 import { type ScenarioSettings, scenario } from "./scenario.ts";
@@ -38,7 +40,7 @@ test("an overload names the TCP window", async () => {
   assert.match(String(warnings.find(({ kind }) => kind === "overload")?.message), /TCP window of node 0/);
 });
 
-test("searches and paired comparisons also run the trials", async () => {
+costly("searches and paired comparisons also run the trials", async () => {
   const options = { seed: 1, workers: 1, progress: false };
   const large = builtStudy("raft", LARGE);
   const results = [

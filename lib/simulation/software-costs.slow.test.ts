@@ -1,4 +1,5 @@
 /** Compares software delays, request costs, and packet framing with hand calculations. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exponential } from "../core/distributions.ts";
@@ -10,6 +11,7 @@ import { models } from "../models/index.ts";
 import { raft } from "../protocols/builders.ts";
 import { unrepresented } from "../protocols/declarations.ts";
 import { protocolNamed } from "../protocols/index.ts";
+import { costly } from "../slow.fixture.ts";
 import { simulateRun } from "./timed/run.ts";
 
 const us = 1e-6;
@@ -74,7 +76,7 @@ test("client requests and replies have CPU costs separate from those of peer mes
   near(measure(systemOf(costs), 1000, {}, 20_000).busy, 1000 * 140 * us, 0.03);
 });
 
-test("1 MiB over 1 Gbit/s takes 8.91 ms with packet headers and 8.39 ms without", () => {
+costly("1 MiB over 1 Gbit/s takes 8.91 ms with packet headers and 8.39 ms without", () => {
   const payload = 2 ** 20;
   const time = (ports: PortOptions): number =>
     measure(systemOf({}, { egress: "1 Gbit/s", ...ports }), 0.01, { payload }, 100).commit - 0.01;

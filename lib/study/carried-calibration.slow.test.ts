@@ -8,6 +8,7 @@ import { near } from "../models/queueing/checks.fixture.ts";
 import { scenario } from "../scenario/scenario.ts";
 import { setupLines } from "../scenario/simulation/brief.ts";
 import { readSystem } from "../scenario/systems.ts";
+import { costly } from "../slow.fixture.ts";
 import { study } from "./study.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, runs: 1, operations: 1000, warmUp: 200 };
@@ -21,7 +22,7 @@ const MEASURED = [
 
 const fitted = study(scenario("raft", LAN)).calibrate(CPU, { throughput: "20000/s" }).run(RUN);
 
-test("a cost may have no effect on the system of another target", async () => {
+costly("a cost may have no effect on the system of another target", async () => {
   const { calibrations } = await study(scenario(["abd", "raft"], { ...BUSY, keys: 1000 }))
     .calibrate(CPU, { throughput: 15_000 }, { system: "abd" })
     .calibrate("cpuExecute", { throughput: 10_000 }, { system: "raft" })
@@ -49,7 +50,7 @@ thorough("costs are solved together, whichever target each is paired with", asyn
   }
 });
 
-test("targets that contradict each other get one line", async () => {
+costly("targets that contradict each other get one line", async () => {
   const one = study(scenario("raft", BUSY)).calibrate(CPU, { throughput: 10_000 });
   await assert.rejects(
     one.calibrate("cpuExecute", { throughput: 20_000 }).fitCosts({ ...RUN, operations: 500 }),

@@ -8,6 +8,7 @@ import { scratchFolder } from "../../scripts/tests/laws/laws.fixture.ts";
 import { thorough } from "../cases.fixture.ts";
 import { tree } from "../derive/topologies.fixture.ts";
 import { formula, scenario, study } from "../index.ts";
+import { costly } from "../slow.fixture.ts";
 
 const RUN = { seed: 11, workers: 1, progress: false, runs: 5, operations: 1500 } as const;
 
@@ -108,7 +109,7 @@ thorough("across regions, the network's delay is one symbol, with a value for ea
   );
 });
 
-test("a timer's batches share their work by their mean size", async () => {
+costly("a timer's batches share their work by their mean size", async () => {
   const settings = { nodes: 5, payload: "100 B", rate: 15_000, batchDelay: "0.5 ms", transport: "ideal" };
   const result = await derived("raft", settings, { batchMax: [1, 4, 16, 64] });
   const loads = [1, 4, 8.5, 8.5].map((batch) => 15_000 * (10e-6 + 40e-6 / batch));
@@ -181,7 +182,7 @@ test("a fitted factor is a named constant with its value", async () => {
   assert.doesNotMatch(form.text, /≈/);
 });
 
-test("a quorum of one needs no round trip, and gets its own formula", async () => {
+costly("a quorum of one needs no round trip, and gets its own formula", async () => {
   const result = await derived(
     "quorum-store",
     { nodes: 5, rtt: "2 ms" },
@@ -241,7 +242,7 @@ thorough("batches save the same work wherever the clients are", async () => {
   assert.deepEqual(result.closedForms[0].approximate, []);
 });
 
-test("across regions, the TCP window is a resource", async () => {
+costly("across regions, the TCP window is a resource", async () => {
   const result = await derived("raft", { testbed: "regions", payload: "10 kB" }, { rate: [300, 1000] });
   // The window of 3 MiB holds the writes of one round trip to Tokyo, which takes 141 ms.
   const demand = (10_000 * 0.141) / (3 * 2 ** 20);

@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { thorough } from "../cases.fixture.ts";
 import { formula, loadResult, scenario, study } from "../index.ts";
 import type { StudyRow } from "../results/row.ts";
+import { costly } from "../slow.fixture.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 1000 } as const;
 const LINKS = { hardware: "ideal", clients: "leader", transport: "ideal", rtt: "2 ms", payload: "12.5 kB" };
@@ -26,7 +27,7 @@ function assertNear(found: readonly number[], wanted: readonly number[], toleran
     assert.ok(Math.abs(found[i] / value - 1) <= tolerance, `${found[i]} is not ${value}`);
 }
 
-test("Raft's closed forms are those of its leader's link, in the swept settings", async () => {
+costly("Raft's closed forms are those of its leader's link, in the swept settings", async () => {
   const { rows, closedForms } = await derived;
   assert.equal(closedForms.length, 1);
   const [{ text, metrics, symbols }] = closedForms;

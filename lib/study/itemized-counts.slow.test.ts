@@ -1,4 +1,5 @@
 /** Tests that derived counts hold far beyond a sweep, and at other values of the settings that change them. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { closedForms as groupsOf } from "../analyses/derive/closed/closed-forms.ts";
@@ -6,6 +7,7 @@ import { collecting, fixedBackup, lawless } from "../derive/protocols.fixture.ts
 import { formula, scenario, study } from "../index.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
 import type { ScenarioSettings } from "../scenario/scenario.ts";
+import { costly } from "../slow.fixture.ts";
 
 const RUN = {
   seed: 1,
@@ -40,13 +42,13 @@ async function derived(
   return text;
 }
 
-test("an early copy on a shared link ends before the last one", async () => {
+costly("an early copy on a shared link ends before the last one", async () => {
   const stripes = collecting("pieces", { ...WHOLE, default: 2 }, (needed) => ({ needed, part: 1 / needed }));
   const text = await derived(stripes, { payload: "50 kB" }, [{ nodes: 28 }, { nodes: 28, knob: 5 }]);
   assert.match(text, /^k_ahead = .*log\(\(2 \* nodes - 3\) \/ \(2 \* knob - 1\)\)/m);
 });
 
-test("a percentage and a fraction of the nodes are symbols", async () => {
+costly("a percentage and a fraction of the nodes are symbols", async () => {
   const percent = collecting("percent", { ...WHOLE, max: 100, default: 75 }, (knob, followers) => ({
     needed: Math.ceil((knob * followers) / 100),
   }));
@@ -70,7 +72,7 @@ test("a limit that no swept cluster reaches stays in the formula", async () => {
   );
 });
 
-test("a duration that the code computes has a law, also beside a time that is a setting", async () => {
+costly("a duration that the code computes has a law, also beside a time that is a setting", async () => {
   const checks = collecting("checks", { ...WHOLE, default: 3 }, (knob, needed) => ({
     needed,
     seconds: knob * needed * 7e-6,
@@ -96,7 +98,7 @@ test("a few users load the nodes at which they are, and the others less", async 
   }
 });
 
-test("one user loads one node, even if some count has no law", async () => {
+costly("one user loads one node, even if some count has no law", async () => {
   const settings = { transport: "ideal", payload: "16 kB", rtt: "2 ms", think: 0, users: 1 };
   const result = await study(scenario("quorum-store", settings))
     .sweep({ nodes: [3, 9] })
@@ -121,7 +123,7 @@ test("a cluster that is too small for a step still writes to disk", async () => 
   }
 });
 
-test("a batch grows beyond what its timer gathers as the CPU fills", async () => {
+costly("a batch grows beyond what its timer gathers as the CPU fills", async () => {
   const settings = { transport: "ideal", payload: "100 B", batchMax: 64, batchDelay: "0.2 ms", nodes: 7 };
   const result = await study(scenario("zab", settings))
     .sweep({ rate: [17_000, 60_000] })
@@ -165,23 +167,26 @@ test("a record's own header is one field, and adds no packets", async () => {
   near(Number(load?.prediction), (1000 * 2 * 1316 * 8) / 1e8, 0.03);
 });
 
-test("the steps have the formula's symbols for the network's delay, and no delay per hop beside them", async () => {
-  const { closedForms } = await study(scenario("two-phase-commit", { testbed: "lan", rate: 100 }))
-    .sweep({ nodes: [3, 5] })
-    .compareWith("derived")
-    .run(RUN);
-  const [{ text, items }] = closedForms;
-  assert.match(text, /^clientLatency = pathDelay .* clientDelay$/m);
-  assert.deepEqual(
-    [...(items?.sections[0].rows ?? []), ...(items?.counts ?? [])].flatMap((row) =>
-      /delay|rtt/i.test(row.text) ? `${row.label}: ${row.text}` : [],
-    ),
-    [
-      "network's delay of askVote and castVote: pathDelay",
-      "network's delay of request and reply: clientDelay",
-    ],
-  );
-});
+costly(
+  "the steps have the formula's symbols for the network's delay, and no delay per hop beside them",
+  async () => {
+    const { closedForms } = await study(scenario("two-phase-commit", { testbed: "lan", rate: 100 }))
+      .sweep({ nodes: [3, 5] })
+      .compareWith("derived")
+      .run(RUN);
+    const [{ text, items }] = closedForms;
+    assert.match(text, /^clientLatency = pathDelay .* clientDelay$/m);
+    assert.deepEqual(
+      [...(items?.sections[0].rows ?? []), ...(items?.counts ?? [])].flatMap((row) =>
+        /delay|rtt/i.test(row.text) ? `${row.label}: ${row.text}` : [],
+      ),
+      [
+        "network's delay of askVote and castVote: pathDelay",
+        "network's delay of request and reply: clientDelay",
+      ],
+    );
+  },
+);
 
 test("a count without a law holds only for the settings at which it was traced", async () => {
   const result = await study(scenario(lawless, MACHINES))

@@ -1,10 +1,12 @@
 /** Tests derived formulas, and the lists behind them, against the counts of a paper. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { relayTree, withLearners } from "../derive/protocols.fixture.ts";
 import { formula, scenario, study } from "../index.ts";
 import { near } from "../models/queueing/checks.fixture.ts";
 import type { ClosedForm } from "../results/closed-forms.ts";
+import { costly } from "../slow.fixture.ts";
 import { closedFormsHtml, closedFormsLatex } from "../views/closed-forms.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 300, warmUp: 50 } as const;
@@ -54,7 +56,7 @@ test("a tree has two round trips and the work of its relays, at any size and num
   near(far.record({}, "utilization").prediction, 19 * copy, 0.03);
 });
 
-test("the relays of PigPaxos cost exactly one more round trip", async () => {
+costly("the relays of PigPaxos cost exactly one more round trip", async () => {
   const { closedForms } = await study(
     scenario("pig-paxos", { rtt: "1 ms", payload: "4 kB", groups: 3, rate: 100 }),
   )
@@ -127,7 +129,7 @@ test("a stated quorum is a symbol, and one set covers all sizes", async () => {
   );
 });
 
-test("the header has the size of the protocol's own messages, and the list defines it", async () => {
+costly("the header has the size of the protocol's own messages, and the list defines it", async () => {
   const { closedForms } = await study(scenario("pbft", { rate: 50 }))
     .compareWith("derived")
     .run(RUN);

@@ -14,6 +14,7 @@ import {
 import { near } from "../models/queueing/checks.fixture.ts";
 import { formula } from "../scenario/formula.ts";
 import { scenario } from "../scenario/scenario.ts";
+import { costly } from "../slow.fixture.ts";
 import { study } from "./study.ts";
 
 const RUN = {
@@ -36,7 +37,7 @@ function capacityAt(text: string, inputs: Readonly<Record<string, number | strin
   return printed(Object.fromEntries(known))["capacity"];
 }
 
-test("work is divided among the nodes that get some", async () => {
+costly("work is divided among the nodes that get some", async () => {
   const pool = study(scenario(workerPool, { nodes: 10, rate: 1000, hardware: "ideal", rtt: "1 ms" }));
   const { closedForms } = await pool
     .sweep({ workers: [3, 7] })
@@ -47,26 +48,29 @@ test("work is divided among the nodes that get some", async () => {
 });
 
 for (const hasRoles of [true, false])
-  test(`the remaining nodes are a symbol, ${hasRoles ? "with" : "without"} named roles`, async () => {
-    const protocol = pipeline(`test-pipeline-${hasRoles ? "named" : "plain"}`, { hasRoles });
-    const { closedForms } = await study(scenario(protocol, COPIES))
-      .sweep({ nodes: [10, 20] })
-      .compareWith("derived")
-      .run(RUN);
-    assert.equal(closedForms.length, 1);
-    const [{ text }] = closedForms;
-    assert.match(text, /^n_\w+ = nodes - gateways - logs - 1$/m);
-    assert.doesNotMatch(text, /≈|listed|\?/);
-    // A gateway sends each of its writes to all logs and stores.
-    for (const [nodes, gateways, logs] of [
-      [14, 3, 2],
-      [200, 3, 2],
-      [60, 7, 5],
-    ])
-      near(capacityAt(text, { nodes, gateways, logs }), gateways / ((nodes - 1 - gateways) * 1e-4));
-  });
+  (hasRoles ? test : costly)(
+    `the remaining nodes are a symbol, ${hasRoles ? "with" : "without"} named roles`,
+    async () => {
+      const protocol = pipeline(`test-pipeline-${hasRoles ? "named" : "plain"}`, { hasRoles });
+      const { closedForms } = await study(scenario(protocol, COPIES))
+        .sweep({ nodes: [10, 20] })
+        .compareWith("derived")
+        .run(RUN);
+      assert.equal(closedForms.length, 1);
+      const [{ text }] = closedForms;
+      assert.match(text, /^n_\w+ = nodes - gateways - logs - 1$/m);
+      assert.doesNotMatch(text, /≈|listed|\?/);
+      // A gateway sends each of its writes to all logs and stores.
+      for (const [nodes, gateways, logs] of [
+        [14, 3, 2],
+        [200, 3, 2],
+        [60, 7, 5],
+      ])
+        near(capacityAt(text, { nodes, gateways, logs }), gateways / ((nodes - 1 - gateways) * 1e-4));
+    },
+  );
 
-test("nodes follow the roles where check ties them, and one formula covers all sizes", async () => {
+costly("nodes follow the roles where check ties them, and one formula covers all sizes", async () => {
   const tied = study(scenario(pipeline("test-pipeline-tied", { isTied: true }), COPIES));
   assert.equal(tied.systemAt({}).network.placement.length, 8);
   const { closedForms } = await tied
@@ -77,7 +81,7 @@ test("nodes follow the roles where check ties them, and one formula covers all s
   near(capacityAt(closedForms[0].text, { gateways: 5, logs: 4, stores: 21 }), 5 / (25 * 1e-4));
 });
 
-test("a setting of the rarer kind of request is a symbol", async () => {
+costly("a setting of the rarer kind of request is a symbol", async () => {
   const store = scenario("quorum-store", { ...COPIES, nodes: 5, read: 2, write: 4, readShare: 0.95 });
   const { closedForms } = await study(store)
     .compareWith("derived")
@@ -86,7 +90,7 @@ test("a setting of the rarer kind of request is a symbol", async () => {
   assert.match(String(steps?.rows[1].text), /\bwrite\b/);
 });
 
-test("the busiest CPU of PBFT is a backup's", async () => {
+costly("the busiest CPU of PBFT is a backup's", async () => {
   for (const settings of [{ rtt: "10 ms", rate: 100 }, { rate: 1000 }]) {
     const pbft = study(scenario("pbft", { nodes: 4, arrivals: "deterministic", ...settings }));
     const { estimate, prediction } = (await pbft.compareWith("derived").run(RUN)).record({}, "utilization");
@@ -94,18 +98,21 @@ test("the busiest CPU of PBFT is a backup's", async () => {
   }
 });
 
-test("a role that is not the busiest in the sweep stays in the load, and each computed time is a multiple of one", async () => {
-  const costs = { nodes: 41, workers: 40, rate: 100, cpuSend: "40 us", cpuReceive: "40 us" };
-  const { closedForms } = await study(scenario(workerPool, { ...costs, hardware: "ideal", rtt: "1 ms" }))
-    .compareWith("derived")
-    .run(RUN);
-  const [{ text }] = closedForms;
-  near(capacityAt(text, { ...costs, workers: 2 }), 2 / 1.08e-3);
-  near(capacityAt(text, costs), 1 / 160e-6);
-  assert.match(text, /^t_work = 200 us$/m);
-});
+costly(
+  "a role that is not the busiest in the sweep stays in the load, and each computed time is a multiple of one",
+  async () => {
+    const costs = { nodes: 41, workers: 40, rate: 100, cpuSend: "40 us", cpuReceive: "40 us" };
+    const { closedForms } = await study(scenario(workerPool, { ...costs, hardware: "ideal", rtt: "1 ms" }))
+      .compareWith("derived")
+      .run(RUN);
+    const [{ text }] = closedForms;
+    near(capacityAt(text, { ...costs, workers: 2 }), 2 / 1.08e-3);
+    near(capacityAt(text, costs), 1 / 160e-6);
+    assert.match(text, /^t_work = 200 us$/m);
+  },
+);
 
-test("few keys, or two pools with one kind of message, still share the work", async () => {
+costly("few keys, or two pools with one kind of message, still share the work", async () => {
   const demandOf = async (protocol: typeof hashedPool, settings: object): Promise<number> => {
     const one = study(scenario(protocol, { hardware: "ideal", rtt: "1 ms", rate: 100, ...settings }));
     return Number((await one.compareWith("derived").run(RUN)).record({}, "utilization").prediction) / 100;
@@ -119,13 +126,13 @@ async function idealFormulaOf(protocol: Parameters<typeof scenario>[0]): Promise
   return (await one.compareWith("derived").run(RUN)).closedForms[0].text;
 }
 
-test("the smaller of two tiers is the busier, although they have one kind of message", async () => {
+costly("the smaller of two tiers is the busier, although they have one kind of message", async () => {
   const text = await idealFormulaOf(twoTiers);
   near(capacityAt(text, { nodes: 12, first: 9, second: 2 }), 2000);
   near(capacityAt(text, { nodes: 12, first: 4, second: 7 }), 4000);
 });
 
-test("a setting that decides how rare some work is becomes a symbol", async () => {
+costly("a setting that decides how rare some work is becomes a symbol", async () => {
   near(capacityAt(await idealFormulaOf(sampledPool), { nodes: 4, workers: 3, period: 20 }), 6000, 0.05);
 });
 

@@ -4,6 +4,7 @@ import { RICH_DISPLAY } from "../../charts/display-symbols.ts";
 import { relayTree } from "../../derive/protocols.fixture.ts";
 import { scenario, study } from "../../index.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
+import { costly } from "../../slow.fixture.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false } as const;
 const SHORT = { ...RUN, operations: 200, warmUp: 20, measure: "utilization" } as const;
@@ -114,14 +115,14 @@ test("a crossover derives one formula for each side", async () => {
 
 const raft = study(scenario("raft", { nodes: 5, payload: "100 B", clients: "leader" }));
 
-test("the range of a count grows until the metric levels off", async () => {
+costly("the range of a count grows until the metric levels off", async () => {
   const { rows, confirmed } = await raft.best("batchMax", RUN);
   // However large a batch is, each request takes 10 us of the leader's CPU.
   near(Number(rows[0].simulated?.mean), 1e5, 0.03);
   assert.ok(confirmed && rows[0].neighbors.some(({ value }) => value > Number(rows[0].value)));
 });
 
-test("a capacity that saturated probes do not reach still guides the search", async () => {
+costly("a capacity that saturated probes do not reach still guides the search", async () => {
   const pig = study(scenario("pig-paxos", { nodes: 21, payload: "2 kB" })).sweep({ groups: [1, 2, 3] });
   const [{ value, status, simulated }] = (await pig.best("groups", RUN)).rows;
   assert.deepEqual([value, status], [1, "confirmed"]);

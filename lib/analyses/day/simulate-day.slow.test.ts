@@ -1,4 +1,5 @@
 /** Checks `simulateDay` against exact results, Lindley's recursion, and values calculated by hand. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { few, thorough } from "../../cases.fixture.ts";
@@ -9,6 +10,7 @@ import { workload } from "../../core/spec/workloads.ts";
 import { withPrices } from "../../measure/costs/prices.ts";
 import { balancer } from "../../protocols/builders.ts";
 import { services } from "../../protocols/services/describe-services.ts";
+import { costly } from "../../slow.fixture.ts";
 import { partsOf, piecesOf } from "./parts.ts";
 import { type DayAnswer, simulateDay } from "./simulate-day.ts";
 
@@ -87,7 +89,7 @@ thorough("the mean latency of a day without overloads matches M/M/1, with no war
   }
 });
 
-test("a two-hour overload is simulated until its backlog has drained", async () => {
+costly("a two-hour overload is simulated until its backlog has drained", async () => {
   const load = burst(2, 12, [11, 13, 0.01]);
   const answer = await simulateDay({ ...tenPerSecond, workload: load, effort: 0.005, within: "60 s" });
   // Expected values are from Lindley's recursion. The backlog grows at 2/s for 2 h, and drains at 8/s in 30

@@ -9,6 +9,7 @@ import { epochs, ring, tree, voting } from "../../derive/topologies.fixture.ts";
 import type { AnyModel } from "../../formula/model-types.ts";
 import * as protolab from "../../index.ts";
 import { scenario } from "../../scenario/scenario.ts";
+import { costly } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 import { formulaTable } from "./formula-table.ts";
 
@@ -114,7 +115,7 @@ thorough("a tree has logarithmic depth, and the table compares it with the ring"
   );
 });
 
-test("a timer that is not a setting adds half its period, marked as approximate", async () => {
+costly("a timer that is not a setting adds half its period, marked as approximate", async () => {
   const { at, latency } = await study(scenario(epochs)).derive(QUIET);
   assert.match(latency.text, /t_fixed/);
   assert.equal(latency.exact, false);

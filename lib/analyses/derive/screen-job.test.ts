@@ -4,7 +4,7 @@ import { type PackedJob, plainSubject, runJob } from "../../derive/trace/jobs.ts
 import { screen } from "../../derive/trace/screening.ts";
 import { type Subject, subjectOf } from "../../derive/trace/subject.ts";
 import { scenario, study } from "../../index.ts";
-import { slow } from "../../slow.fixture.ts";
+import { costly } from "../../slow.fixture.ts";
 import { SCREEN_JOB, screenedOf } from "./screen-job.ts";
 
 /** Returns a subject whose backend copies each job and its result, as a worker does. */
@@ -29,7 +29,7 @@ test("a small cluster is screened on this thread", async () => {
   assert.deepEqual([jobs, messages > 0], [[], true]);
 });
 
-slow("a large cluster is screened on the backend, with the same outcome", async () => {
+costly("a large cluster is screened on the backend, with the same outcome", async () => {
   for (const name of ["raft", "chain"]) {
     const jobs: string[] = [];
     const both = [await screenedOf(subjectWith(name, 33, jobs)), screen(subjectWith(name, 33))];

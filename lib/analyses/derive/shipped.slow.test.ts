@@ -13,6 +13,7 @@ import { idleErrorAt } from "../../derive/waits/validation.ts";
 import { waitInputsOf } from "../../derive/waits/wait-inputs.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
 import { scenario } from "../../scenario/scenario.ts";
+import { costly } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 
 function basisOfShipped(name: string): Promise<Basis> {
@@ -21,7 +22,7 @@ function basisOfShipped(name: string): Promise<Basis> {
   return generalBasis(screen(subject));
 }
 
-test("ABD's idle latency holds whichever cost limits each of its two rounds", async (t) => {
+costly("ABD's idle latency holds whichever cost limits each of its two rounds", async (t) => {
   const { structure } = await basisOfShipped("abd");
   const { at } = structure.screened.subject;
   await t.test("the paths give the latency", () => {
@@ -45,7 +46,7 @@ test("ABD's idle latency holds whichever cost limits each of its two rounds", as
   );
 });
 
-test("PigPaxos waits behind its relays too", async (t) => {
+costly("PigPaxos waits behind its relays too", async (t) => {
   const basis = await basisOfShipped("pig-paxos");
   const { structure } = basis;
   const { subject } = structure.screened;
@@ -65,7 +66,7 @@ test("PigPaxos waits behind its relays too", async (t) => {
   });
 });
 
-test("a derivation over TCP counts packet headers, and does not warn about them", async () => {
+costly("a derivation over TCP counts packet headers, and does not warn about them", async () => {
   const derived = await study(scenario("primary-backup", { bandwidth: "100 Mbit/s" })).derive({
     progress: false,
     workers: 1,
@@ -75,7 +76,7 @@ test("a derivation over TCP counts packet headers, and does not warn about them"
   assert.match(String(derived), /k_full bytes on the wire [^;]* \(1\.062\)/);
 });
 
-test("PigPaxos's model rejects so many groups that relays alone can make the majority", async () => {
+costly("PigPaxos's model rejects so many groups that relays alone can make the majority", async () => {
   const derived = await study(scenario("pig-paxos")).derive({ seed: 1, progress: false, workers: 1 });
   const verdicts = async (nodes: number, groups: number): Promise<string> => {
     const one = study(scenario("pig-paxos", { nodes, groups })).compareWith(derived.model);

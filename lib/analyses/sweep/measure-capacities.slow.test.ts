@@ -9,6 +9,7 @@ import type { CapacityTask } from "../../measure/capacity/saturation-search.ts";
 import { searchCapacity } from "../../measure/capacity/saturation-search.ts";
 import { withKnownCapacities } from "../../measure/execution/capacities.ts";
 import { hasPool } from "../../runs/threads.ts";
+import { costly } from "../../slow.fixture.ts";
 import { measureCapacities } from "./measure-capacities.ts";
 import { inOrderOfWork } from "./schedule.ts";
 
@@ -38,7 +39,7 @@ test("workers find the same capacities as this thread, and a short study then jo
   assert.equal(result.facts.workers, availableParallelism());
 });
 
-test("a search that fails on a worker is reported with its point", async () => {
+costly("a search that fails on a worker is reported with its point", async () => {
   const sweep = study(scenario("raft", { load: 0.5, hardware: "ideal", rtt: 0 })).sweep({ nodes: [3, 5] });
   await assert.rejects(sweep.run({ seed: 1, progress: false }), /capacity is unknown.*"nodes":3/);
 });

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
 import { chain, network, workload } from "../../index.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
+import { costly } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 import { closes, type GapResult, type GapRow } from "./gap-result.ts";
 
@@ -16,7 +17,7 @@ async function gapOf(model: string, settings: ScenarioSettings, faults: string[]
   return result.whyItDiffers(QUIET);
 }
 
-test("N13: in-order links explain the miss of the textbook quorum formula", async () => {
+costly("N13: in-order links explain the miss of the textbook quorum formula", async () => {
   const result = await study(
     scenario("raft", {
       nodes: 5,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { slow } from "../../slow.fixture.ts";
+import { costly } from "../../slow.fixture.ts";
 import { printed } from "../export/save-figure.ts";
 import { allFigures } from "../figures.fixture.ts";
 import { textCollisions } from "../overlaps.fixture.ts";
@@ -59,7 +59,7 @@ test("panels stack in a column, and take the options of other charts", () => {
   assert.match((narrow as typeof figure).caption, /^Both\. Means of 5 runs\./);
 });
 
-slow("no text collides in any kind of figure, alone or as a panel", () => {
+costly("no text collides in any kind of figure, alone or as a panel", () => {
   const all = Object.entries(allFigures());
   const pairs = all.map(([name, one]) => [`${name} as a panel`, panels([one, latency])] as const);
   for (const [name, chart] of [...all, ...pairs])

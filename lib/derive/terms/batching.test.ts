@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario, study } from "../../index.ts";
 import { near } from "../../models/queueing/checks.fixture.ts";
-import { slow } from "../../slow.fixture.ts";
+import { costly, slow } from "../../slow.fixture.ts";
 import { solved } from "../algebra/shorten.ts";
 import { symbol, type Values, valueAt } from "../algebra/terms.ts";
 import { batchingFor } from "../bases.fixture.ts";
@@ -74,7 +74,7 @@ test("bytes limit a batch to the requests that fill it", () => {
   assert.equal(formsAt({ timer: "linger", fullAt: "size", limit: "batch" }, inputs).sizes[0], 2);
 });
 
-slow(
+costly(
   "a producer's batch ends at its bytes, and its limit of requests in flight is no limit of a batch",
   () => {
     for (const payload of ["1 kB", "5 kB"]) {

@@ -1,7 +1,9 @@
 /** Tests that Explore opens without a warning, and that its warnings name only its own controls. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Warning } from "../../core/warning.ts";
+import { costly } from "../../slow.fixture.ts";
 import { simulatePoints } from "./points.ts";
 import { Explored } from "./study.ts";
 import { readState } from "./table.ts";
@@ -17,7 +19,7 @@ async function warningsOf(query: string, count: number): Promise<Warning[]> {
   return points.flat();
 }
 
-test("the first page has no warning at any rate", async () => {
+costly("the first page has no warning at any rate", async () => {
   assert.deepEqual(await warningsOf("", 8), []);
 });
 

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { sampled } from "../../cases.fixture.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
+import { costly } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 import { columnsOf } from "../../views/export/columns.ts";
 
@@ -77,7 +78,7 @@ test("load is a fraction of the capacity of a protocol without a model", async (
   assert.match(JSON.stringify(result.plot({ x: "load" }).data), /"x":\[0.2,0.6\]/);
 });
 
-test("users that travel in one batch do not understate the capacity", () => {
+costly("users that travel in one batch do not understate the capacity", () => {
   const { load } = study(scenario("mysticeti", { load: 0.5, bandwidth: "100 Mbit/s" })).workloadAt({});
   assert.ok(Number(load?.capacity) > (0.9 * 1e8) / 8 / (3 * 1024), String(load?.capacity));
 });

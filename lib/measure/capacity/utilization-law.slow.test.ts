@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sampled } from "../../cases.fixture.ts";
 import { readSystem } from "../../scenario/systems.ts";
+import { costly } from "../../slow.fixture.ts";
 import { saturationOf } from "../execution/capacities.ts";
 import type { Saturation } from "./saturation.ts";
 
@@ -15,7 +16,7 @@ function assertNear({ capacity }: Saturation, expected: number, tolerance: numbe
   assert.ok(Math.abs(capacity / expected - 1) < tolerance, `${capacity}/s for ${expected}/s`);
 }
 
-test("across regions, the law gives the capacity of the leader's CPU, or of a TCP window", () => {
+costly("across regions, the law gives the capacity of the leader's CPU, or of a TCP window", () => {
   // Five nodes: a request, a reply, four appends, and four acknowledgments take 5 us each.
   const five = found("raft testbed=regions nodes=5");
   assert.deepEqual([five.run.isByLaw, five.run.workload.arrivals.process], [true, "deterministic"]);

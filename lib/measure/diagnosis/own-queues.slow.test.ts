@@ -1,7 +1,9 @@
 /** Tests that studies of a user's own queues do not refute their exact formulas. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defineProtocol, type Operation, scenario, simulation, study } from "../../index.ts";
+import { costly } from "../../slow.fixture.ts";
 
 const QUIET = { workers: 1, progress: false } as const;
 
@@ -18,19 +20,23 @@ const pool = simulation("pool", { rate: "80000/s", keptIn: ["resources", "array"
   });
 });
 
-test("100 queues at 80% load that are still filling are not overloaded, however the code keeps them", async () => {
-  const { rows } = await study(scenario(pool, { rate: 80_000 }))
-    .sweep({ keptIn: ["resources", "array"] })
-    .compareWith("response = 5 ms")
-    .run({ ...QUIET, seed: 3, runs: 8, operations: 2500, warmUp: 200 });
-  for (const { state, comparisons, warnings } of rows) {
-    assert.deepEqual([state, comparisons[0].verdict], ["unsettled", "undecided"]);
-    assert.ok(warnings.length <= 2);
-  }
-  const [full] = (await study(scenario(pool, { keptIn: "array", rate: 200_000 })).run({ ...QUIET, seed: 3 }))
-    .rows;
-  assert.equal(full.state, "unstable");
-});
+costly(
+  "100 queues at 80% load that are still filling are not overloaded, however the code keeps them",
+  async () => {
+    const { rows } = await study(scenario(pool, { rate: 80_000 }))
+      .sweep({ keptIn: ["resources", "array"] })
+      .compareWith("response = 5 ms")
+      .run({ ...QUIET, seed: 3, runs: 8, operations: 2500, warmUp: 200 });
+    for (const { state, comparisons, warnings } of rows) {
+      assert.deepEqual([state, comparisons[0].verdict], ["unsettled", "undecided"]);
+      assert.ok(warnings.length <= 2);
+    }
+    const [full] = (
+      await study(scenario(pool, { keptIn: "array", rate: 200_000 })).run({ ...QUIET, seed: 3 })
+    ).rows;
+    assert.equal(full.state, "unstable");
+  },
+);
 
 const PARETO = "pareto(shape=2.2, minimum=0.54545 ms)";
 const drawn = simulation("drawn", { rate: "500/s" }, (sim) => {
@@ -42,15 +48,18 @@ const drawn = simulation("drawn", { rate: "500/s" }, (sim) => {
   });
 });
 
-test("runs that miss the rarest Pareto service times warn, and do not refute Pollaczek-Khinchine", async () => {
-  const own = study(drawn).compareWith("response = 2.636 ms");
-  const station = study(scenario("station", { rate: 500, serviceTime: PARETO }));
-  for (const one of [own, station]) {
-    const [{ warnings, comparisons }] = (await one.run({ ...QUIET, seed: 4, maxRuns: 40 })).rows;
-    assert.match(warnings.find(({ code }) => code === "few-busy-periods")?.message ?? "", /percentile/);
-    assert.equal(comparisons[0].verdict, "undecided");
-  }
-});
+costly(
+  "runs that miss the rarest Pareto service times warn, and do not refute Pollaczek-Khinchine",
+  async () => {
+    const own = study(drawn).compareWith("response = 2.636 ms");
+    const station = study(scenario("station", { rate: 500, serviceTime: PARETO }));
+    for (const one of [own, station]) {
+      const [{ warnings, comparisons }] = (await one.run({ ...QUIET, seed: 4, maxRuns: 40 })).rows;
+      assert.match(warnings.find(({ code }) => code === "few-busy-periods")?.message ?? "", /percentile/);
+      assert.equal(comparisons[0].verdict, "undecided");
+    }
+  },
+);
 
 test("a heavy tail gets all runs, and a narrow interval does not count as precise while it warns", async () => {
   const [{ warnings, precisionReached, measures }] = (

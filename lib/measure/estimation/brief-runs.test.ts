@@ -10,7 +10,7 @@ import { ms } from "../../core/units.ts";
 import { network } from "../../input/rtt/matrix.ts";
 import { station } from "../../protocols/builders.ts";
 import { closeWorkers } from "../../runs/threads.ts";
-import { slow } from "../../slow.fixture.ts";
+import { costly } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 import type { RunOptions } from "../planning/options.ts";
 
@@ -43,18 +43,21 @@ thorough(
   },
 );
 
-slow("heavy load, overload, and quantiles fall back to full-length runs with unchanged results", async () => {
-  const sweep = queue.sweep({ load: [0.8, 0.95, 1.3] });
-  const plain = await sweep.run({ ...BRIEF, minOperations: 5000, seed: 3 });
-  const brief = await sweep.run({ ...BRIEF, seed: 3 });
-  assert.deepEqual(
-    brief.rows.map(({ state }) => state),
-    ["steady", "steady", "unstable"],
-  );
-  assert.equal(JSON.stringify(brief.rows), JSON.stringify(plain.rows));
-  const p99 = await queue.sweep({ load: [0.1] }).run({ ...BRIEF, seed: 3, measure: "clientLatency.p99" });
-  assert.equal(p99.rows[0].operations, 5000);
-});
+costly(
+  "heavy load, overload, and quantiles fall back to full-length runs with unchanged results",
+  async () => {
+    const sweep = queue.sweep({ load: [0.8, 0.95, 1.3] });
+    const plain = await sweep.run({ ...BRIEF, minOperations: 5000, seed: 3 });
+    const brief = await sweep.run({ ...BRIEF, seed: 3 });
+    assert.deepEqual(
+      brief.rows.map(({ state }) => state),
+      ["steady", "steady", "unstable"],
+    );
+    assert.equal(JSON.stringify(brief.rows), JSON.stringify(plain.rows));
+    const p99 = await queue.sweep({ load: [0.1] }).run({ ...BRIEF, seed: 3, measure: "clientLatency.p99" });
+    assert.equal(p99.rows[0].operations, 5000);
+  },
+);
 
 test("rejects a minOperations greater than the full run length", async () => {
   await assert.rejects(queue.sweep({ load: [0.1] }).run({ ...BRIEF, seed: 1, operations: 400 }), {

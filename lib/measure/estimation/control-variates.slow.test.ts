@@ -2,6 +2,7 @@
  * Tests that control variates reduce variance when queues are long, change nothing otherwise, and are
  * reported in the results.
  */
+
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { cpu } from "../../core/spec/machines.ts";
@@ -11,6 +12,7 @@ import { network } from "../../input/rtt/matrix.ts";
 import { models } from "../../models/index.ts";
 import { balancer, raft, station } from "../../protocols/builders.ts";
 import { closeWorkers } from "../../runs/threads.ts";
+import { costly } from "../../slow.fixture.ts";
 import { controlLine, controlledValues } from "../../statistics/control-variate.ts";
 import { study } from "../../study/study.ts";
 import type { StudyResult } from "../../study/study-result.ts";
@@ -36,32 +38,35 @@ const servers = study({
   workload: (p: { readonly load: number }) => workload.poisson(400 * p.load),
 });
 
-test("control variates cut the runs for M/M/4 at 90% load tenfold and cover the Erlang C mean", async () => {
-  const loaded = servers.sweep({ load: [0.9] });
-  const plain = (await loaded.run(RUN)).rows[0];
-  const result = await loaded.run({ ...RUN, controlVariate: true });
-  const [row] = result.rows;
-  const { responseTime } = models.mmc({ arrivalRate: 360, serviceTime: ms(10), servers: 4 });
-  const { low, high, n } = row.measures.clientLatency ?? { low: 0, high: 0, n: 0 };
-  assert.ok(low < responseTime && responseTime < high, `${low} to ${high}, not ${responseTime}`);
-  assert.ok(10 * row.replications < plain.replications, `${row.replications} of ${plain.replications}`);
-  // Five runs would meet the precision, but they could agree by chance, so the full pilot is required.
-  assert.equal(row.replications, PILOT_RUNS);
-  assert.equal(n, row.replications);
-  assert.match(
-    String(result.table({ verbose: true })),
-    /Control variates reduce the noise in the mean latencies of 1 of 1 points/,
-  );
-  // The row keeps the unadjusted estimate, whose confidence interval is wider.
-  const measured = row.unadjusted?.clientLatency ?? assert.fail("not adjusted");
-  assert.ok(measured.high - measured.low > 5 * (high - low));
-  const raw = columnsOf(result as unknown as StudyResult).find(
-    ({ name }) => name === "clientLatency_unadjusted_mean",
-  );
-  assert.deepEqual(raw?.values.slice(), [row.unadjusted?.clientLatency.mean]);
-  const threads = await loaded.run({ ...RUN, controlVariate: true, workers: 2 });
-  assert.equal(JSON.stringify(threads.rows), JSON.stringify(result.rows));
-});
+costly(
+  "control variates cut the runs for M/M/4 at 90% load tenfold and cover the Erlang C mean",
+  async () => {
+    const loaded = servers.sweep({ load: [0.9] });
+    const plain = (await loaded.run(RUN)).rows[0];
+    const result = await loaded.run({ ...RUN, controlVariate: true });
+    const [row] = result.rows;
+    const { responseTime } = models.mmc({ arrivalRate: 360, serviceTime: ms(10), servers: 4 });
+    const { low, high, n } = row.measures.clientLatency ?? { low: 0, high: 0, n: 0 };
+    assert.ok(low < responseTime && responseTime < high, `${low} to ${high}, not ${responseTime}`);
+    assert.ok(10 * row.replications < plain.replications, `${row.replications} of ${plain.replications}`);
+    // Five runs would meet the precision, but they could agree by chance, so the full pilot is required.
+    assert.equal(row.replications, PILOT_RUNS);
+    assert.equal(n, row.replications);
+    assert.match(
+      String(result.table({ verbose: true })),
+      /Control variates reduce the noise in the mean latencies of 1 of 1 points/,
+    );
+    // The row keeps the unadjusted estimate, whose confidence interval is wider.
+    const measured = row.unadjusted?.clientLatency ?? assert.fail("not adjusted");
+    assert.ok(measured.high - measured.low > 5 * (high - low));
+    const raw = columnsOf(result as unknown as StudyResult).find(
+      ({ name }) => name === "clientLatency_unadjusted_mean",
+    );
+    assert.deepEqual(raw?.values.slice(), [row.unadjusted?.clientLatency.mean]);
+    const threads = await loaded.run({ ...RUN, controlVariate: true, workers: 2 });
+    assert.equal(JSON.stringify(threads.rows), JSON.stringify(result.rows));
+  },
+);
 
 test("control variates change nothing if network delay dominates or arrivals are deterministic", async () => {
   const idle = study({

@@ -3,9 +3,10 @@ import { test } from "node:test";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
 import { scenario } from "../../scenario/scenario.ts";
 import type { Context } from "../../simulation/protocol.ts";
+import { costly } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 
-test("a request that waits behind another one's timer is not reported as lost", async () => {
+costly("a request that waits behind another one's timer is not reported as lost", async () => {
   const begin = (server: number, context: Context<unknown, never>): void =>
     context.setTimer(`done/${server}`, context.random.uniform() < 0.00002 ? 30 : 0.001);
   const queues = defineProtocol({

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sum } from "simple-statistics";
 import { scenario, study } from "../../index.ts";
+import { costly } from "../../slow.fixture.ts";
 import type { Interval } from "../../statistics/interval.ts";
 import { withoutModels } from "../../study/study.fixture.ts";
 import { runSeed } from "../estimation/single-run.ts";
@@ -131,7 +132,7 @@ test("batches that would not be alike are rejected before any run", async () => 
   );
 });
 
-test("a study takes one long run only where the warm-up is long, and the length is open", async () => {
+costly("a study takes one long run only where the warm-up is long, and the length is open", async () => {
   const far = { rtt: "200 ms", rate: 9000, jitter: 0.01 };
   const single = await rowOf("raft", { ...far, jitter: 0 });
   assert.deepEqual([single.replications, single.batches, single.warmUp], [1, 10, 5400]);

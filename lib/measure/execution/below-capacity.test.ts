@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scenario } from "../../scenario/scenario.ts";
-import { slow } from "../../slow.fixture.ts";
+import { costly } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 import { endsAt, interval, run, startsAt } from "../diagnosis/runs.fixture.ts";
 import type { LoadState } from "../diagnosis/state.ts";
@@ -46,12 +46,15 @@ test("requests share work if each takes under three quarters of a lone one's tim
   assert.deepEqual([mayShareWork(runs(1), 0), mayShareWork(runs(1), Number.NaN)], [true, true]);
 });
 
-slow("a stated rate below the capacity has a latency, although the first runs look overloaded", async () => {
-  const clients = { testbed: "lan", forwarding: true, replies: "contact" } as const;
-  const described = study(scenario("pbft", { ...clients, nodes: 7, rate: 115_700 }));
-  const [row] = (await described.run({ seed: 1, workers: 1, progress: false })).rows;
-  assert.equal(row.state, "steady");
-  // Five runs of 400,000 requests each give 31.2 ± 0.3 ms after their first twentieth.
-  assert.ok(Math.abs(Number(row.measures["clientLatency"]?.mean) / 0.0312 - 1) < 0.03);
-  assert.deepEqual([row.workload.load, row.warnings], [undefined, []]);
-});
+costly(
+  "a stated rate below the capacity has a latency, although the first runs look overloaded",
+  async () => {
+    const clients = { testbed: "lan", forwarding: true, replies: "contact" } as const;
+    const described = study(scenario("pbft", { ...clients, nodes: 7, rate: 115_700 }));
+    const [row] = (await described.run({ seed: 1, workers: 1, progress: false })).rows;
+    assert.equal(row.state, "steady");
+    // Five runs of 400,000 requests each give 31.2 ± 0.3 ms after their first twentieth.
+    assert.ok(Math.abs(Number(row.measures["clientLatency"]?.mean) / 0.0312 - 1) < 0.03);
+    assert.deepEqual([row.workload.load, row.warnings], [undefined, []]);
+  },
+);

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
 import { crossFitted } from "../../core/math/peers.ts";
 import { formula, scenario, simulation, study } from "../../index.ts";
-import { slow } from "../../slow.fixture.ts";
+import { costly, slow } from "../../slow.fixture.ts";
 
 const RUN = { seed: 1, workers: 1, progress: false, runs: 5, operations: 400, warmUp: 50 } as const;
 const SLOW_LINK = { payload: "8 kB", bandwidth: "200 Mbit/s", transport: "ideal" } as const;
@@ -289,7 +289,7 @@ slow("a single decision has the load of its whole run", async () => {
   assertNear(measures.totalMessagesPerOperation?.mean, 8, 0.02);
 });
 
-slow("the work per request is the same behind an overloaded link", async () => {
+costly("the work per request is the same behind an overloaded link", async () => {
   const { rows } = await study(scenario("raft", { payload: "64 KiB", rate: 1500 })).perRequest({
     progress: false,
   });
@@ -302,7 +302,7 @@ slow("the work per request is the same behind an overloaded link", async () => {
   assertNear(bytes("leader", "messages received"), 3, 0.01);
 });
 
-slow("the messages per request are those of a sweep, plus those of the clients at a node", async () => {
+costly("the messages per request are those of a sweep, plus those of the clients at a node", async () => {
   for (const [more, local] of [
     [{ headerBytes: 0, clients: "leader" }, 1],
     [{ testbed: "lan" }, 0],

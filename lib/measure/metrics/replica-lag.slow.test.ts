@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { protocolIndex, type StudyResult, scenario, study } from "protolab";
 import { sampled, thorough } from "../../cases.fixture.ts";
 import { randomStreams } from "../../core/random/random.ts";
+import { costly } from "../../slow.fixture.ts";
 
 const RUN = { seed: 1, runs: 5, workers: 1, progress: false } as const;
 const measure = ["replicaLag", "replicaLag.max"];
@@ -50,7 +51,7 @@ test("the lag includes the wait for a replica's CPU, and leaves out the warm-up"
   assert.ok(peak > 0.01 && peak < 0.04, String(peak));
 });
 
-test("a standby that missed 100 MB and gains 2.5 MB/s catches up in 40 s", async () => {
+costly("a standby that missed 100 MB and gains 2.5 MB/s catches up in 40 s", async () => {
   const link = { nodes: 2, payload: "100 kB", bandwidth: "100 Mbit/s", transport: "ideal", rate: 100 };
   const outage = scenario(
     "postgres",
@@ -69,7 +70,7 @@ test("a standby that missed 100 MB and gains 2.5 MB/s catches up in 40 s", async
   assert.ok(result.plot({ x: "time", y: "replicaLag.max" }).data.length > 0);
 });
 
-test("a follower whose snapshots take longer than the log keeps never catches up", async () => {
+costly("a follower whose snapshots take longer than the log keeps never catches up", async () => {
   const load = { payload: "100 kB", keys: 1000, rate: 30, timeout: "60 s", warmUp: 0, duration: "300 s" };
   const system = scenario(
     "raft",

@@ -12,6 +12,7 @@ import { defineSemantics, semanticsIndex } from "../../semantics/index.ts";
 import { StateMachine } from "../../semantics/state-machine.ts";
 import type { Operation } from "../../simulation/protocol.ts";
 import { formatAction, parseAction } from "../../simulation/untimed/walk-action.ts";
+import { costly } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 
 const lan = networks.lan({ nodes: 3, rtt: 0.001 });
@@ -64,32 +65,39 @@ test("user-defined semantics pass on Raft with two threads, and expose a non-lin
   );
 });
 
-test("every log supports all semantics under random walks and faults, and a counter detects a retry that is applied twice", () => {
-  const logs = [...protocolIndex.values()].filter(({ calls }) => calls === true);
-  const kinds = [...semanticsIndex.keys()];
-  assert.ok(logs.length >= 7);
-  for (const [i, protocol] of logs.entries()) {
-    const settings = protocol.name === "zab" ? { reads: "sync" } : {};
-    for (const semantics of few([kinds[i % kinds.length], kinds[(i + 3) % kinds.length]])) {
-      const { walks, schedules } = campaign(protocol, {
-        walks: cases(100),
-        schedules: cases(2),
-        semantics,
-        settings,
-      });
-      assert.deepEqual([walks.violation, schedules.violation], [null, null], `${protocol.name} ${semantics}`);
+costly(
+  "every log supports all semantics under random walks and faults, and a counter detects a retry that is applied twice",
+  () => {
+    const logs = [...protocolIndex.values()].filter(({ calls }) => calls === true);
+    const kinds = [...semanticsIndex.keys()];
+    assert.ok(logs.length >= 7);
+    for (const [i, protocol] of logs.entries()) {
+      const settings = protocol.name === "zab" ? { reads: "sync" } : {};
+      for (const semantics of few([kinds[i % kinds.length], kinds[(i + 3) % kinds.length]])) {
+        const { walks, schedules } = campaign(protocol, {
+          walks: cases(100),
+          schedules: cases(2),
+          semantics,
+          settings,
+        });
+        assert.deepEqual(
+          [walks.violation, schedules.violation],
+          [null, null],
+          `${protocol.name} ${semantics}`,
+        );
+      }
     }
-  }
-  const { protocol, settings = {} } = mutantNamed("raft", "R26");
-  const { schedules } = campaign(protocol, {
-    walks: 0,
-    schedules: 10,
-    settings,
-    semantics: "counter",
-    stopAtFirst: true,
-  });
-  assert.match(schedules.violation?.detail ?? "", /wrong answer.*\n.*add\(1\) → \d+/);
-});
+    const { protocol, settings = {} } = mutantNamed("raft", "R26");
+    const { schedules } = campaign(protocol, {
+      walks: 0,
+      schedules: 10,
+      settings,
+      semantics: "counter",
+      stopAtFirst: true,
+    });
+    assert.match(schedules.violation?.detail ?? "", /wrong answer.*\n.*add\(1\) → \d+/);
+  },
+);
 
 thorough("undecided histories are counted, but not as violations", () => {
   // Payments never get a reply, so any subset may have been applied. Two dozen of them have millions of

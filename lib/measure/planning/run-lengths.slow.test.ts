@@ -1,9 +1,11 @@
 /** Tests runs that must cover whole cycles against closed forms. The tolerances are stated in each test. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { thorough } from "../../cases.fixture.ts";
 import type { StudyRow } from "../../results/row.ts";
 import { scenario } from "../../scenario/scenario.ts";
+import { costly } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
 import type { PointShape } from "./points.ts";
 import { defaultLengths } from "./run-lengths.ts";
@@ -26,7 +28,7 @@ function assertNear({ measures }: StudyRow, metric: string, exact: number, toler
 
 const codesOf = ({ warnings }: StudyRow): unknown[] => warnings.map(({ code }) => code);
 
-test("a closed loop measures a whole cycle of the clock, after the first one", async () => {
+costly("a closed loop measures a whole cycle of the clock, after the first one", async () => {
   // The wait grows from 0.53 ms by 0.4 ms per second for 10 s, and 4 users send 4 / wait requests per second.
   const row = await rowOf("commit-wait", { users: 4, pollInterval: "10 s" });
   assertNear(row, "throughput", (4 / 4e-3) * Math.log(4.55 / 0.55), 0.03);
@@ -54,7 +56,7 @@ test("a schedule with an idle phase has its mean rate, wherever that phase lies"
 
 const SERVER = { nodes: 1, cpuReceive: "500 us", cpuSend: "500 us" };
 
-test("a closed loop loses the time of stalls and of recurring pauses", async () => {
+costly("a closed loop loses the time of stalls and of recurring pauses", async () => {
   const stalled = await rowOf("raft", { ...SERVER, users: 8, stalls: "1 s every 10 s" }, [], { runs: 40 });
   assertNear(stalled, "throughput", 900, 0.04);
   assertNear(stalled, "clientLatency", 8 / 900, 0.04);
@@ -105,23 +107,26 @@ test("duration measures the requests of that time, and its warm-up ends before a
   await assert.rejects(rowOf("raft", { operations: 50, duration: 5 }), /give only one/);
 });
 
-test("a burst that drains is steady wherever it lies in the period, and a lasting overload is not", async () => {
-  const burst = (from: number, rate: number): string =>
-    `0 s=0/s,${from} s=0/s,${from} s=${rate}/s,${from + 1} s=${rate}/s,${from + 1} s=0/s`;
-  const rowAt = (from: number, rate: number): Promise<StudyRow> =>
-    rowOf("raft", { ...SERVER, schedule: burst(from, rate), every: "6 s" });
-  for (const from of [1, 5]) {
-    // The request that arrives t seconds into the burst waits for 2 t.
-    const row = await rowAt(from, 3000);
-    assert.equal(row.state, "steady");
-    assertNear(row, "throughput", 500, 0.03);
-    assertNear(row, "clientLatency", 1, 0.05);
-  }
-  for (const from of [1, 5]) assert.equal((await rowAt(from, 6600)).state, "unstable");
-  const stateOf = async (rate: number): Promise<string> =>
-    (await rowOf("raft", { ...SERVER, schedule: burst(5, rate), every: "6 s", duration: "18 s" })).state;
-  assert.deepEqual([await stateOf(3000), await stateOf(9000)], ["steady", "unstable"]);
-});
+costly(
+  "a burst that drains is steady wherever it lies in the period, and a lasting overload is not",
+  async () => {
+    const burst = (from: number, rate: number): string =>
+      `0 s=0/s,${from} s=0/s,${from} s=${rate}/s,${from + 1} s=${rate}/s,${from + 1} s=0/s`;
+    const rowAt = (from: number, rate: number): Promise<StudyRow> =>
+      rowOf("raft", { ...SERVER, schedule: burst(from, rate), every: "6 s" });
+    for (const from of [1, 5]) {
+      // The request that arrives t seconds into the burst waits for 2 t.
+      const row = await rowAt(from, 3000);
+      assert.equal(row.state, "steady");
+      assertNear(row, "throughput", 500, 0.03);
+      assertNear(row, "clientLatency", 1, 0.05);
+    }
+    for (const from of [1, 5]) assert.equal((await rowAt(from, 6600)).state, "unstable");
+    const stateOf = async (rate: number): Promise<string> =>
+      (await rowOf("raft", { ...SERVER, schedule: burst(5, rate), every: "6 s", duration: "18 s" })).state;
+    assert.deepEqual([await stateOf(3000), await stateOf(9000)], ["steady", "unstable"]);
+  },
+);
 
 test("a rate at the capacity is told to be lowered, and retries put the client latency first", async () => {
   const { state, reason } = await rowOf("raft", { ...SERVER, rate: 999 });

@@ -13,7 +13,7 @@ import { runInParts } from "../../runs/run-in-parts.ts";
 import { watchRun } from "../../runs/run-progress.ts";
 import { runSeeds, type Task, type Work } from "../../runs/task.ts";
 import { scenario } from "../../scenario/scenario.ts";
-import { slow } from "../../slow.fixture.ts";
+import { costly, slow } from "../../slow.fixture.ts";
 import { raftSystem } from "../../study/study.fixture.ts";
 import { study } from "../../study/study.ts";
 import type { JobOptions, JobProgress } from "../planning/job-options.ts";
@@ -214,7 +214,7 @@ async function firstNotice(
   return first;
 }
 
-slow("a day, a search over days, and a derivation announce themselves", async (t) => {
+costly("a day, a search over days, and a derivation announce themselves", async (t) => {
   const load = workload.schedule([
     { at: 0, rate: 5 },
     { at: 1800, rate: 20 },
@@ -307,7 +307,7 @@ test("the notice names waiting users and timeout if a run with a fault goes far 
   assert.match(causeAt(80_000, 1), /lower operations/);
 });
 
-slow("a slow search for a capacity, which has no arrivals, does not end the estimate", async (t) => {
+costly("a slow search for a capacity, which has no arrivals, does not end the estimate", async (t) => {
   t.mock.method(performance, "now", () => {
     now += 1000;
     return now;

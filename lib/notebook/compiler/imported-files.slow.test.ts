@@ -1,8 +1,10 @@
 /** Tests imports of the user's files and the "Out of date" line, on one kernel that is driven as Jupyter does. */
+
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { costly } from "../../slow.fixture.ts";
 import { KernelClient } from "../kernel/client.ts";
 import type { WireContent } from "../kernel/jupyter-wire.ts";
 import type { MimeBundle } from "../mime.ts";
@@ -128,7 +130,7 @@ test("a rarely used module of Node has its types once a cell or a file imports i
     );
 });
 
-test("a package that is installed after a failed import loads without a restart", async () => {
+costly("a package that is installed after a failed import loads without a restart", async () => {
   writeFileSync(join(topic, "needs.ts"), 'export { seven } from "needed";');
   const uses = {
     imported: 'import { seven } from "imported"; seven',

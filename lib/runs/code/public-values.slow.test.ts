@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fitAmdahl, models, simulation, study } from "../../index.ts";
+import { costly } from "../../slow.fixture.ts";
 import { loadProtocol, VALUES } from "./load-protocol.ts";
 import { currentCode } from "./protocol-code.ts";
 import { libraryVersion } from "./public-values.ts";
@@ -19,23 +20,26 @@ const recording = (name: string, predict: (rate: number) => number) =>
 
 const codeOf = (name: string): string => currentCode(name) ?? assert.fail(`${name} has no code`);
 
-test("a simulation names the public values that it calls, and gets their results on any thread", async () => {
-  recording("written-out", (rate) => 0.002 / (1 - rate * 0.002));
-  const calls = recording("calls-library", (arrivalRate) => {
-    const inputs = { arrivalRate, serviceTime: 0.002 };
-    return (models.mm1(inputs).responseTime + mm1(inputs).responseTime) / 2 + 0 * fitAmdahl.length;
-  });
-  assert.ok(codeOf("calls-library").length < codeOf("written-out").length + 2000);
-  assert.doesNotMatch(codeOf("written-out"), /"api"/, "its workers need not load the whole library");
-  for (const workers of [1, 2]) {
-    const run = { seed: 1, runs: 5, operations: 50, warmUp: 0, workers, progress: false, warn() {} };
-    const { rows } = await study(calls)
-      .sweep({ rate: [100, 300] })
-      .run(run);
-    const means = rows.map(({ measures }) => Number(measures["predicted"]?.mean).toPrecision(6));
-    assert.deepEqual(means, ["0.00250000", "0.00500000"]);
-  }
-});
+costly(
+  "a simulation names the public values that it calls, and gets their results on any thread",
+  async () => {
+    recording("written-out", (rate) => 0.002 / (1 - rate * 0.002));
+    const calls = recording("calls-library", (arrivalRate) => {
+      const inputs = { arrivalRate, serviceTime: 0.002 };
+      return (models.mm1(inputs).responseTime + mm1(inputs).responseTime) / 2 + 0 * fitAmdahl.length;
+    });
+    assert.ok(codeOf("calls-library").length < codeOf("written-out").length + 2000);
+    assert.doesNotMatch(codeOf("written-out"), /"api"/, "its workers need not load the whole library");
+    for (const workers of [1, 2]) {
+      const run = { seed: 1, runs: 5, operations: 50, warmUp: 0, workers, progress: false, warn() {} };
+      const { rows } = await study(calls)
+        .sweep({ rate: [100, 300] })
+        .run(run);
+      const means = rows.map(({ measures }) => Number(measures["predicted"]?.mean).toPrecision(6));
+      assert.deepEqual(means, ["0.00250000", "0.00500000"]);
+    }
+  },
+);
 
 test("a copy that names public values is rejected by another version of the library", (t) => {
   const key = Symbol.for("protolab.version");

@@ -5,6 +5,7 @@ import { formula, network, scenario, simulation, study, traceOnce } from "../../
 import { addSystem, describeSystem } from "../../lab/explore/catalog.ts";
 import { Explored } from "../../lab/explore/study.ts";
 import { readState } from "../../lab/explore/table.ts";
+import { costly } from "../../slow.fixture.ts";
 
 const QUIET = { seed: 1, workers: 1, progress: false } as const;
 const RUN = { ...QUIET, runs: 5 };
@@ -218,23 +219,29 @@ test("a sizing and a built system keep the declared duration and disk", async ()
   assert.equal(built.record({}, "trips").estimate.toFixed(6), (9 * 0.013).toFixed(6));
 });
 
-test("a fit and a relative range scale a distribution, and an older calibration stays constant", async () => {
-  const light = study(scenario(desk, { rate: 10 }));
-  const fitted = await light.calibrate("service", { responseTime: "25 ms" }).run(RUN);
-  assertCovers(fitted.record({}, "responseTime.p99"), 0.025 * Math.log(100));
-  const { distributions: _, ...older } = fitted.calibrations[0];
-  const serviceIn = (fit: object): unknown =>
-    scenario(desk, { calibration: [fit] } as never).system().settings.service;
-  assert.deepEqual([serviceIn(older), older.settings.service.toFixed(3)], [older.settings.service, "0.020"]);
-  const { effects } = await study(desk).sensitivity({ service: "±20%" }, QUIET);
-  assertCovers(effects[0].swing ?? assert.fail(), 0.012 / 0.4 - 0.008 / 0.6);
-  const raft = study(scenario("raft", { fsync: "exponential(mean=1 ms)", rate: 10, operations: 200 }));
-  assert.equal(
-    (await raft.calibrate("fsync", { commitLatency: "3 ms" }).run(RUN)).rows[0].system.disk?.fsync
-      .distribution,
-    "exponential",
-  );
-});
+costly(
+  "a fit and a relative range scale a distribution, and an older calibration stays constant",
+  async () => {
+    const light = study(scenario(desk, { rate: 10 }));
+    const fitted = await light.calibrate("service", { responseTime: "25 ms" }).run(RUN);
+    assertCovers(fitted.record({}, "responseTime.p99"), 0.025 * Math.log(100));
+    const { distributions: _, ...older } = fitted.calibrations[0];
+    const serviceIn = (fit: object): unknown =>
+      scenario(desk, { calibration: [fit] } as never).system().settings.service;
+    assert.deepEqual(
+      [serviceIn(older), older.settings.service.toFixed(3)],
+      [older.settings.service, "0.020"],
+    );
+    const { effects } = await study(desk).sensitivity({ service: "±20%" }, QUIET);
+    assertCovers(effects[0].swing ?? assert.fail(), 0.012 / 0.4 - 0.008 / 0.6);
+    const raft = study(scenario("raft", { fsync: "exponential(mean=1 ms)", rate: 10, operations: 200 }));
+    assert.equal(
+      (await raft.calibrate("fsync", { commitLatency: "3 ms" }).run(RUN)).rows[0].system.disk?.fsync
+        .distribution,
+      "exponential",
+    );
+  },
+);
 
 test("an open formula is extended to users on request, and a plain number takes any formula", async () => {
   const open = "rho = rate * service; rho < 1; responseTime = service / (1 - rho)";
@@ -294,7 +301,7 @@ test("a run's events name each process, wait, and line, within a range and a lim
   assert.match(later.notes[0], /limit of 6 events/);
 });
 
-test("a leak, a deadlock, and a long job each name the holder in their own words", async () => {
+costly("a leak, a deadlock, and a long job each name the holder in their own words", async () => {
   const blocked = simulation("blocked", { rate: "1000/s", cause: ["long", "leak", "deadlock"] }, (sim) => {
     const archive = sim.resource("archive");
     sim.spawn(function* backup() {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sized } from "../../cases.fixture.ts";
 import { defineProtocol, type Operation, runOnce, scenario, simulation, study } from "../../index.ts";
+import { costly } from "../../slow.fixture.ts";
 
 const quorum = simulation("quorum", { nodes: 3, rate: "100/s" }, (sim) =>
   sim.arrivals(function* () {
@@ -95,7 +96,7 @@ test("a crash ends a node's processes and loses its messages, and a restart star
   assert.deepEqual(under("partition groups=0|1 at=2s lasts=4s"), [1, 6]);
 });
 
-test("a sweep of nodes and bandwidth finds the saturated link, and testbeds and faults apply", async () => {
+costly("a sweep of nodes and bandwidth finds the saturated link, and testbeds and faults apply", async () => {
   const options = { seed: 1, operations: sized(400, 1000), runs: 5, workers: 1 };
   const result = await study(scenario(quorum, { rate: 2000, bandwidth: "100 Mbit/s" }))
     .sweep({ nodes: [3, 9] })

@@ -8,6 +8,7 @@ import { raft } from "../../protocols/builders.ts";
 import { protocolNamed } from "../../protocols/index.ts";
 import { expectLongRuns, simulateOneOfMany, withEagerFeedback } from "../../runs/long-runs.ts";
 import { simulateRun } from "../../simulation/timed/run.ts";
+import { costly } from "../../slow.fixture.ts";
 
 const run = (long?: { readonly from: number; begins(): number }) =>
   simulateRun(
@@ -37,7 +38,7 @@ test("a run switches to long mode once, after the event threshold, without chang
   run({ from: short.events + 1, begins: () => assert.fail("the run ended before the threshold") });
 });
 
-test("V8's inlining budget is raised once for long runs, without changing their results", () => {
+costly("V8's inlining budget is raised once for long runs, without changing their results", () => {
   const flags: string[] = [];
   const honest = v8.setFlagsFromString;
   v8.setFlagsFromString = (flag) => flags.push(flag);

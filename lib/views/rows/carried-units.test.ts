@@ -20,7 +20,7 @@ import {
   simulation,
   study,
 } from "protolab";
-import { slow } from "../../slow.fixture.ts";
+import { costly, slow } from "../../slow.fixture.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "protolab-carried-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -151,7 +151,7 @@ test("rows serve as the points of a builder, as a selection, and as a study's po
   assert.match(String(mock.calls[0]?.arguments), /y is in us only in some rows/);
 });
 
-slow("the point of a derivation may be a row", async () => {
+costly("the point of a derivation may be a row", async () => {
   const { rows } = await study(scenario("raft")).perRequest({
     at: read("payload\n64 KiB")[0],
     progress: false,

@@ -1,4 +1,5 @@
 /** Tests that the figures of results show their tables, also as records, after loading, and with a later model. */
+
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,6 +13,7 @@ import { asMimeBundle } from "../../notebook/mime.ts";
 import { withShownModels } from "../../results/shown-models.ts";
 import { formula } from "../../scenario/formula.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
+import { costly } from "../../slow.fixture.ts";
 import { loadResult } from "../../study/stored-result.ts";
 import { study } from "../../study/study.ts";
 import type { StudyResult } from "../../study/study-result.ts";
@@ -239,7 +241,7 @@ test("an unsettled point is marked, and its value does not set the scale", () =>
   );
 });
 
-test("the chart of errors has every point that the table compares", async () => {
+costly("the chart of errors has every point that the table compares", async () => {
   const settings = { testbed: "regions", nodes: 5, rate: 100, measure: "clientLatency.p99" };
   const both = await subject(["raft", "epaxos"], settings, { conflictRate: [0, 0.1, 1] }).run(RUN);
   const drawn = viewOf(both.comparisonPlot()).traces.flatMap(({ mode, x }) => (mode === "markers" ? x : []));

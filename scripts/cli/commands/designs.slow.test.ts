@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { costly } from "../../../lib/slow.fixture.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 
@@ -28,7 +29,7 @@ test("sweep takes designs with or without a system before them", async () => {
   assert.match(await run("sweep", "--design", LEASES, "--design", "Leases: zab"), /got "Leases" twice/);
 });
 
-test("difference names its designs, and applies a shared setting to the systems that have it", async () => {
+costly("difference names its designs, and applies a shared setting to the systems that have it", async () => {
   const text = await run(
     "difference",
     "raft",

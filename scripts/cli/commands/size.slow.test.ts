@@ -1,8 +1,10 @@
 /** Tests `size` on problems whose solutions follow from queueing theory or from counting replicas. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SizingAnswer } from "../../../lib/analyses/sizing/result.ts";
 import { thorough } from "../../../lib/cases.fixture.ts";
+import { costly } from "../../../lib/slow.fixture.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
 
@@ -39,7 +41,7 @@ thorough("surviving a zone failure uses the worst zone, regardless of the order 
   }
 });
 
-test("the result survives every listed failure, and reports the size that each one needs", async () => {
+costly("the result survives every listed failure, and reports the size that each one needs", async () => {
   // 1/(100 - 150/n) s <= 25 ms needs n = 3 live servers.
   const question = `${MM1} | rate=150/s | --find servers=1:40 | --meet clientLatency <= 25 ms`;
   const found = await size(`${question} | --survive 3 servers | --survive 1 server`);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { thorough } from "../../../lib/cases.fixture.ts";
 import { scenario, study } from "../../../lib/index.ts";
-import { slow } from "../../../lib/slow.fixture.ts";
+import { costly, slow } from "../../../lib/slow.fixture.ts";
 import { holdJson } from "../../tests/e2e/json-shapes.fixture.ts";
 import { runCli } from "../cli.ts";
 import { recordingTerminal } from "./recording-terminal.ts";
@@ -77,7 +77,7 @@ test("mistakes get one line", async () => {
   }
 });
 
-slow("derive gives a setting only to the systems that have it", async () => {
+costly("derive gives a setting only to the systems that have it", async () => {
   const { code, out, err } = await run("derive chain,pig-paxos nodes=5 groups=2 --per-request");
   assert.deepEqual([code, err], [0, ""]);
   assert.match(out, /Chain.*PigPaxos/s);

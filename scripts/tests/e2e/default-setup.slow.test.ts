@@ -5,7 +5,7 @@ import { formula, scenario, study } from "../../../lib/index.ts";
 import { productIndex } from "../../../lib/products/index.ts";
 import { protocolIndex } from "../../../lib/protocols/index.ts";
 import { readSystem } from "../../../lib/scenario/systems.ts";
-import { slow } from "../../../lib/slow.fixture.ts";
+import { costly, slow } from "../../../lib/slow.fixture.ts";
 
 type Settings = Readonly<Record<string, string | number>>;
 
@@ -40,7 +40,7 @@ slow("the copies of a large write share the leader's link, unless the transport 
     );
 });
 
-slow("a system without a single leader spreads its requests over all nodes", async () => {
+costly("a system without a single leader spreads its requests over all nodes", async () => {
   // Of five nodes, one handles 14 messages for a write, and each of the others 3.
   const perWrite = (5e-6 * (14 + 4 * 3)) / 5;
   for (const system of ["epaxos", "mencius"])
@@ -157,7 +157,7 @@ slow("below a table is only what could change its conclusion", async () => {
   assert.match(below({ verbose: true }).join(), /warm-up of 100.*leaderCommitLatency.*clients=near leader/);
 });
 
-slow("a paired comparison gives each design its usual clients, and all of them one workload", async () => {
+costly("a paired comparison gives each design its usual clients, and all of them one workload", async () => {
   const options = { seed: 1, workers: 1, progress: false, operations: 400, measure: "cpuUtilisationMax" };
   const pair = { Raft: {}, EPaxos: { system: "epaxos" } };
   const { designs } = await study(scenario("raft", { rate: 10_000 })).difference(pair, options);
@@ -170,7 +170,7 @@ slow("a paired comparison gives each design its usual clients, and all of them o
   );
 });
 
-slow("probes keep clients at every server, also if a master has none", async () => {
+costly("probes keep clients at every server, also if a master has none", async () => {
   const { rows } = await study(scenario("two-phase-commit", { rate: 2000 }))
     .sweep({ nodes: [3, 5] })
     .compareWith("derived")

@@ -1,10 +1,12 @@
 /** Checks that commands respond promptly to Ctrl-C and SIGTERM, and exit with the matching code. */
+
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
+import { costly } from "../../../lib/slow.fixture.ts";
 import { set } from "./bad-input.fixture.ts";
 import { endOf, startCommand } from "./command.fixture.ts";
 
@@ -23,7 +25,7 @@ test("a long simulation exits with 130 on Ctrl-C and 143 on SIGTERM", async () =
   assert.deepEqual(await Promise.all(codes), [130, 143]);
 });
 
-test("a simulation that runs longer than estimated still responds to a signal", async () => {
+costly("a simulation that runs longer than estimated still responds to a signal", async () => {
   const child = startCommand(["simulate", "raft", ...set("seed=1", "nodes=31", "operations=28000")]);
   let shown = "";
   child.stderr?.on("data", (text) => {
@@ -48,23 +50,26 @@ test("a study file with an infinite loop can be interrupted", async () => {
   assert.equal(child.signalCode, "SIGINT"); // A shell reports this as exit code 130.
 });
 
-test("a derivation for a large cluster reports its progress, and says that a signal stopped it", async () => {
-  const settings = ["rate=10/s", "operations=10", "runs=5", "--seed", "1", "--workers", "1"];
-  const child = startCommand([
-    "sweep",
-    "raft",
-    "--over",
-    "nodes=2000,2002",
-    "--model",
-    "derived",
-    ...settings,
-  ]);
-  let shown = "";
-  child.stderr?.once("data", () => child.kill("SIGTERM"));
-  for (const stream of [child.stdout, child.stderr]) stream?.on("data", (text) => (shown += String(text)));
-  assert.equal(await endOf(child), 143);
-  assert.match(shown, /deriving closed forms, 0 probes[\s\S]*stopped: 0 of 2 points/);
-});
+costly(
+  "a derivation for a large cluster reports its progress, and says that a signal stopped it",
+  async () => {
+    const settings = ["rate=10/s", "operations=10", "runs=5", "--seed", "1", "--workers", "1"];
+    const child = startCommand([
+      "sweep",
+      "raft",
+      "--over",
+      "nodes=2000,2002",
+      "--model",
+      "derived",
+      ...settings,
+    ]);
+    let shown = "";
+    child.stderr?.once("data", () => child.kill("SIGTERM"));
+    for (const stream of [child.stdout, child.stderr]) stream?.on("data", (text) => (shown += String(text)));
+    assert.equal(await endOf(child), 143);
+    assert.match(shown, /deriving closed forms, 0 probes[\s\S]*stopped: 0 of 2 points/);
+  },
+);
 
 test("a command without partial results says that a signal stopped it", async () => {
   const child = startCommand(["derive", "raft", "--workers", "1"]);

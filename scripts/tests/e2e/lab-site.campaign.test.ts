@@ -11,7 +11,7 @@ import { after, before, describe, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import type { Browser, Page } from "playwright-core";
-import { sized, thorough } from "../../../lib/cases.fixture.ts";
+import { thorough } from "../../../lib/cases.fixture.ts";
 import { launchBrowser, skip } from "../../../lib/charts/export/browser.fixture.ts";
 import { queryOf, STORIES, subjectOf } from "../../../lib/lab/explore/stories.ts";
 import { readState } from "../../../lib/lab/explore/table.ts";
@@ -194,7 +194,7 @@ describe("the published site", { skip }, () => {
     await page.close();
   });
 
-  test("at 1440 x 900, every story shows its subject without scrolling", async () => {
+  thorough("at 1440 x 900, every story shows its subject without scrolling", async () => {
     const subjects = {
       curve: [".curve svg"],
       crash: [".motion canvas", ".time-line svg", '.motion button:text-is("Pause")'],
@@ -204,7 +204,7 @@ describe("the published site", { skip }, () => {
     const page = await open(`${host}index.html`, 1440);
     assert.equal(await page.locator(".card img").count(), STORIES.length);
     const oneOfEach = new Map(STORIES.map((story) => [subjectOf(readState(story.state)), story]));
-    for (const story of sized([...oneOfEach.values()], STORIES)) {
+    for (const story of STORIES) {
       await page.goto(`${host}explore.html?${queryOf(story)}`);
       const selectors = subjects[subjectOf(readState(story.state))];
       for (const selector of selectors) await page.waitForSelector(selector);

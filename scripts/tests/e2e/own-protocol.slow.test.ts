@@ -1,4 +1,5 @@
 /** Tests user-defined protocols on the command line, as described in `docs/guides/your-own-protocol.md`. */
+
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,6 +7,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { codePath } from "../../../lib/files/package-paths.ts";
 import { closeWorkers } from "../../../lib/runs/threads.ts";
+import { costly } from "../../../lib/slow.fixture.ts";
 import { runCli } from "../../cli/cli.ts";
 import { recordingTerminal } from "../../cli/commands/recording-terminal.ts";
 import { snippets } from "../../tools/docs/snippets.ts";
@@ -31,19 +33,31 @@ async function run(...words: string[]): Promise<{ code: number | null; out: stri
   return { code, ...terminal.written };
 }
 
-test("check passes the example store, catches the manual's injected bug, and replays the failing walk", async () => {
-  const right = await run("check", store, "--walks", "500", "--schedules", "5", "--workers", "2");
-  assert.equal(right.code, 0, right.err);
-  assert.match(right.out, /^my-store\n +500 walks +0 violations\n +5 fault schedules +0 violations\n$/);
-  const wrong = await run("check", buggy, "--walks", "300", "--schedules", "5", "--mutant", "reads-anywhere");
-  assert.equal(wrong.code, 0, wrong.err);
-  const [, violations] = /300 walks +(\d+) violations/.exec(wrong.out) ?? [];
-  assert.ok(Number(violations) > 30, wrong.out);
-  const [, words, hash] = /replay: npx protolab (check .*--seed \d+) +# trace (\w+)/.exec(wrong.err) ?? [];
-  assert.ok(words.includes(buggy), words);
-  const again = await run(...words.split(" "));
-  assert.match(again.out, new RegExp(`trace ${hash}\nhistory history: key`));
-});
+costly(
+  "check passes the example store, catches the manual's injected bug, and replays the failing walk",
+  async () => {
+    const right = await run("check", store, "--walks", "500", "--schedules", "5", "--workers", "2");
+    assert.equal(right.code, 0, right.err);
+    assert.match(right.out, /^my-store\n +500 walks +0 violations\n +5 fault schedules +0 violations\n$/);
+    const wrong = await run(
+      "check",
+      buggy,
+      "--walks",
+      "300",
+      "--schedules",
+      "5",
+      "--mutant",
+      "reads-anywhere",
+    );
+    assert.equal(wrong.code, 0, wrong.err);
+    const [, violations] = /300 walks +(\d+) violations/.exec(wrong.out) ?? [];
+    assert.ok(Number(violations) > 30, wrong.out);
+    const [, words, hash] = /replay: npx protolab (check .*--seed \d+) +# trace (\w+)/.exec(wrong.err) ?? [];
+    assert.ok(words.includes(buggy), words);
+    const again = await run(...words.split(" "));
+    assert.match(again.out, new RegExp(`trace ${hash}\nhistory history: key`));
+  },
+);
 
 test("a study that imports the store runs on two threads and agrees with the model", async () => {
   const { code, out, err } = await run("sweep", join(folder, "store-study.ts"), "--workers", "2");

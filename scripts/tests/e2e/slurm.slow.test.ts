@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { codePath } from "../../../lib/files/package-paths.ts";
 import { arrayOf, wordsOf } from "../../../lib/runs/slurm.ts";
+import { costly } from "../../../lib/slow.fixture.ts";
 import {
   type PartsJob,
   recordedJobs,
@@ -48,55 +49,58 @@ const sbatch = (does: string): string => `for script; do echo "$script" >> '${at
 cd "\${script%/*}"; ${does}
 echo 41`;
 
-test("a failed part is reported with its last log line, and rerunning the command resubmits only that part", async () => {
-  const out = at("was swept");
-  const words = [
-    "--on",
-    "slurm",
-    "--slurm",
-    "--partition=debug --comment='a b'",
-    "--parts",
-    "2",
-    "--out",
-    out,
-  ];
-  assert.equal((await ran("--seed", "7", "--part", "1/2", "--out", out)).code, 0);
-  play({ sbatch: sbatch('echo "no luck" > 2.log'), squeue: FORGOTTEN });
-  const first = await ran(...words);
-  assert.equal(first.code, 1);
-  assert.match(
-    first.err,
-    /swept: 1 of 3 points are missing at least 5 runs, in part 2 of 2; part 2 ended with "no luck"; to simulate them on this machine, run: npx protolab collect ".*was swept" --finish\n$/,
-  );
-  assert.deepEqual(readFileSync(at("words"), "utf8").split("\n").slice(0, -1), [
-    "--parsable",
-    "--array=2",
-    "--job-name=three",
-    `--output=${out}/parts/%a.log`,
-    "--open-mode=append",
-    "--requeue",
-    "--partition=debug",
-    "--comment=a b",
-    `${out}/parts/slurm.sh`,
-  ]);
-  const runs = 'SLURM_ARRAY_JOB_ID=41 SLURM_ARRAY_TASK_ID=2 SLURM_JOB_ID=41 /bin/sh "$script" > 2.log 2>&1';
-  play({ sbatch: sbatch(runs), squeue: FORGOTTEN });
-  assert.equal((await ran(...words)).code, 0, readFileSync(join(out, "parts", "2.log"), "utf8"));
-  assert.equal((await ran("--seed", "7", "--out", at("whole"))).code, 0);
-  for (const name of ["rows.csv", "rows.parquet", "result.json"])
-    assert.deepEqual(readFileSync(join(out, name)), readFileSync(at("whole", name)), name);
-  // All parts are finished, so Slurm is not called.
-  play({});
-  assert.equal((await ran(...words)).code, 0);
+costly(
+  "a failed part is reported with its last log line, and rerunning the command resubmits only that part",
+  async () => {
+    const out = at("was swept");
+    const words = [
+      "--on",
+      "slurm",
+      "--slurm",
+      "--partition=debug --comment='a b'",
+      "--parts",
+      "2",
+      "--out",
+      out,
+    ];
+    assert.equal((await ran("--seed", "7", "--part", "1/2", "--out", out)).code, 0);
+    play({ sbatch: sbatch('echo "no luck" > 2.log'), squeue: FORGOTTEN });
+    const first = await ran(...words);
+    assert.equal(first.code, 1);
+    assert.match(
+      first.err,
+      /swept: 1 of 3 points are missing at least 5 runs, in part 2 of 2; part 2 ended with "no luck"; to simulate them on this machine, run: npx protolab collect ".*was swept" --finish\n$/,
+    );
+    assert.deepEqual(readFileSync(at("words"), "utf8").split("\n").slice(0, -1), [
+      "--parsable",
+      "--array=2",
+      "--job-name=three",
+      `--output=${out}/parts/%a.log`,
+      "--open-mode=append",
+      "--requeue",
+      "--partition=debug",
+      "--comment=a b",
+      `${out}/parts/slurm.sh`,
+    ]);
+    const runs = 'SLURM_ARRAY_JOB_ID=41 SLURM_ARRAY_TASK_ID=2 SLURM_JOB_ID=41 /bin/sh "$script" > 2.log 2>&1';
+    play({ sbatch: sbatch(runs), squeue: FORGOTTEN });
+    assert.equal((await ran(...words)).code, 0, readFileSync(join(out, "parts", "2.log"), "utf8"));
+    assert.equal((await ran("--seed", "7", "--out", at("whole"))).code, 0);
+    for (const name of ["rows.csv", "rows.parquet", "result.json"])
+      assert.deepEqual(readFileSync(join(out, name)), readFileSync(at("whole", name)), name);
+    // All parts are finished, so Slurm is not called.
+    play({});
+    assert.equal((await ran(...words)).code, 0);
 
-  for (const part of [1, 2]) makeForeign(join(out, "parts", `${part}.journal`));
-  const terminal = recordingTerminal();
-  assert.equal(await runCli(["collect", out, "--quiet"], terminal), 1);
-  assert.match(
-    terminal.written.err,
-    /: 3 of 3 points are missing at least 15 runs, in parts 1, 2 of 2; 15 recorded runs come from a different simulator version, .* with Protolab \S+\); /,
-  );
-});
+    for (const part of [1, 2]) makeForeign(join(out, "parts", `${part}.journal`));
+    const terminal = recordingTerminal();
+    assert.equal(await runCli(["collect", out, "--quiet"], terminal), 1);
+    assert.match(
+      terminal.written.err,
+      /: 3 of 3 points are missing at least 15 runs, in parts 1, 2 of 2; 15 recorded runs come from a different simulator version, .* with Protolab \S+\); /,
+    );
+  },
+);
 
 /**
  * Makes a journal look as if another version wrote it. Uses format 1, whose lines carry no version of their

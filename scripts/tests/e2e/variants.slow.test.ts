@@ -1,4 +1,5 @@
 /** Tests the manual's variants and client protocol, and the tools that debug a user's protocol. */
+
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,6 +7,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { codePath } from "../../../lib/files/package-paths.ts";
 import { closeWorkers } from "../../../lib/runs/threads.ts";
+import { costly } from "../../../lib/slow.fixture.ts";
 import { runCli } from "../../cli/cli.ts";
 import { recordingTerminal } from "../../cli/commands/recording-terminal.ts";
 import { snippets } from "../../tools/docs/snippets.ts";
@@ -73,7 +75,7 @@ test("the template pays for the payloads that it writes to disk", async () => {
   assert.match(await run(`sweep --over rate=1/s ${settings} clients=leader ${SHORT}`, store), / 1 +12\.[34]/);
 });
 
-test("a dropped request fails check, and is explained", async () => {
+costly("a dropped request fails check, and is explained", async () => {
   const file = protocolFile(
     "hung",
     `answers: "none", request: (_, op, c) => c.send(1, { kind: "go", op }),

@@ -1,6 +1,6 @@
 /** Overload is detected under faults too, and a latency spike from a fault is not mistaken for overload. */
+
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { few, thorough } from "../../../lib/cases.fixture.ts";
 import type { FaultSpec } from "../../../lib/core/spec/fault-types.ts";
 import { fault } from "../../../lib/core/spec/faults.ts";
@@ -9,6 +9,7 @@ import { networks } from "../../../lib/core/spec/networks.ts";
 import { type WorkloadOptions, workload } from "../../../lib/core/spec/workloads.ts";
 import type { LoadState } from "../../../lib/measure/diagnosis/state.ts";
 import { raft } from "../../../lib/protocols/builders.ts";
+import { costly } from "../../../lib/slow.fixture.ts";
 import { study } from "../../../lib/study/study.ts";
 
 /** Returns the state of a Raft cluster whose leader's CPU sustains about 319 requests per second. */
@@ -47,12 +48,15 @@ thorough("400 requests per second at a capacity of 319 are unstable under any fa
   assert.equal(await stateUnder([ONCE], 400, { timeout: 0.5 }), "unstable");
 });
 
-test("a permanent fault that causes overload is unstable, but a temporary or recurring one is not", async () => {
-  const slow = { node: 0, factor: 2 } as const;
-  assert.equal(await stateUnder([fault.slowNode({ ...slow, at: 6 })], 220), "unstable");
-  assert.equal(await stateUnder([fault.slowNode({ ...slow, at: 6, lasts: 2 })], 220), "steady");
-  for (const faults of [[ALL_ALONG], [ONCE], [AGAIN]])
-    assert.equal(await stateUnder(faults, 220), "steady", JSON.stringify(faults));
-  const crash = fault.crash({ node: 0, at: 10, lasts: 2 });
-  assert.equal(await stateUnder([crash], 200, { retry: 20 }), "steady");
-});
+costly(
+  "a permanent fault that causes overload is unstable, but a temporary or recurring one is not",
+  async () => {
+    const slow = { node: 0, factor: 2 } as const;
+    assert.equal(await stateUnder([fault.slowNode({ ...slow, at: 6 })], 220), "unstable");
+    assert.equal(await stateUnder([fault.slowNode({ ...slow, at: 6, lasts: 2 })], 220), "steady");
+    for (const faults of [[ALL_ALONG], [ONCE], [AGAIN]])
+      assert.equal(await stateUnder(faults, 220), "steady", JSON.stringify(faults));
+    const crash = fault.crash({ node: 0, at: 10, lasts: 2 });
+    assert.equal(await stateUnder([crash], 200, { retry: 20 }), "steady");
+  },
+);

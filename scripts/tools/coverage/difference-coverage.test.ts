@@ -5,10 +5,10 @@ import { cases } from "../../../lib/cases.fixture.ts";
 import { packagePath } from "../../../lib/files/package-paths.ts";
 import { readDataFile } from "../../../lib/input/data-file.ts";
 import { inThisThread } from "../../../lib/runs/executor.ts";
-import { slow } from "../../../lib/slow.fixture.ts";
+import { costly } from "../../../lib/slow.fixture.ts";
 import { CHANGES, measureDifferenceCoverage } from "./difference-coverage.ts";
 
-slow("the intervals of a few differences contain the exact value", async () => {
+costly("the intervals of a few differences contain the exact value", async () => {
   const seeds = cases(100);
   const options = { seeds, executor: inThisThread, signal: new AbortController().signal, progress() {} };
   const [{ truth, intervals, covered }] = await measureDifferenceCoverage(options, CHANGES.slice(0, 1));

@@ -12,7 +12,7 @@ import {
 } from "../../../core/distributions.ts";
 import { RandomStream } from "../../../core/random/random.ts";
 import { publishedTable } from "../../../input/published-table.ts";
-import { slow } from "../../../slow.fixture.ts";
+import { costly, slow } from "../../../slow.fixture.ts";
 import { electionTime } from "./election-time.ts";
 import { electionTimeLaw } from "./election-time-distribution.ts";
 import { splitVote } from "./split-vote.ts";
@@ -131,7 +131,7 @@ test("splitVoteVariable matches the closed form for two servers and is scale-inv
   near(splitVoteVariable({ nodes: 5, available: 5, timeoutRange: 1, request: 0 }).expectedTerms, 1, 1e-14);
 });
 
-slow("splitVoteVariable matches simulated terms, including reordered requests", () => {
+costly("splitVoteVariable matches simulated terms, including reordered requests", () => {
   const laws = [uniform(0.1, 0.2), exponential(0.1), lognormal({ p50: 0.1, p99: 0.3 })];
   const runs = cases(40_000);
   for (const [nodes, available] of [

@@ -10,7 +10,7 @@ import { workload } from "../../../core/spec/workloads.ts";
 import { models } from "../../../models/index.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type RunResult, simulateRun } from "../../../simulation/timed/run.ts";
-import { slow } from "../../../slow.fixture.ts";
+import { costly, slow } from "../../../slow.fixture.ts";
 import { systemBuilder } from "../../system.ts";
 import { blockStore, blockStoreRules } from "./block-store.ts";
 
@@ -47,7 +47,7 @@ slow(
   },
 );
 
-slow("a 6 + 3 erasure code reads six fragments per rebuild and tolerates three dead nodes", () => {
+costly("a 6 + 3 erasure code reads six fragments per rebuild and tolerates three dead nodes", () => {
   const code = { copies: 9, rebuiltFrom: 6, blocks: 200, deadAfter: 30 };
   const { own, messages } = run(21, code);
   const packets = Math.ceil(64e6 / 1e6);

@@ -9,7 +9,7 @@ import { ms, us } from "../../../core/units.ts";
 import { campaign } from "../../../fuzzing/campaign.ts";
 import { erased } from "../../../simulation/protocol.ts";
 import { type SimulateOptions, simulateRun } from "../../../simulation/timed/run.ts";
-import { slow } from "../../../slow.fixture.ts";
+import { costly, slow } from "../../../slow.fixture.ts";
 import { pbft as build } from "../../builders.ts";
 import { pbft } from "./pbft.ts";
 import type { Ctx } from "./state.ts";
@@ -106,7 +106,7 @@ test("a crashed primary causes one outage of three timeouts", () => {
   assert.ok(longest > 0.59 && longest < 0.62, `${longest} s`);
 });
 
-slow("f Byzantine nodes out of 3f + 1 cannot cause conflicting batches, but f + 1 can", () => {
+costly("f Byzantine nodes out of 3f + 1 cannot cause conflicting batches, but f + 1 can", () => {
   const runs = { walks: cases(500), schedules: cases(20), nodes: 4 };
   const { walks, schedules } = campaign(erased(pbft), runs);
   assert.equal(walks.violations + schedules.violations + schedules.stuck, 0);

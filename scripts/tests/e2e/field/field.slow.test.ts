@@ -2,10 +2,12 @@
  * Public simulators, redone as processes from their descriptions. A number must lie in the confidence interval, or within
  * 5% of the estimate. The reference values come from running the originals, or from calculation.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sized } from "../../../../lib/cases.fixture.ts";
 import { shareInterval, study } from "../../../../lib/index.ts";
+import { costly } from "../../../../lib/slow.fixture.ts";
 import { backoff } from "./backoff.fixture.ts";
 import { collapse } from "./collapse.fixture.ts";
 import { disciplines } from "./disciplines.fixture.ts";
@@ -22,7 +24,7 @@ function holds(
   assert.ok(isNear || (low <= stated && stated <= high), `${estimate} (${low} to ${high}) for ${stated}`);
 }
 
-test("backoff: writes and time to finish", async () => {
+costly("backoff: writes and time to finish", async () => {
   const stated = { limit: [1851, 62.9], equal: [811, 6.61], full: [795, 4.96], none: [2425, 2.04] };
   const result = await study(backoff)
     .sweep({ policy: Object.keys(stated) })

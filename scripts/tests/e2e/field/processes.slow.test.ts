@@ -13,6 +13,7 @@ import {
   study,
   weibull,
 } from "../../../../lib/index.ts";
+import { costly } from "../../../../lib/slow.fixture.ts";
 import { EXACT_QUEUES, pool } from "./queues.fixture.ts";
 
 const ONE_THREAD = { seed: 1, workers: 1 };
@@ -28,30 +29,33 @@ test("queues of processes are within 5% of their exact results", async () => {
   }
 });
 
-test("a formula predicts a user's quantity, an overload names its queue, and no output mentions nodes", async () => {
-  const erlang = formula(
-    "Erlang C",
-    "a = rate * service; response = service + erlangC(servers, a) * service / (servers - a); a < servers",
-  );
-  const result = await study(pool)
-    .sweep({ rate: [100, 300, 500] })
-    .compareWith(erlang)
-    .run(ONE_THREAD);
-  assert.ok(result.agrees({ where: { rate: [100, 300] } }));
-  assert.equal(result.at({ rate: 500 }).measures.response, null);
-  assert.match(result.at({ rate: 500 }).reason ?? "", /queue "servers", 100% busy/);
-  const folder = mkdtempSync(join(tmpdir(), "processes-"));
-  try {
-    await result.export(folder);
-    const texts = ["rows.csv", "table.tex", "figures/response.caption.txt"].map((name) =>
-      readFileSync(join(folder, name), "utf8"),
+costly(
+  "a formula predicts a user's quantity, an overload names its queue, and no output mentions nodes",
+  async () => {
+    const erlang = formula(
+      "Erlang C",
+      "a = rate * service; response = service + erlangC(servers, a) * service / (servers - a); a < servers",
     );
-    assert.doesNotMatch([result.table({ verbose: true }), ...texts].join(), /node|cpu|egress/i);
-    assert.equal(JSON.stringify(loadResult(folder).records()), JSON.stringify(result.records()));
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-});
+    const result = await study(pool)
+      .sweep({ rate: [100, 300, 500] })
+      .compareWith(erlang)
+      .run(ONE_THREAD);
+    assert.ok(result.agrees({ where: { rate: [100, 300] } }));
+    assert.equal(result.at({ rate: 500 }).measures.response, null);
+    assert.match(result.at({ rate: 500 }).reason ?? "", /queue "servers", 100% busy/);
+    const folder = mkdtempSync(join(tmpdir(), "processes-"));
+    try {
+      await result.export(folder);
+      const texts = ["rows.csv", "table.tex", "figures/response.caption.txt"].map((name) =>
+        readFileSync(join(folder, name), "utf8"),
+      );
+      assert.doesNotMatch([result.table({ verbose: true }), ...texts].join(), /node|cpu|egress/i);
+      assert.equal(JSON.stringify(loadResult(folder).records()), JSON.stringify(result.records()));
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  },
+);
 
 test("a label becomes a column, and a formula can use it", async () => {
   const result = await study(scenario(pool, EXACT_QUEUES.priorities.settings)).run(ONE_THREAD);
@@ -123,7 +127,7 @@ thorough(
   },
 );
 
-test("arrivals that take far longer than the default run are not mistaken for overload", async () => {
+costly("arrivals that take far longer than the default run are not mistaken for overload", async () => {
   const slow = simulation("slow", { rate: "200/s" }, (sim) => sim.arrivals(() => sim.sleep("100 s")));
   const result = await study(slow).run(ONE_THREAD);
   assert.equal(result.rows[0].state, "steady");
@@ -206,7 +210,7 @@ test("under overload, a time without a label is unknown if it stays level, and i
   assert.match(advised[0].message, /label/);
 });
 
-test("a growing quantity is named, and leaves the others their means", async () => {
+costly("a growing quantity is named, and leaves the others their means", async () => {
   const logged = simulation("logged", { rate: "50/s" }, (sim) => {
     let entries = 0;
     sim.arrivals(function* () {

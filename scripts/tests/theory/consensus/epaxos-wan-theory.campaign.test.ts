@@ -2,8 +2,10 @@
  * Compares simulated wide-area EPaxos under conflicts with the model, which considers pairs of interfering
  * commands.
  */
+
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { thorough } from "../../../../lib/cases.fixture.ts";
 import { popularity } from "../../../../lib/core/random/key-popularity.ts";
 import { RandomStream } from "../../../../lib/core/random/random.ts";
 import { networks } from "../../../../lib/core/spec/networks.ts";
@@ -98,15 +100,18 @@ test("with named fast quorums, the model is within 2% up to 2 commands per key p
   assert.ok(said[3].error > -0.06 && said[3].error < -0.02, JSON.stringify(said));
 });
 
-test("with first-reply fast quorums, dependency chains matter sooner: the model misses 2% at 2 commands per key, and by about 7% at 4", async () => {
-  const said = await amongChains("first");
-  assert.deepEqual(
-    said.map(({ verdict }) => verdict),
-    ["agrees", "agrees", "differs", "differs"],
-    JSON.stringify(said),
-  );
-  assert.ok(said[3].error > -0.09 && said[3].error < said[2].error, JSON.stringify(said));
-});
+thorough(
+  "with first-reply fast quorums, dependency chains matter sooner: the model misses 2% at 2 commands per key, and by about 7% at 4",
+  async () => {
+    const said = await amongChains("first");
+    assert.deepEqual(
+      said.map(({ verdict }) => verdict),
+      ["agrees", "agrees", "differs", "differs"],
+      JSON.stringify(said),
+    );
+    assert.ok(said[3].error > -0.09 && said[3].error < said[2].error, JSON.stringify(said));
+  },
+);
 
 test("commands on other keys do not affect latency: the model still agrees with 100 times the keys and commands", async () => {
   const random = new RandomStream(1, 2, 3, 4);

@@ -1,6 +1,8 @@
 /** Compares simulated failure detector quality with the model across loss, jitter, and timeout. */
+
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { sampled } from "../../../../lib/cases.fixture.ts";
 import { exponential } from "../../../../lib/core/distributions.ts";
 import { fault } from "../../../../lib/core/spec/faults.ts";
 import { networks } from "../../../../lib/core/spec/networks.ts";
@@ -24,7 +26,7 @@ for (const detector of Object.keys(TOLERANCE) as Detector[])
   test(`${detector}: mistake rate, mistake duration, and accuracy are within ${100 * TOLERANCE[detector]}% of the model`, () =>
     assertAgrees(
       detector,
-      { loss: [0.05, 0.2], jitter: [0.01, 0.15], until: [...UNTIL[detector]] },
+      { loss: [0.05, 0.2], jitter: [0.01, 0.15], until: [...sampled(UNTIL[detector], 2)] },
       { horizon: "20 h", maxRuns: 40, workers: 1 },
       ({ loss, jitter, until }) =>
         detector === "phi-accrual" && loss === 0.05 && jitter === 0.01 && until === 4,
