@@ -84,10 +84,11 @@ const isCostlyPlateau = (subject: Subject, before: Trial, now: Trial): boolean =
   Math.abs(now.result.throughput / before.result.throughput - 1) <= AGREEMENT;
 
 /** Returns the mean of two such runs. Later runs follow the one with fewer users, which is shorter. */
-function plateauOf(subject: Subject, before: Trial, { throughput }: RunResult): Saturation {
-  const found = withoutLockstep(subject, before);
+function plateauOf(subject: Subject, before: Trial, now: RunResult): Saturation {
+  const isFull = busiestIn(now) >= FULL;
+  const found = isFull ? { ...saturationIn(before), limit: limitIn(now) } : withoutLockstep(subject, before);
   if (found.run !== before.run) return found;
-  return { ...found, capacity: (found.capacity + throughput) / 2, isAgreed: true };
+  return { ...found, capacity: (found.capacity + now.throughput) / 2, isAgreed: true };
 }
 
 /** Returns the factor on the length of runs in which one of so many requests visits the bottleneck. */

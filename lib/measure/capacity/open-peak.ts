@@ -21,6 +21,7 @@ import {
   saturationIn,
   unlimited,
 } from "./trials.ts";
+import { byLaw, isLevel } from "./utilization-law.ts";
 
 /** Number of operations from which a run is first tried at a fraction of its length. */
 const LONG_RUN = 100_000;
@@ -65,6 +66,7 @@ export function withoutLockstep(subject: Subject, closed: Trial): Saturation {
     // A system that rejects the extra requests keeps up with any rate.
     if (trial === null || trial.result.throughput < (COLLAPSE * factor * best.result.throughput) / low)
       high = factor;
+    else if (busiestIn(trial.result) >= FULL && isLevel(subject, trial, best.result)) return byLaw(trial);
     else {
       low = factor;
       best = trial;

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { Saturation } from "./saturation.ts";
 import type { Subject, Trial } from "./trials.ts";
-import { byLaw, isFarBelow, isLevel } from "./utilization-law.ts";
+import { byLaw, isFarBelow, isLevel, isNearlyFull } from "./utilization-law.ts";
 
 function trial(utilization: number, throughput: number, more = {}): Trial {
   const { clients, failed, batches, events } = {
@@ -52,4 +53,17 @@ test("the law divides the throughput by the utilization, and only a costly run s
   const costly = byLaw(trial(0.98, 490, { events: 250_001 }));
   assert.ok(Math.abs(cheap.capacity - 500) < 1e-9);
   assert.deepEqual([cheap.run.isByLaw, cheap.isAgreed, costly.isAgreed], [true, undefined, true]);
+});
+
+test("two open runs may agree too", () => {
+  const open = { ...trial(0.98, 980), run: { workload: { arrivals: { process: "deterministic" } } } };
+  assert.equal(isLevel(FOR_LOAD, open as Trial, BEFORE), true);
+});
+
+test("a resource that is 97% busy leaves no room for more successes, unless it batches", () => {
+  const limitedBy = (limit: object | null): boolean => isNearlyFull({ limit } as Saturation);
+  assert.equal(limitedBy({ utilization: 0.97 }), true);
+  assert.equal(limitedBy({ utilization: 0.969 }), false);
+  assert.equal(limitedBy({ utilization: 1, batches: true }), false);
+  assert.equal(limitedBy(null), false);
 });

@@ -9,6 +9,7 @@ import {
   attempt,
   busiestIn,
   COSTLY_EVENTS,
+  FULL,
   keepsUp,
   MAX_USERS,
   MIN_OPERATIONS,
@@ -34,7 +35,7 @@ const demandIn = (run: Costs): number => busiestIn(run) / run.throughput;
 export const agrees = (one: Costs, other: Costs): boolean =>
   Math.abs(demandIn(one) / demandIn(other) - 1) <= AGREEMENT;
 
-/** Whether a closed run that agrees with the one before it may end the search. */
+/** Whether a run that agrees with the one before it may end the search. */
 export function mayEndEarly(
   { isForLoad, scale = 1, slow, pauses }: Subject,
   { run, result }: Trial,
@@ -42,12 +43,17 @@ export function mayEndEarly(
   const { arrivals } = run.workload;
   // Rare visits and slow events make the work of a short run a matter of chance.
   if (!isForLoad || scale > 1 || slow || pauses) return false;
-  return arrivals.process === "closed" && arrivals.clients > MIN_USERS && result.operations.failed === 0;
+  const isLoaded = arrivals.process !== "closed" || arrivals.clients > MIN_USERS;
+  return isLoaded && result.operations.failed === 0;
 }
 
-/** Whether the law may give the capacity, because more users left the work per request unchanged. */
+/** Whether the law may give the capacity, because more load left the work per request unchanged. */
 export const isLevel = (subject: Subject, now: Trial, before: Costs): boolean =>
   mayEndEarly(subject, now) && !now.result.load?.resources[0]?.batches && agrees(now.result, before);
+
+/** Whether the law leaves no room for a capacity that is over 3% higher, so that a `load` needs no overloaded run. */
+export const isNearlyFull = ({ limit }: Pick<Saturation, "limit">): boolean =>
+  limit !== null && limit.utilization >= FULL && !limit.batches;
 
 /** Whether saturating a system would take many more users, and nothing has slowed the present ones yet. */
 export const isFarBelow = (now: Costs, before: Costs): boolean =>

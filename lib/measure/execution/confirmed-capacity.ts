@@ -24,6 +24,7 @@ import {
   MAX_OPERATIONS,
   MIN_OPERATIONS,
 } from "../capacity/trials.ts";
+import { isNearlyFull } from "../capacity/utilization-law.ts";
 import { stateOf } from "../diagnosis/diagnose.ts";
 import { evidenceOf } from "../diagnosis/evidence.ts";
 import { lossesDrift } from "../diagnosis/rules/overload.ts";
@@ -240,8 +241,8 @@ export function* confirming(task: CapacityTask, found: Saturation): Steps<Satura
   if (behind > COLLAPSED * found.capacity) return { run, limit, capacity: behind, margin: NOISE };
   const reached = REACHED * found.capacity;
   const closed = below.capacity > reached && !loses(below) ? found : sustained(task, found, below.run);
-  const enough =
-    closed === found && (isFull(found) || found.run.isByLaw) ? reached : Number.POSITIVE_INFINITY;
+  const isLimited = isFull(found) || found.run.isByLaw || (task.isForLoad && isNearlyFull(found));
+  const enough = closed === found && isLimited ? reached : Number.POSITIVE_INFINITY;
   let open = yield* peakUnderOverload(task, below, closed.capacity, enough);
   // A probe lowers its rate only if it loses most requests.
   if ((loses(open) || open.rate < rate) && open.capacity > (1 + NOISE) * closed.capacity) {
