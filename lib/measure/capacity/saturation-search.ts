@@ -47,7 +47,9 @@ export function searchCapacity({ system, code, workload, isForLoad }: CapacityTa
     const run = { ...peak.run, stalled: { fraction, doubt } };
     return refined(subject, { ...peak, run, capacity: peak.capacity * (1 - fraction) });
   }
-  return refined(subject, { ...peak, run: longer(peak.run, factor) });
+  // The peak's run had no stalls, so its events set no limit for runs with them.
+  const { eventsPerRequest: _, ...unlimited } = peak;
+  return refined(subject, { ...unlimited, run: longer(peak.run, factor) });
 }
 
 /**
