@@ -1,8 +1,6 @@
 /** Tries a newcomer's guesses in a real kernel. */
-
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { costly } from "../../slow.fixture.ts";
 import { KernelClient } from "../kernel/client.ts";
 import { topic } from "../notebook-run.fixture.ts";
 import { filledIn, GLOBALS, MEMBERS } from "./habits.ts";
@@ -39,7 +37,7 @@ test("a new notebook names the missing imports, and the study behind the shell's
     "log(2)": "Math.log",
   }));
 
-costly("habits from pandas, matplotlib, and NumPy lead to their equivalents", async () => {
+test("habits from pandas, matplotlib, and NumPy lead to their equivalents", async () => {
   const start = `import { scenario, study, displayFigure, panels } from "protolab";
 const sizes = study(scenario("raft", { operations: 100, warmUp: 10 })).sweep({ nodes: [3, 5] });
 const r = await sizes.run({ seed: 1, workers: 1 });
