@@ -9,7 +9,7 @@ export const skip: string | false = found === undefined && NO_BROWSER_HINT;
 /** A timeout in milliseconds that is long enough for a page or a kernel to start on a busy machine. */
 export const LONG = 180_000;
 
-/** Debian installs Chromium's headless shell under this name. It has no window, so a tab costs a third. */
+/** Debian's path of Chromium's headless shell, which opens a tab in about a third of the CPU time. */
 const SHELL = `${found?.path}-headless-shell`;
 
 export async function launchBrowser(...flags: readonly string[]): Promise<Browser> {

@@ -40,7 +40,7 @@ export type Tally = ReadonlyMap<string, Tallied>;
  * @param divisor the requests times the nodes that one sample covers
  */
 export function tallyOf(samples: readonly (readonly Piece[])[], varies: boolean, divisor = 1): Tally {
-  // A few items have many pieces each, so a search is quicker than a key.
+  // There are few items, so a linear search is faster than building a string key for every piece.
   const sums: { label: Label; counts: number[]; payloads: number; bytes: number }[] = [];
   for (const [i, pieces] of samples.entries())
     for (const piece of pieces) {

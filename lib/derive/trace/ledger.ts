@@ -52,10 +52,10 @@ export const ON_CPU: readonly Activity[] = ["receive", "send", "reply", "compute
 const ROUNDING = 2 ** -44;
 export const isSameTime = (a: number, b: number): boolean => Math.abs(a - b) < ROUNDING;
 
-/** The other activities, each of which has a resource of its own at every node. */
+/** The activities that do not use the CPU. Each one has a separate resource at every node. */
 const OFF_CPU: readonly Activity[] = ["out", "delay", "in", "disk", "work", "timer", "request"];
 
-/** Numbers the resources of all nodes. */
+/** Returns a number that identifies the resource and the node of a use. */
 const resourceOf = ({ activity, node }: Use): number =>
   node * (OFF_CPU.length + 1) + OFF_CPU.indexOf(activity) + 1;
 

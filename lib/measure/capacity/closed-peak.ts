@@ -91,13 +91,13 @@ function plateauOf(subject: Subject, before: Trial, now: RunResult): Saturation 
   return { ...found, capacity: (found.capacity + now.throughput) / 2, isAgreed: true };
 }
 
-/** Returns the factor on the length of runs in which one of so many requests visits the bottleneck. */
+/** Returns the factor by which to lengthen runs if only one in `perVisit` requests visits the bottleneck. */
 export function scaleFor(trial: Trial, perVisit: number): number {
   const affordable = (roomOf(trial) * trial.run.operations) / MIN_OPERATIONS;
   return Math.ceil(Math.min(perVisit, affordable) / 2);
 }
 
-/** Returns the ratio to the best throughput so far with which a run with more users replaces the best run. */
+/** Returns the fraction of the best throughput that a run with more users must reach to become the best run. */
 export function ratioToWin(users: number, result: RunResult, best: Costs | undefined): number {
   // The first runs are too short to win narrowly against a longer one whose bottleneck is always busy.
   if (users <= MIN_USERS && busiestIn(result) >= FULL && result.operations.failed === 0) return 0.85;

@@ -1,6 +1,6 @@
 /**
  * Tests that the capacity behind a `load` is within 5% of the truth. Long runs with evenly spaced requests must keep up
- * at the low end of that range, and fall behind at its high end. They share no decision with the search.
+ * at the low end of that range, and fall behind at its high end. They are independent of the search.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";

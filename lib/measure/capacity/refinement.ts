@@ -21,7 +21,7 @@ const MAX_BIAS = 0.002;
 /**
  * Returns null if a run ends in rejections, on which its users may even spend all events in one instant.
  *
- * @param eventsPerRequest the usual cost of a request, if another seed of the run has shown it
+ * @param eventsPerRequest the events per request in the same run with another seed, if known
  */
 export function servingRun(
   { protocol, system }: Subject,
@@ -49,13 +49,14 @@ function errorOf(found: Saturation, { capacities }: Repeats): number {
 export function needsAnotherRun(found: Saturation, repeats: Repeats, slack: number): boolean {
   const runs = repeats.capacities.length;
   if (found.isRare && runs < MIN_RUNS) return true;
-  // A few runs can agree by chance, so they must agree more closely.
+  // A few runs can underestimate the variance, so their target is stricter.
   const target = slack * STANDARD_ERROR * Math.min(1, runs / MIN_RUNS);
   return runs < MAX_RUNS && repeats.events < MAX_EVENTS && errorOf(found, repeats) > target;
 }
 
 /**
- * Returns the factor on the length of the runs that would bring their bias to half of its limit, as far as affordable.
+ * Returns the factor by which to lengthen the runs, so that their bias falls to half of its limit.
+ * The limits on requests and events cap the factor.
  *
  * A run's rate is its requests over a random time, so the mean of the rates exceeds the total requests over the
  * total time by their relative variance.
@@ -68,7 +69,7 @@ export function lengtheningOf(found: Saturation, repeats: Repeats, slack: number
   return Math.floor(Math.min((2 * bias) / (slack * MAX_BIAS), byRequests, byEvents));
 }
 
-/** Repeats the run with other seeds, because the search favors a run that was lucky. */
+/** Repeats the run with other seeds, because the search favors runs that sampling noise made faster. */
 export function refined(subject: Subject, found: Saturation): Saturation {
   const slack = subject.isForLoad ? SLACK_FOR_LOAD : 1;
   const capacities: number[] = [];

@@ -44,7 +44,7 @@ test("more users may tie with the best run, unless its bottleneck was always bus
   assert.equal(ratioToWin(256, run(1), run(0.999)), 0.97);
   assert.equal(ratioToWin(256, run(1), run(1)), 1);
   assert.equal(ratioToWin(1, run(0.5), undefined), 0.97);
-  // Up to 64 users, a full resource outweighs the luck of a shorter run.
+  // Up to 64 users, a saturated run wins even if sampling noise made a shorter run faster.
   assert.equal(ratioToWin(64, run(0.97), run(1)), 0.85);
   assert.equal(ratioToWin(64, run(0.96), run(1)), 1);
   assert.equal(ratioToWin(64, run(1, 1), run(1)), 1);

@@ -16,7 +16,7 @@ export interface Saturation {
   readonly lead?: number;
   /** The resource that limits the capacity, or null if it is none that runs observe, as with a lock. */
   readonly limit: ResourceUse | null;
-  /** The events per request in `run`, by which other seeds of it are limited. */
+  /** Events per request in `run`. It sets the event limit for repeats with other seeds. */
   readonly eventsPerRequest?: number;
   /** Present if two costly runs agree so well that a `load` needs no other seeds. */
   readonly isAgreed?: true;

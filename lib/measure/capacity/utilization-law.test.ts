@@ -60,7 +60,7 @@ test("two open runs may agree too", () => {
   assert.equal(isLevel(FOR_LOAD, open as Trial, BEFORE), true);
 });
 
-test("a resource that is 97% busy leaves no room for more successes, unless it batches", () => {
+test("a resource that is 97% busy rules out a higher capacity, unless it batches", () => {
   const limitedBy = (limit: object | null): boolean => isNearlyFull({ limit } as Saturation);
   assert.equal(limitedBy({ utilization: 0.97 }), true);
   assert.equal(limitedBy({ utilization: 0.969 }), false);

@@ -51,7 +51,7 @@ export function mayEndEarly(
 export const isLevel = (subject: Subject, now: Trial, before: Costs): boolean =>
   mayEndEarly(subject, now) && !now.result.load?.resources[0]?.batches && agrees(now.result, before);
 
-/** Whether the law leaves no room for a capacity that is over 3% higher, so that a `load` needs no overloaded run. */
+/** Whether the bottleneck is so busy that more load could add at most 3%. A `load` then needs no overloaded run. */
 export const isNearlyFull = ({ limit }: Pick<Saturation, "limit">): boolean =>
   limit !== null && limit.utilization >= FULL && !limit.batches;
 

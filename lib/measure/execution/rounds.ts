@@ -226,7 +226,7 @@ export async function withMeasuredRate(plan: PointPlan, context: RunContext): Pr
   return { ...plan, ...lengths, ...(isLonger && { duration: lengths.operations / rate }) };
 }
 
-/** Runs the trials of a finished point on the workers, and adds their warnings. A rejected trial shows nothing. */
+/** Runs the trials of a finished point on the workers, and adds their warnings. A failed trial adds none. */
 export async function withTrials<Point extends { readonly plan: PointPlan; readonly diagnosis: Diagnosis }>(
   point: Point,
   context: Pick<RunContext, "executor" | "work" | "codes" | "signal">,
