@@ -6,7 +6,7 @@ import { setEngineFlags } from "../runs/builtin.ts";
 import { type CallTask, callTask } from "../runs/call-task.ts";
 import { protocolCodes } from "../runs/code/protocol-code.ts";
 import { inThisThread } from "../runs/executor.ts";
-import { raiseUsualBudget } from "../runs/long-runs.ts";
+import { useUsualFlags } from "../runs/long-runs.ts";
 import { runCalls } from "../runs/run-calls.ts";
 import { type CampaignResult, mergeResults } from "./campaign.ts";
 import { campaignParts, type Part } from "./campaign-part.ts";
@@ -48,7 +48,7 @@ export async function runCampaigns(
   tasks: readonly CampaignTask[],
   { workers, on, journal, signal, progress, done }: CampaignRun = {},
 ): Promise<CampaignResult[]> {
-  // Restore V8's default inlining budgets, which a study may have raised. Higher budgets gain nothing in many
+  // Restore V8's default inlining budgets, which a study may have changed. Higher budgets gain nothing in many
   // short runs, and they can double the compile time.
   setEngineFlags("--max-inlined-bytecode-size=460", "--max-inlined-bytecode-size-cumulative=920");
   const results: CampaignResult[] = [];
@@ -75,8 +75,8 @@ export async function runCampaigns(
   try {
     await runCalls(campaignParts, parts, { workers, on, executor, ...usable, signal, finished });
   } finally {
-    // Raise V8's inlining budget again, for any study that runs next in this process.
-    raiseUsualBudget();
+    // Restore the flags for any study that runs next in this process.
+    useUsualFlags();
   }
   signal?.throwIfAborted();
   return results;

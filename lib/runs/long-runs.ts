@@ -1,11 +1,9 @@
 /**
- * Raises V8's inlining budget in threads that run long simulations. This affects only speed, never results.
+ * Tunes V8's optimizing compiler for simulations. This affects only speed, never results.
  *
- * Each event passes through about 60 small methods, and V8's default budget inlines only half of them.
- * Tripling the budget costs almost nothing, so every run gets the tripled budget. Inlining all the methods
- * makes the W3 benchmark an eighth faster, but compiling takes 0.25 s, which a two-second study would never
- * recover. Only long runs therefore get the full budget. Long runs switch to a separate event loop, which V8
- * then compiles with the full budget.
+ * In a study of a few seconds, compiling takes a third of the CPU time, because each new kind of run discards optimized
+ * code. Such runs therefore optimize later, and inline less. Inlining all the 60 small methods of an event makes the W3
+ * benchmark an eighth faster, so long runs switch to a separate event loop, which V8 compiles with a large budget.
  */
 import { EventQueue } from "../core/collections/event-queue.ts";
 import { type RunResult, simulateRun } from "../simulation/timed/run.ts";
@@ -25,11 +23,19 @@ const LONG_RUN_EVENTS = 2e7;
  */
 const EXPECTED_LONG_RUN_EVENTS = 1e6;
 
-/** V8 flags for every run: a larger inlining budget, and inline caches for 12 message shapes instead of 4. */
-const DEFAULT_FLAGS = ["--max-inlined-bytecode-size-cumulative=2500", "--max-valid-polymorphic-map-count=12"];
+/** V8 flags for every run: later and cheaper optimization, and inline caches for 12 message shapes instead of 4. */
+const DEFAULT_FLAGS = [
+  "--invocation-count-for-turbofan=20000",
+  "--invocation-count-for-osr=3000",
+  "--max-inlined-bytecode-size=150",
+  "--max-inlined-bytecode-size-cumulative=920",
+  "--max-valid-polymorphic-map-count=12",
+];
 
-/** V8 flags for long runs: the bytecode limits per inlined function, per caller, and overall. */
+/** V8 flags for long runs: V8's own thresholds, and the bytecode limits per inlined function, per caller, and overall. */
 const LONG_RUN_FLAGS = [
+  "--invocation-count-for-turbofan=3000",
+  "--invocation-count-for-osr=500",
   "--max-inlined-bytecode-size=800",
   "--max-inlined-bytecode-size-cumulative=20000",
   "--max-inlined-bytecode-size-absolute=30000",
@@ -98,7 +104,7 @@ export function simulateOneOfMany(
   ...[protocol, system, workload, options]: Parameters<typeof simulateRun>
 ): RunResult {
   if (!exercised) {
-    raiseUsualBudget();
+    useUsualFlags();
     withEagerFeedback(exercise);
   }
   // While V8 is collecting type feedback, use the event loop for long runs, so that this loop has feedback
@@ -111,8 +117,8 @@ export function simulateOneOfMany(
   return run;
 }
 
-/** Raises V8's inlining budget to the moderate level that every run of a study uses. */
-export function raiseUsualBudget(): void {
+/** Sets the V8 flags with which every study begins. */
+export function useUsualFlags(): void {
   setEngineFlags(...DEFAULT_FLAGS);
 }
 

@@ -7,7 +7,7 @@ import { CYCLE_JOB, LATENCY_JOB, USERS_JOB } from "../../derive/trace/under-load
 import { outcomeOfTask, protocolOf, type SystemTask } from "../../measure/estimation/protocol-run.ts";
 import { withProtocols } from "../../protocols/registry.ts";
 import { loadProtocol } from "../../runs/code/load-protocol.ts";
-import { raiseUsualBudget } from "../../runs/long-runs.ts";
+import { useUsualFlags } from "../../runs/long-runs.ts";
 import type { Outcomes } from "../../runs/task.ts";
 import { SCREEN_JOB } from "./screen-job.ts";
 
@@ -20,7 +20,7 @@ const JOBS: ReadonlyMap<string, Job<never, unknown>> = new Map(
 );
 
 export function runProbeTask(task: ProbeTask): Outcomes<JobResult> {
-  raiseUsualBudget();
+  useUsualFlags();
   const job = JOBS.get(task.job.name) as Job<never, unknown>;
   const run = (): JobResult => runJob(job, protocolOf(task), task.job);
   // Probes build systems, and so look the protocol up by its name.

@@ -51,7 +51,7 @@ costly("V8's inlining budget is raised once for long runs, without changing thei
       { seed: 5, operations: 220_000 },
     ] as const;
     const budget = (): string[] =>
-      flags.filter((flag) => flag.includes("inlined") && !flag.endsWith("=2500"));
+      flags.filter((flag) => flag.includes("inlined") && !/=(150|920)$/.test(flag));
     const alone = simulateRun(...given);
     assert.ok(alone.events > 1e6, `${alone.events} events`);
     assert.deepEqual(simulateOneOfMany(...given), alone);
