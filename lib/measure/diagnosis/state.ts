@@ -66,6 +66,8 @@ export interface Runs {
   readonly longest?: number;
   /** Whether these are lengthened runs of which many follow, so that their number can make up for their length. */
   readonly areMany?: boolean;
+  /** Whether the limit on runs allows that many. */
+  readonly mayBeMany?: boolean;
 }
 
 /** The fraction of the requested precision, or of a run, below which an effect does not matter. */

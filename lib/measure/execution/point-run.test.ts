@@ -15,5 +15,7 @@ test("runs count as many only if they were lengthened, and 13 of them are certai
   assert.equal(outlookOf(plan, {}, 4, 13).areMany, true);
   assert.equal(outlookOf(plan, {}, 4, 12).areMany, false);
   assert.equal(outlookOf(plan, {}, 1, 200).areMany, false);
+  assert.equal(outlookOf(plan, {}, 1, 13).mayBeMany, true);
+  assert.equal(outlookOf(plan, {}, 1, 12).mayBeMany, false);
   assert.deepEqual(outlookOf(plan, { isSettled: () => false }, 4, 50), {});
 });

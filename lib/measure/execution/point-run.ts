@@ -21,6 +21,7 @@ import { type Diagnosis, diagnosisOf, findingsOf, withMissedTails } from "../dia
 import { type Evidence, evidenceOf } from "../diagnosis/evidence.ts";
 import { heavyQueues, unseenHolds } from "../diagnosis/rules/holds.ts";
 import { hasFewDraws, identicalDifferences, identicalRuns } from "../diagnosis/rules/identical-runs.ts";
+import { needsManyRuns } from "../diagnosis/rules/settling.ts";
 import { hasMeans, type Runs } from "../diagnosis/state.ts";
 import { columnInterval } from "../estimation/column-values.ts";
 import { ControlVariates, PILOT_RUNS, supportsControlVariates } from "../estimation/control-variates.ts";
@@ -130,11 +131,11 @@ const LONGER_RUNS = 2;
  */
 const MAX_OPERATIONS_PER_QUEUE = 1000;
 /**
- * Minimum number of runs before the first precision check, once runs have been lengthened. A point needs long
- * runs when rare congestion episodes dominate its mean. A few runs that all miss those episodes would agree
+ * Minimum number of runs before the first precision check, once runs have been lengthened or found correlated.
+ * That happens when rare congestion episodes dominate its mean. A few runs that all miss those episodes would agree
  * by chance and give too narrow a confidence interval.
  */
-const MIN_LENGTHENED_RUNS = 13;
+const MANY_RUNS = 13;
 
 /** Number of operations from which a run that was planned from the measured requests in flight is long. */
 const LONG_RUN = 25_000;
@@ -313,7 +314,7 @@ function maxLengthenings({ system, operations }: Pick<PointPlan, "system" | "ope
   return Math.max(LONGER_RUNS, Math.ceil(Math.log(factor) / Math.log(LENGTHEN)));
 }
 
-type Outlook = Pick<Runs, "longest" | "areMany">;
+type Outlook = Pick<Runs, "longest" | "areMany" | "mayBeMany">;
 
 /**
  * Tells the diagnosis which runs may follow. A search gets no such outlook, because it stops by its own rule.
@@ -328,9 +329,11 @@ export function outlookOf(
 ): Outlook {
   if (isSettled !== undefined) return {};
   const operations = plan.operations / factor;
+  const mayBeMany = maxRuns >= MANY_RUNS;
   return {
     longest: operations * LENGTHEN ** maxLengthenings({ ...plan, operations }),
-    areMany: factor > 1 && maxRuns >= MIN_LENGTHENED_RUNS,
+    areMany: factor > 1 && mayBeMany,
+    mayBeMany,
   };
 }
 
@@ -347,6 +350,7 @@ class Sample {
   isOpen = true;
   forTails = 0;
   isHeavy = false;
+  isCorrelated = false;
   /** The warnings about differences from the group's first point that are the same in every run. */
   ties: Warning[] = [];
 
@@ -382,6 +386,7 @@ class Sample {
     }
     this.control?.update(summaries);
     this.isHeavy ||= heavyQueues(this.evidence).length > 0;
+    this.isCorrelated ||= needsManyRuns(this.evidence);
   }
 
   /** Whether the runs are expected to include enough of the rare events that affect the metrics. */
@@ -460,7 +465,7 @@ async function runAtLength(
   begun: readonly RunSummary[],
 ): Promise<PointOutcome[]> {
   const { minReplications, maxReplications } = context.settings;
-  const fewest = factor === 1 ? minReplications : Math.max(minReplications, MIN_LENGTHENED_RUNS);
+  const fewest = factor === 1 ? minReplications : Math.max(minReplications, MANY_RUNS);
   // When runs are longer, allow fewer of them, so that the maximum total number of operations stays the same.
   const cost = Math.max(factor, ...plans.map(({ system, operations }) => costFactorOf(system, operations)));
   const most = Math.max(minReplications, Math.ceil(maxReplications / cost));
@@ -492,7 +497,7 @@ async function runAtLength(
 
 /** Closes the points that more runs cannot improve, and decides the state of a group that has `count` runs. */
 function endRound(group: Group, count: number, context: RunContext): RoundEnd {
-  const { samples, canLengthen, fewest, most } = group;
+  const { samples, canLengthen, most } = group;
   const { settings, isSettled, targetsOf } = context;
   const [first, ...others] = samples;
   if (first.isOpen && isSettled?.({ ...first.outcome(true), canLengthen }, first.isWhole))
@@ -505,6 +510,7 @@ function endRound(group: Group, count: number, context: RunContext): RoundEnd {
   const isHopeless = open.every(({ diagnosis, plan }) => diagnosis.state === "unsettled" && isLong(plan));
   if (isHopeless || (canLengthen && isUnsettled)) return { state: "closed" };
 
+  const fewest = Math.max(group.fewest, open.some(({ isCorrelated }) => isCorrelated) ? MANY_RUNS : 0);
   const affordable =
     isSettled || targetsOf ? most : affordableRuns(settings, open[0].summaries, first.warmUp);
   const allowed = Math.min(most, Math.max(fewest, affordable));

@@ -183,6 +183,22 @@ test("imprecise runs need an effective sample size of 10, or 100 if they can be 
   assert.match(String(withSize(5)), /of only 5$/);
 });
 
+test("many runs replace longer ones if each has an effective size of 25, and their means vary by 1.5 times the precision", () => {
+  // The means have a standard deviation of 8%.
+  const withSize = (size: number, more: Partial<Runs> = {}): Runs =>
+    runs(
+      [23, 25, 27].map((mean) => ({ values: [-2, 2].map((side) => mean + side * Math.sqrt(size - 1)) })),
+      { canLengthen: true, mayBeMany: true, precision: 0.06, ...more },
+    );
+  endsAt(25, (size) => fewIndependent(withSize(size)));
+  endsAt(0.08 / 1.5, (precision) => fewIndependent(withSize(50, { precision })));
+  assert.notEqual(fewIndependent(withSize(50, { mayBeMany: false })), null);
+  const needsMany = (size: number, more?: Partial<Runs>): boolean =>
+    settling.needsManyRuns(evidenceOf(withSize(size, more)));
+  assert.deepEqual([needsMany(24), needsMany(26), needsMany(99), needsMany(101)], [false, true, true, false]);
+  assert.equal(needsMany(50, { precision: 0.081 }), false);
+});
+
 test("at a light load, runs may differ by an fsync if their disks keep their phases", () => {
   // The means have a standard deviation of 2 s.
   const withFsync = (fsync: number, busy = 0.4) =>

@@ -25,6 +25,11 @@ export const MIN_EFFECTIVE_SIZE = 10;
 /** That minimum while runs can grow. If there are many, more of them cost less than longer ones. */
 const TARGET_SIZE = 100;
 const TARGET_OF_MANY = 25;
+/**
+ * The standard deviation of the runs' means, in multiples of the precision, up to which 13 runs reach that precision.
+ * If more are needed, stopping at the precision favors samples that lack congestion, so the runs are lengthened.
+ */
+const MILD_SPREAD = 1.5;
 /** At capacity, a backlog after n random arrivals varies by at least 0.6 √n. Below this times √n, something holds it level. */
 const LEVEL_SPREAD = 0.1;
 
@@ -107,31 +112,46 @@ export const driftUnderFaults: Rule = {
       .map(drifting),
 };
 
-/** The effective sample size is the variance of one request's time, divided by that of a run's mean. */
+/** A time whose runs are too short for a few of them to give a reliable confidence interval. */
+interface CorrelatedTime {
+  /** The effective sample size: the variance of one request's time, divided by that of a run's mean. */
+  readonly size: number;
+  /** Whether many runs of this length suffice instead of longer ones. */
+  readonly isMild: boolean;
+}
+
+function correlatedTimes(e: Evidence): CorrelatedTime[] {
+  // Spread runs differ by design.
+  if (e.isSpread || e.regime !== "constant") return [];
+  // A run draws the phases of a protocol's cycle and of its disks only once, so longer runs would differ as much.
+  const isCalm = !e.system.cpu.stalls && !e.resources.some((one) => !one.batches && mayLimit(one));
+  const differsByPhases = isCalm && coversCycles(e);
+  const ofDisks = isCalm ? phaseErrorOf(e) : 0;
+  const target = e.areMany ? TARGET_OF_MANY : TARGET_SIZE;
+  const least = e.canLengthen && !differsByPhases ? target : MIN_EFFECTIVE_SIZE;
+  return e.times
+    .filter(({ samples }) => samples.length === e.summaries.length)
+    .flatMap(({ samples, mean }) => {
+      const { variance } = Moments.of(samples.map((one) => one.mean));
+      const size = 1 + average(samples.map(({ m2, count }) => m2 / count)) / variance;
+      const isTooSmall = size < least && variance > Math.max(e.precision * mean, ofDisks) ** 2;
+      const isNarrow = variance <= (MILD_SPREAD * e.precision * mean) ** 2;
+      return isTooSmall ? { size, isMild: e.mayBeMany === true && size >= TARGET_OF_MANY && isNarrow } : [];
+    });
+}
+
+/** Whether a point keeps its runs despite correlated latencies, and must therefore get many of them. */
+export const needsManyRuns = (e: Evidence): boolean => correlatedTimes(e).some(({ isMild }) => isMild);
+
 export const fewIndependent: Rule = {
   ...UNSETTLED,
   regimes: ["constant"],
-  check(e) {
-    // Spread runs differ by design.
-    if (e.isSpread) return [];
-    // A run draws the phases of a protocol's cycle and of its disks only once, so longer runs would differ as much.
-    const isCalm = !e.system.cpu.stalls && !e.resources.some((one) => !one.batches && mayLimit(one));
-    const differsByPhases = isCalm && coversCycles(e);
-    const ofDisks = isCalm ? phaseErrorOf(e) : 0;
-    const target = e.areMany ? TARGET_OF_MANY : TARGET_SIZE;
-    const least = e.canLengthen && !differsByPhases ? target : MIN_EFFECTIVE_SIZE;
-    return e.times
-      .filter(({ samples }) => samples.length === e.summaries.length)
-      .map(({ samples, mean }) => {
-        const { variance } = Moments.of(samples.map((one) => one.mean));
-        const size = 1 + average(samples.map(({ m2, count }) => m2 / count)) / variance;
-        const isTooSmall = size < least && variance > Math.max(e.precision * mean, ofDisks) ** 2;
-        return (
-          isTooSmall &&
-          `latencies are so correlated that a run has an effective sample size of only ${Number(size.toPrecision(2))}`
-        );
-      });
-  },
+  check: (e) =>
+    correlatedTimes(e).map(
+      ({ size, isMild }) =>
+        !isMild &&
+        `latencies are so correlated that a run has an effective sample size of only ${Number(size.toPrecision(2))}`,
+    ),
 };
 
 /** At 100% utilization, the backlog after n requests is of the order √n, so one of that size may still be growing. */
