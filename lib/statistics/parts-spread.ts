@@ -2,9 +2,11 @@
  * Estimates the variance between runs by splitting each run into consecutive parts (batches). The means of a
  * few runs can agree by coincidence, but the means of dozens of parts rarely do.
  */
+import { average } from "../core/math/sum.ts";
 import type { Series } from "./checks.ts";
 import { criticalValue } from "./critical-value.ts";
 import type { Interval } from "./interval.ts";
+import { Moments } from "./moments.ts";
 
 /** Largest lag, in parts, whose autocovariance is included. Longer lags add more noise than information. */
 const MAX_LAG = 2;
@@ -46,3 +48,10 @@ export function widenedByParts(interval: Interval, runs: readonly Series[], leve
     ? { ...interval, halfWidth, low: mean - halfWidth, high: mean + halfWidth }
     : interval;
 }
+
+/**
+ * Returns the variance of one part's mean. Each part is compared with the same part of the other runs, so a trend that
+ * all runs share does not count.
+ */
+export const varianceOfPart = (runs: readonly (readonly number[])[]): number =>
+  average(runs[0].map((_, i) => Moments.of(runs.map((run) => run[i])).variance));

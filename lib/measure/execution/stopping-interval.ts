@@ -1,10 +1,10 @@
 /** Decides whether intervals are precise enough, and keeps a study from stopping just because its first runs happen to agree. */
-import { average, sum } from "../../core/math/sum.ts";
+import { sum } from "../../core/math/sum.ts";
 import { findProtocol } from "../../protocols/index.ts";
 import { profileOf } from "../../simulation/profile.ts";
 import { criticalValue } from "../../statistics/critical-value.ts";
 import type { Interval } from "../../statistics/interval.ts";
-import { Moments } from "../../statistics/moments.ts";
+import { varianceOfPart } from "../../statistics/parts-spread.ts";
 import { precisionPlan } from "../../statistics/sequential.ts";
 import type { Evidence } from "../diagnosis/evidence.ts";
 import { hasFewDraws } from "../diagnosis/rules/identical-runs.ts";
@@ -25,8 +25,7 @@ type Sampled = Pick<Evidence, "summaries" | "level" | "regime">;
 
 /**
  * Returns the interval that must reach the precision. For the first runs, it also allows for the spread of their parts.
- * Those are many more than the runs, and rarely agree by chance. Each part is compared with the same part of the other
- * runs, so a course that all runs share does not count. Under faults or slow events, parts differ on purpose.
+ * Those are many more than the runs, and rarely agree by chance. Under faults or slow events, parts differ on purpose.
  *
  * @param allowed the most runs that the point may get
  */
@@ -41,7 +40,7 @@ export function stoppingInterval(
   if (!interval || !isEarly || regime !== "constant" || statistic !== "mean") return interval;
   const parts = partsOf(summaries, measure) ?? summaries.map(({ quarters }) => quarters?.[measure] ?? []);
   if (parts.some(({ length }) => length === 0)) return interval;
-  const variance = average(parts[0].map((_, i) => Moments.of(parts.map((run) => run[i])).variance));
+  const variance = varianceOfPart(parts);
   const byParts = criticalValue(level, parts.length - 1) * Math.sqrt(variance / parts.flat().length);
   return { ...interval, halfWidth: Math.max(interval.halfWidth, byParts) };
 }

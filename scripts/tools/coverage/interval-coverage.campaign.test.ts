@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { sized } from "../../../lib/cases.fixture.ts";
 import { sum } from "../../../lib/core/math/sum.ts";
 import { inThisThread } from "../../../lib/runs/executor.ts";
+import { simulation } from "../../../lib/scenario/define-simulation.ts";
 import { scenario } from "../../../lib/scenario/scenario.ts";
 import { study } from "../../../lib/study/study.ts";
 import { countCovered, countingRequests } from "./coverage-by-seed.ts";
@@ -58,3 +59,27 @@ test("the intervals of Raft behind a busy link contain the mean of long runs", a
   );
   assert.ok(covered >= sized(0.88, 0.92) * seeds, `${covered} of ${seeds}`);
 });
+
+const delayedQueue = simulation("delayed-queue", { rate: "850/s", delay: "0 s" }, (sim) => {
+  const server = sim.resource("server");
+  sim.arrivals(function* () {
+    yield* server.use("exponential(mean=1 ms)");
+    yield* sim.sleep(sim.settings.delay);
+  });
+});
+
+// With these delays, the runs' means vary by about 6% and 8%. Correlated runs are kept up to 7.5%.
+for (const delay of [0.013, 0.007])
+  test(`the intervals of an M/M/1 queue at 85% load cover if a fixed delay of ${delay} s follows it`, async (context) => {
+    const queue = study(scenario(delayedQueue, { delay }));
+    const seeds = sized(50, 600);
+    const counting = countingRequests(inThisThread);
+    const intervals = [];
+    for (let seed = 1; seed <= seeds; seed++) {
+      const { rows } = await queue.runWith({ progress: false, seed }, counting);
+      intervals.push(rows[0].measures.clientLatency ?? assert.fail(`seed ${seed} has no mean`));
+    }
+    const { covered } = countCovered(intervals, delay + 1 / (1000 - 850));
+    context.diagnostic(`${covered} of ${seeds}, in ${counting.requests} requests`);
+    assert.ok(covered >= sized(0.88, 0.93) * seeds, `${covered} of ${seeds}`);
+  });

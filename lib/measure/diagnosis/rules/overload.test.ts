@@ -199,6 +199,25 @@ test("many runs replace longer ones if each has an effective size of 25, and the
   assert.equal(needsMany(50, { precision: 0.081 }), false);
 });
 
+test("runs that agree must still be many if their parts show a small effective size at a busy queue", () => {
+  // Each part has a variance of 8, so a run's mean of 25 has a standard deviation of 1, or 4%.
+  const needsMany = (size: number, busy: number, more: Partial<Runs> = {}): boolean => {
+    const run = { values: [-1, 1].map((side) => 25 + side * Math.sqrt(size)), resources: [use("CPU", busy)] };
+    const given = runs([run, run, run], { canLengthen: true, mayBeMany: true, precision: 0.05, ...more });
+    const summaries = given.summaries.map((summary, i) => ({
+      ...summary,
+      eighths: Array.from({ length: 8 }, (_, part) => 25 + (-1) ** part * (i - 1) * Math.sqrt(8)),
+    }));
+    return settling.needsManyRuns(evidenceOf({ ...given, summaries }));
+  };
+  assert.deepEqual([needsMany(99, 0.8), needsMany(101, 0.8)], [true, false]);
+  assert.deepEqual([needsMany(50, 0.5), needsMany(50, 0.49)], [true, false]);
+  assert.equal(needsMany(50, 0.8, { precision: 0.079 }), true);
+  assert.equal(needsMany(50, 0.8, { precision: 0.081 }), false);
+  assert.equal(needsMany(50, 0.8, { canLengthen: false }), false);
+  assert.equal(needsMany(50, 0.8, { mayBeMany: false }), false);
+});
+
 test("at a light load, runs may differ by an fsync if their disks keep their phases", () => {
   // The means have a standard deviation of 2 s.
   const withFsync = (fsync: number, busy = 0.4) =>

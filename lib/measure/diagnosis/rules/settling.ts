@@ -3,6 +3,8 @@ import { average } from "../../../core/math/sum.ts";
 import { formatQuantity } from "../../../core/units.ts";
 import { percent } from "../../../core/words.ts";
 import { Moments } from "../../../statistics/moments.ts";
+import { varianceOfPart } from "../../../statistics/parts-spread.ts";
+import { partsOf } from "../../estimation/estimates.ts";
 import { phaseErrorOf } from "../../planning/batches.ts";
 import { coversCycles, hasDrained, periodsOf } from "../cycles.ts";
 import type { Evidence } from "../evidence.ts";
@@ -112,6 +114,8 @@ export const driftUnderFaults: Rule = {
       .map(drifting),
 };
 
+const hasBusyQueue = (e: Evidence): boolean => e.resources.some((one) => !one.batches && mayLimit(one));
+
 /** A time whose runs are too short for a few of them to give a reliable confidence interval. */
 interface CorrelatedTime {
   /** The effective sample size: the variance of one request's time, divided by that of a run's mean. */
@@ -124,7 +128,7 @@ function correlatedTimes(e: Evidence): CorrelatedTime[] {
   // Spread runs differ by design.
   if (e.isSpread || e.regime !== "constant") return [];
   // A run draws the phases of a protocol's cycle and of its disks only once, so longer runs would differ as much.
-  const isCalm = !e.system.cpu.stalls && !e.resources.some((one) => !one.batches && mayLimit(one));
+  const isCalm = !e.system.cpu.stalls && !hasBusyQueue(e);
   const differsByPhases = isCalm && coversCycles(e);
   const ofDisks = isCalm ? phaseErrorOf(e) : 0;
   const target = e.areMany ? TARGET_OF_MANY : TARGET_SIZE;
@@ -140,8 +144,23 @@ function correlatedTimes(e: Evidence): CorrelatedTime[] {
     });
 }
 
+/**
+ * Whether the parts of the runs show a small effective sample size at a busy queue, and a noise of over half the
+ * precision. A few such runs can all miss the queue's congestion, and then agree on too low a mean.
+ */
+function mayMissCongestion(e: Evidence): boolean {
+  const mayGrow = e.mayBeMany === true && e.canLengthen && e.regime === "constant" && !e.isSpread;
+  const parts = mayGrow && hasBusyQueue(e) ? partsOf(e.summaries, "clientLatency") : null;
+  if (parts === null) return false;
+  const variance = varianceOfPart(parts) / parts[0].length;
+  const moments = e.summaries.map(({ latencies }) => latencies.clientLatency.moments);
+  const size = average(moments.map(({ m2, count }) => m2 / count)) / variance;
+  return size < TARGET_SIZE && variance > ((e.precision * e.latency.mean) / 2) ** 2;
+}
+
 /** Whether a point keeps its runs despite correlated latencies, and must therefore get many of them. */
-export const needsManyRuns = (e: Evidence): boolean => correlatedTimes(e).some(({ isMild }) => isMild);
+export const needsManyRuns = (e: Evidence): boolean =>
+  correlatedTimes(e).some(({ isMild }) => isMild) || mayMissCongestion(e);
 
 export const fewIndependent: Rule = {
   ...UNSETTLED,
