@@ -69,13 +69,27 @@ function balanced(subject: Subject, users: number, best: Trial | undefined): Tri
 /** Ratio of the busiest resource's time per request in two runs, below which batches are still growing. */
 const CHEAPER = 0.9;
 
+const isCheaper = (now: Costs, before: Costs): boolean =>
+  busiestIn(now) / now.throughput < (CHEAPER * busiestIn(before)) / before.throughput;
+
 /**
  * Whether more users made requests cheaper, and left every resource with spare time. The users then travel in a
  * few large batches, so a flat throughput may rise again.
  */
 export const isStillBatching = (now: Costs, before: Costs): boolean =>
-  limitIn(now) === null &&
-  busiestIn(now) / now.throughput < (CHEAPER * busiestIn(before)) / before.throughput;
+  limitIn(now) === null && isCheaper(now, before);
+
+/** Ratio of throughputs that the brevity of a run with many users does not explain. */
+const JUMP = 1.25;
+
+/** Whether a user's own code serves far more under a long backlog, as a server does that only then begins to batch. */
+function gainsFromBacklog(subject: Subject, users: number, best: Trial): boolean {
+  const { protocol, pauses, slow, scale = 1 } = subject;
+  if (!protocol.isUserDefined || pauses || slow || scale > 1 || users >= MANY_USERS) return false;
+  const { throughput } = best.result;
+  const crowded = attempt(subject, closedLoop(subject, MANY_USERS, throughput), best.result);
+  return crowded !== null && crowded.operations.failed === 0 && crowded.throughput > JUMP * throughput;
+}
 
 /** Whether two runs are too costly to repeat for a `load`, and have the same throughput. */
 const isCostlyPlateau = (subject: Subject, before: Trial, now: Trial): boolean =>
@@ -110,7 +124,8 @@ export function peakOf(subject: Subject): Saturation {
   let best: Trial | undefined;
   let previous: Trial | undefined;
   let mayExtrapolate = true;
-  let users = 1;
+  let isBatching = false;
+  let users = subject.firstUsers ?? 1;
   for (; users <= MAX_USERS; users *= users < MANY_USERS ? 4 : 2) {
     const before = best?.result.throughput ?? 0;
     const trial = balanced(subject, users, best);
@@ -145,11 +160,17 @@ export function peakOf(subject: Subject): Saturation {
     const isFlat = throughput < gain * before && !(previous && isStillBatching(result, previous.result));
     if (isFlat && isSteady && previous && isCostlyPlateau(subject, previous, { run, result }))
       return plateauOf(subject, previous, result);
-    if (users >= MIN_USERS ? isFlat : users > 4 && throughput < COLLAPSE * before) break;
+    const isOver = users >= MIN_USERS ? isFlat : users > 4 && throughput < COLLAPSE * before;
+    if (isOver && gainsFromBacklog(subject, users, best as Trial))
+      return peakOf({ ...subject, firstUsers: MANY_USERS });
+    if (isOver) break;
+    // A large batch looks like a rare visit, but it makes requests cheaper.
+    isBatching ||= previous !== undefined && isCheaper(result, previous.result);
     previous = { run, result };
     // Users that pause and are rejected only imitate the open arrivals of the confirmation.
     if (subject.pauses && operations.failed > operations.ok) break;
-    if (scale > 1 && users >= MIN_USERS && busiestIn(result) > 0.999 && roomOf(trial) < 4) break;
+    if (scale > 1 && users >= MIN_USERS && busiestIn(result) > 0.999 && roomOf(trial) < 4 && !isBatching)
+      break;
   }
   if (subject.pauses && users > MAX_USERS) throw unlimited(subject);
   // Users whose requests differ that much do not travel together.

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sampled } from "../../cases.fixture.ts";
 import { defineProtocol } from "../../protocols/define-protocol.ts";
+import { simulation } from "../../scenario/define-simulation.ts";
 import { type ScenarioSettings, scenario } from "../../scenario/scenario.ts";
 import { costly } from "../../slow.fixture.ts";
 import { study } from "../../study/study.ts";
@@ -98,4 +99,37 @@ test("a sweep that is stopped before its capacities are measured has no rows", a
     .sweep({ load: [0.5] })
     .run({ ...RUN, signal: AbortSignal.abort() });
   assert.deepEqual([result.complete, result.rows], [false, []]);
+});
+
+test("a user's server reaches its capacity with large batches, also if only a backlog makes it batch", () => {
+  const server = simulation("batching-server", { most: 100, from: 0 }, (sim) => {
+    const gpu = sim.resource("gpu");
+    const waiting: ReturnType<typeof sim.signal>[] = [];
+    let isBusy = false;
+    function* serve() {
+      while (waiting.length > 0) {
+        const batch = waiting.splice(0, waiting.length > sim.settings.from ? sim.settings.most : 1);
+        yield* gpu.use(0.005 + 0.0001 * batch.length);
+        for (const done of batch) done.fire(1);
+      }
+      isBusy = false;
+    }
+    sim.arrivals(function* () {
+      const done = sim.signal();
+      waiting.push(done);
+      if (!isBusy) {
+        isBusy = true;
+        sim.spawn(serve());
+      }
+      yield* done;
+    });
+  });
+  for (const [most, from] of [
+    [100, 0],
+    [10, 300],
+  ]) {
+    const { load } = study(scenario(server, { most, from, load: 0.5 })).workloadAt({});
+    const exact = most / (0.005 + 0.0001 * most);
+    assert.ok(Math.abs(Number(load?.capacity) / exact - 1) < 0.03, `${load?.capacity}/s, not ${exact}/s`);
+  }
 });

@@ -22,6 +22,8 @@ export interface Subject {
   readonly idleUntil?: number;
   /** Factor by which the runs are lengthened, because few requests visit the bottleneck. */
   readonly scale?: number;
+  /** Number of users with which the search begins. Defaults to 1. */
+  readonly firstUsers?: number;
   readonly slow?: ObservedCycle;
   /** Whether users pause between their requests. Otherwise, one that takes no time lets them spend a run in one instant. */
   readonly pauses?: true;
