@@ -201,15 +201,21 @@ test("many runs replace longer ones if each has an effective size of 25, and the
 
 test("runs that agree must still be many if their parts show a small effective size at a busy queue", () => {
   // Each part has a variance of 8, so a run's mean of 25 has a standard deviation of 1, or 4%.
-  const needsMany = (size: number, busy: number, more: Partial<Runs> = {}): boolean => {
+  const withParts = (size: number, busy: number, more: Partial<Runs> = {}): Runs => {
     const run = { values: [-1, 1].map((side) => 25 + side * Math.sqrt(size)), resources: [use("CPU", busy)] };
     const given = runs([run, run, run], { canLengthen: true, mayBeMany: true, precision: 0.05, ...more });
     const summaries = given.summaries.map((summary, i) => ({
       ...summary,
       eighths: Array.from({ length: 8 }, (_, part) => 25 + (-1) ** part * (i - 1) * Math.sqrt(8)),
     }));
-    return settling.needsManyRuns(evidenceOf({ ...given, summaries }));
+    return { ...given, summaries };
   };
+  const needsMany = (...given: Parameters<typeof withParts>): boolean =>
+    settling.needsManyRuns(evidenceOf(withParts(...given)));
+  // Below a size of 25, they are lengthened once, however precise they are.
+  assert.notEqual(fewIndependent(withParts(24, 0.8, { precision: 0.5 })), null);
+  assert.equal(fewIndependent(withParts(26, 0.8, { precision: 0.5 })), null);
+  assert.equal(fewIndependent(withParts(24, 0.8, { precision: 0.5, areMany: true })), null);
   assert.deepEqual([needsMany(99, 0.8), needsMany(101, 0.8)], [true, false]);
   assert.deepEqual([needsMany(50, 0.5), needsMany(50, 0.49)], [true, false]);
   assert.equal(needsMany(50, 0.8, { precision: 0.079 }), true);

@@ -145,32 +145,41 @@ function correlatedTimes(e: Evidence): CorrelatedTime[] {
 }
 
 /**
- * Whether the parts of the runs show a small effective sample size at a busy queue, and a noise of over half the
- * precision. A few such runs can all miss the queue's congestion, and then agree on too low a mean.
+ * Estimates the effective sample size at a busy queue from the parts of the runs, and the variance of a run's mean.
+ * Returns null if the runs can neither grow nor be many.
  */
-function mayMissCongestion(e: Evidence): boolean {
+function noiseOfParts(e: Evidence): { readonly size: number; readonly variance: number } | null {
   const mayGrow = e.mayBeMany === true && e.canLengthen && e.regime === "constant" && !e.isSpread;
   const parts = mayGrow && hasBusyQueue(e) ? partsOf(e.summaries, "clientLatency") : null;
-  if (parts === null) return false;
+  if (parts === null) return null;
   const variance = varianceOfPart(parts) / parts[0].length;
   const moments = e.summaries.map(({ latencies }) => latencies.clientLatency.moments);
-  const size = average(moments.map(({ m2, count }) => m2 / count)) / variance;
-  return size < TARGET_SIZE && variance > ((e.precision * e.latency.mean) / 2) ** 2;
+  return { size: average(moments.map(({ m2, count }) => m2 / count)) / variance, variance };
 }
 
-/** Whether a point keeps its runs despite correlated latencies, and must therefore get many of them. */
-export const needsManyRuns = (e: Evidence): boolean =>
-  correlatedTimes(e).some(({ isMild }) => isMild) || mayMissCongestion(e);
+/**
+ * Whether a point keeps its runs despite correlated latencies, and must therefore get many of them. A few runs can all
+ * miss a queue's congestion, and then meet the precision with too low a mean.
+ */
+export function needsManyRuns(e: Evidence): boolean {
+  const { size = Number.POSITIVE_INFINITY, variance = 0 } = noiseOfParts(e) ?? {};
+  const isNoisy = variance > ((e.precision * e.latency.mean) / 2) ** 2;
+  return (size < TARGET_SIZE && isNoisy) || correlatedTimes(e).some(({ isMild }) => isMild);
+}
 
 export const fewIndependent: Rule = {
   ...UNSETTLED,
   regimes: ["constant"],
-  check: (e) =>
-    correlatedTimes(e).map(
-      ({ size, isMild }) =>
-        !isMild &&
-        `latencies are so correlated that a run has an effective sample size of only ${Number(size.toPrecision(2))}`,
-    ),
+  check(e) {
+    const sizes = correlatedTimes(e).flatMap(({ size, isMild }) => (isMild ? [] : size));
+    // A large fixed delay lets runs meet the precision although they end before their queue has settled.
+    const { size = Number.POSITIVE_INFINITY } = noiseOfParts(e) ?? {};
+    if (sizes.length === 0 && size < TARGET_OF_MANY && !e.areMany) sizes.push(size);
+    return sizes.map(
+      (one) =>
+        `latencies are so correlated that a run has an effective sample size of only ${Number(one.toPrecision(2))}`,
+    );
+  },
 };
 
 /** At 100% utilization, the backlog after n requests is of the order √n, so one of that size may still be growing. */
